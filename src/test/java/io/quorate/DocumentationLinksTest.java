@@ -24,18 +24,18 @@ class DocumentationLinksTest {
         try (Stream<Path> files = Files.walk(Path.of("docs"))) {
             files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
         }
-        List<String> broken = new ArrayList<>();
+        List<String> brokenLinks = new ArrayList<>();
         for (Path page : pages) {
             Matcher link = LINK.matcher(Files.readString(page));
             while (link.find()) {
                 Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
                 if (!Files.exists(target)
                         || (!link.group(2).isEmpty() && !anchors(target).contains(link.group(2)))) {
-                    broken.add(page + ": " + link.group());
+                    brokenLinks.add(page + ": " + link.group());
                 }
             }
         }
-        assertThat(broken).isEmpty();
+        assertThat(brokenLinks).isEmpty();
     }
 
     private static List<String> anchors(Path page) throws IOException {

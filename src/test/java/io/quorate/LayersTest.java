@@ -23,13 +23,13 @@ import org.junit.jupiter.api.Test;
 class LayersTest {
 
     /** Shared base packages. Every other layer may import them, except client, cli and raft.core. */
-    private static final Set<String> COMMON = Set.of("model", "concurrent", "dns", "tls", "settings");
+    private static final Set<String> COMMON_PACKAGES = Set.of("model", "concurrent", "dns", "tls", "settings");
 
     /** Layers that connect the others, and so may import any of them. */
-    private static final Set<String> WIRING = Set.of("app", "demo");
+    private static final Set<String> WIRING_LAYERS = Set.of("app", "demo");
 
     /** Maps each layer to the layers it may import. A package belongs to the layer with the longest matching name. */
-    private static final Map<String, Set<String>> MAY_IMPORT = """
+    private static final Map<String, Set<String>> ALLOWED_IMPORTS = """
             settings: model
             mysql: connector
             journal: connector
@@ -68,7 +68,7 @@ class LayersTest {
             .map(line -> List.of(line.split("[: ]+")))
             .collect(Collectors.toMap(words -> words.get(0), Set::copyOf));
 
-    private static final List<String> PURE = List.of(
+    private static final List<String> PURE_LAYERS = List.of(
             "model",
             "analysis",
             "operations.plan",
@@ -93,7 +93,7 @@ class LayersTest {
     }
 
     @Test
-    void importsOnlyWhatTheTableAllows() {
+    void eachLayerImportsOnlyItsAllowedLayers() {
         Set<String> violations = new TreeSet<>();
         for (JavaClass origin : classes) {
             String layer = layerOf(origin.getPackageName());
@@ -109,16 +109,16 @@ class LayersTest {
     }
 
     private static boolean isAllowed(String layer, String target) {
-        if (WIRING.contains(layer) || target.equals("text")) {
+        if (WIRING_LAYERS.contains(layer) || target.equals("text")) {
             return true;
         }
         if (layer.equals("config")) {
-            return !WIRING.contains(target);
+            return !WIRING_LAYERS.contains(target);
         }
-        if (COMMON.contains(target) && !COMMON.contains(layer)) {
+        if (COMMON_PACKAGES.contains(target) && !COMMON_PACKAGES.contains(layer)) {
             return !Set.of("client", "cli", "raft.core").contains(layer);
         }
-        return MAY_IMPORT.getOrDefault(layer, Set.of()).contains(target);
+        return ALLOWED_IMPORTS.getOrDefault(layer, Set.of()).contains(target);
     }
 
     private static String layerOf(String packageName) {
@@ -126,8 +126,8 @@ class LayersTest {
             return "";
         }
         String[] parts = packageName.substring("io.quorate.".length()).split("\\.", -1);
-        String two = parts.length > 1 ? parts[0] + "." + parts[1] : parts[0];
-        return MAY_IMPORT.containsKey(two) ? two : parts[0];
+        String twoLevelName = parts.length > 1 ? parts[0] + "." + parts[1] : parts[0];
+        return ALLOWED_IMPORTS.containsKey(twoLevelName) ? twoLevelName : parts[0];
     }
 
     @Test
@@ -141,18 +141,18 @@ class LayersTest {
 
     @Test
     void serverJarNeedsNoDemoCode() {
-        String[] demoJar = {"io.quorate.demo..", "io.quorate.sandbox.."};
+        String[] demoPackages = {"io.quorate.demo..", "io.quorate.sandbox.."};
         noClasses()
                 .that()
-                .resideOutsideOfPackages(demoJar)
+                .resideOutsideOfPackages(demoPackages)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(demoJar)
+                .resideInAnyPackage(demoPackages)
                 .check(classes);
     }
 
     @Test
-    void servicesKnowNoHttpTypes() {
+    void servicesDoNotDependOnAkkaHttp() {
         noClasses()
                 .that()
                 .resideInAPackage("io.quorate.service..")
@@ -164,7 +164,7 @@ class LayersTest {
 
     @Test
     void pureLayersUseNoClockRandomnessOrIo() {
-        for (String layer : PURE) {
+        for (String layer : PURE_LAYERS) {
             noClasses()
                     .that()
                     .resideInAPackage("io.quorate." + layer + "..")
@@ -194,7 +194,7 @@ class LayersTest {
     /** The simulation can only control what goes through {@code Tasks} and {@code Mailbox}. */
     @Test
     void theControlPlaneUsesNoRealTimeThreadsOrAkka() {
-        Set<String> forbidden = Set.of(
+        Set<String> forbiddenCalls = Set.of(
                 "System.nanoTime",
                 "System.currentTimeMillis",
                 "Instant.now",
@@ -210,14 +210,16 @@ class LayersTest {
                 "CompletableFuture.join",
                 "CompletableFuture.get",
                 "ThreadTasks.<init>");
-        Pattern packages = Pattern.compile(
+        Pattern controlPlanePackages = Pattern.compile(
                 "io\\.quorate\\.(supervision(\\.isolation)?|(recovery\\.run|reconcile|operations)(\\..+)?)");
         assertThat(classes.stream()
-                        .filter(type -> packages.matcher(type.getPackageName()).matches())
+                        .filter(type -> controlPlanePackages
+                                .matcher(type.getPackageName())
+                                .matches())
                         .flatMap(type -> type.getAccessesFromSelf().stream()))
                 .isNotEmpty()
                 .filteredOn(access -> access.getTargetOwner().getName().startsWith("akka.")
-                        || forbidden.contains(access.getTargetOwner().getSimpleName() + "." + access.getName()))
+                        || forbiddenCalls.contains(access.getTargetOwner().getSimpleName() + "." + access.getName()))
                 .isEmpty();
     }
 

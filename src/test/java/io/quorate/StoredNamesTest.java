@@ -25,26 +25,26 @@ import org.junit.jupiter.api.Test;
  */
 class StoredNamesTest {
 
-    private static final Path PINNED = Path.of("src/test/resources/golden/names.txt");
+    private static final Path PINNED_NAMES_FILE = Path.of("src/test/resources/golden/names.txt");
 
-    private final Set<String> names = new TreeSet<>();
+    private final Set<String> currentNames = new TreeSet<>();
 
     @Test
     void theCodecsUseExactlyThePinnedNames() throws Exception {
-        ObjectMapper state = mapperOf("io.quorate.statemachine.StateCodec");
-        ObjectMapper control = mapperOf("io.quorate.raft.actor.transport.ControlCodec");
-        collect(state, "change", state.constructType(Change.class));
-        collect(state, "state", state.constructType(ReplicatedState.class));
-        collect(control, "message", control.constructType(Payload.class));
-        Set<String> pinned = new TreeSet<>(Files.readAllLines(PINNED));
-        if (Boolean.getBoolean("quorate.write") && pinned.addAll(names)) {
-            Files.write(PINNED, pinned);
+        ObjectMapper stateMapper = mapperOf("io.quorate.statemachine.StateCodec");
+        ObjectMapper controlMapper = mapperOf("io.quorate.raft.actor.transport.ControlCodec");
+        collectNames(stateMapper, "change", stateMapper.constructType(Change.class));
+        collectNames(stateMapper, "state", stateMapper.constructType(ReplicatedState.class));
+        collectNames(controlMapper, "message", controlMapper.constructType(Payload.class));
+        Set<String> pinnedNames = new TreeSet<>(Files.readAllLines(PINNED_NAMES_FILE));
+        if (Boolean.getBoolean("quorate.write") && pinnedNames.addAll(currentNames)) {
+            Files.write(PINNED_NAMES_FILE, pinnedNames);
         }
 
-        assertThat(pinned.stream().filter(name -> !names.contains(name)))
+        assertThat(pinnedNames.stream().filter(name -> !currentNames.contains(name)))
                 .as("removed names that stored data or other nodes still use; keep them with @JsonProperty")
                 .isEmpty();
-        assertThat(names.stream().filter(name -> !pinned.contains(name)))
+        assertThat(currentNames.stream().filter(name -> !pinnedNames.contains(name)))
                 .as("new names; see docs/internals/log-formats.md, then pin them with -Dquorate.write=true")
                 .isEmpty();
     }
@@ -55,16 +55,16 @@ class StoredNamesTest {
         return (ObjectMapper) field.get(null);
     }
 
-    private void collect(ObjectMapper mapper, String path, JavaType type) {
+    private void collectNames(ObjectMapper mapper, String path, JavaType type) {
         BeanDescription bean = mapper.getSerializationConfig().introspect(type);
         if (type.getContentType() != null) {
             if (type.isMapLikeType() && type.getKeyType().isEnumType()) {
-                collect(mapper, path, type.getKeyType());
+                collectNames(mapper, path, type.getKeyType());
             }
-            collect(mapper, path, type.getContentType());
+            collectNames(mapper, path, type.getContentType());
         } else if (type.isEnumType()) {
             for (Object constant : type.getRawClass().getEnumConstants()) {
-                names.add(path + " = " + mapper.convertValue(constant, String.class));
+                currentNames.add(path + " = " + mapper.convertValue(constant, String.class));
             }
         } else if (type.isInterface()) {
             mapper
@@ -72,14 +72,15 @@ class StoredNamesTest {
                     .collectAndResolveSubtypesByClass(mapper.getSerializationConfig(), bean.getClassInfo())
                     .stream()
                     .filter(NamedType::hasName)
-                    .forEach(subtype -> collect(
+                    .forEach(subtype -> collectNames(
                             mapper, path + "(" + subtype.getName() + ")", mapper.constructType(subtype.getType())));
-        } else if (serializerOf(mapper, type) instanceof BeanSerializer fields
-                && fields.properties().hasNext()) {
-            fields.properties()
-                    .forEachRemaining(field -> collect(mapper, path + "." + field.getName(), field.getType()));
+        } else if (serializerOf(mapper, type) instanceof BeanSerializer beanSerializer
+                && beanSerializer.properties().hasNext()) {
+            beanSerializer
+                    .properties()
+                    .forEachRemaining(field -> collectNames(mapper, path + "." + field.getName(), field.getType()));
         } else {
-            names.add(path);
+            currentNames.add(path);
         }
     }
 

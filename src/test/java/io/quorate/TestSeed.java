@@ -13,15 +13,15 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 public final class TestSeed {
 
     private static final String PROPERTY = "quorate.seed";
-    private static final long DEFAULT = 1;
+    private static final long DEFAULT_SEED = 1;
     private static final long SEED = parse(System.getProperty(PROPERTY, ""));
-    private static final Set<Class<?>> USERS = ConcurrentHashMap.newKeySet();
+    private static final Set<Class<?>> CLASSES_USING_SEED = ConcurrentHashMap.newKeySet();
 
     private TestSeed() {}
 
     /** The same value for all tests in this JVM, so that one test can be replayed without the others. */
     public static long get() {
-        USERS.add(StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+        CLASSES_USING_SEED.add(StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .getCallerClass()
                 .getNestHost());
         return SEED;
@@ -29,7 +29,7 @@ public final class TestSeed {
 
     static long parse(String value) {
         return switch (value) {
-            case "" -> DEFAULT;
+            case "" -> DEFAULT_SEED;
             case "random" -> new Random().nextLong();
             default -> Long.parseLong(value);
         };
@@ -40,11 +40,12 @@ public final class TestSeed {
 
         @Override
         public void handleTestExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
-            throw annotate(context.getRequiredTestClass(), failure);
+            throw addReplayHint(context.getRequiredTestClass(), failure);
         }
 
-        static Throwable annotate(Class<?> testClass, Throwable failure) {
-            if (USERS.stream().anyMatch(user -> user.isAssignableFrom(testClass.getNestHost()))) {
+        static Throwable addReplayHint(Class<?> testClass, Throwable failure) {
+            if (CLASSES_USING_SEED.stream()
+                    .anyMatch(seededClass -> seededClass.isAssignableFrom(testClass.getNestHost()))) {
                 Throwable hint = new AssertionError("Replay with -D" + PROPERTY + "=" + SEED);
                 hint.setStackTrace(new StackTraceElement[0]);
                 failure.addSuppressed(hint);

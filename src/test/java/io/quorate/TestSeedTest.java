@@ -11,31 +11,33 @@ import org.junit.jupiter.api.Test;
 
 class TestSeedTest {
 
-    private static final Pattern OWN_SEED = Pattern.compile(
+    private static final Pattern UNREPRODUCIBLE_RANDOMNESS = Pattern.compile(
             "new (Splittable)?Random\\((\\)|System\\.)|Math\\.random\\(|[sS]eed = .*(nanoTime|currentTimeMillis)");
 
     @Test
-    void isFixedUnlessThePropertySaysOtherwise() {
+    void theSeedIsFixedUnlessThePropertyOverridesIt() {
         assertThat(TestSeed.parse("")).isEqualTo(1);
         assertThat(TestSeed.parse("-42")).isEqualTo(-42);
         assertThat(TestSeed.parse("random")).isNotEqualTo(TestSeed.parse("random"));
     }
 
     @Test
-    void aFailureNamesTheSeedIfItsClassUsedIt() {
+    void aFailureReportsTheSeedOnlyIfItsTestClassUsedTheSeed() {
         long seed = TestSeed.get();
-        Throwable seeded = TestSeed.ReplayHint.annotate(getClass(), new IllegalStateException());
-        Throwable unseeded = TestSeed.ReplayHint.annotate(LayersTest.class, new IllegalStateException());
-        assertThat(seeded).hasStackTraceContaining("-Dquorate.seed=" + seed);
-        assertThat(unseeded).hasNoSuppressedExceptions();
+        Throwable failureWithSeed = TestSeed.ReplayHint.addReplayHint(getClass(), new IllegalStateException());
+        Throwable failureWithoutSeed = TestSeed.ReplayHint.addReplayHint(LayersTest.class, new IllegalStateException());
+        assertThat(failureWithSeed).hasStackTraceContaining("-Dquorate.seed=" + seed);
+        assertThat(failureWithoutSeed).hasNoSuppressedExceptions();
     }
 
     @Test
-    void noTestDrawsItsOwnSeed() throws IOException {
+    void noTestGeneratesItsOwnRandomSeed() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
             for (Path file : files.filter(path -> path.toString().matches(".*(Test|IT|Contract)\\.java"))
                     .toList()) {
-                assertThat(OWN_SEED.matcher(Files.readString(file)).find())
+                assertThat(UNREPRODUCIBLE_RANDOMNESS
+                                .matcher(Files.readString(file))
+                                .find())
                         .as("%s generates its own random seed; use TestSeed.get()", file)
                         .isFalse();
             }

@@ -40,16 +40,20 @@ final class ActionabilityRules {
         if (code == DiagnosisCode.REFUSES_CLIENTS && facts.serverRole() == ServerRole.PRIMARY) {
             return forPrimaryThatRefusesClients(facts);
         }
-        if (code == DiagnosisCode.NO_WRITABLE_PRIMARY && !facts.otherWriters().isEmpty()) {
-            return Actionability.detectionOnly("The cluster already has a writable primary: " + facts.otherWriters());
+        if (code == DiagnosisCode.NO_WRITABLE_PRIMARY
+                && !facts.otherWritablePrimaries().isEmpty()) {
+            return Actionability.detectionOnly(
+                    "The cluster already has a writable primary: " + facts.otherWritablePrimaries());
         }
-        if (code == DiagnosisCode.STUCK_REPLICA && facts.isPaused()) {
+        if (code == DiagnosisCode.STUCK_REPLICA && facts.isReplicationStoppedManually()) {
             return Actionability.none("Replication was stopped manually; start-replica resumes it");
         }
         return switch (code.handling()) {
             case SHOW -> Actionability.none("This diagnosis has no automatic recovery");
             case DETECT ->
-                facts.isValid() ? detectUnlessReplicasConnect(code, facts) : detectIfPersistent(code.meaning(), facts);
+                facts.isReachable()
+                        ? detectUnlessReplicasConnect(code, facts)
+                        : detectIfPersistent(code.meaning(), facts);
             case RECOVER -> forReachableServer(code, code.recovery().orElseThrow(), facts);
             case RECOVER_IF_CONFIRMED -> forUnreachableServer(code.recovery().orElseThrow(), facts);
         };
@@ -58,19 +62,20 @@ final class ActionabilityRules {
     // ---- unreachable servers
 
     private static Actionability forUnreachableServer(RecoveryKind recovery, Facts facts) {
-        Optional<String> objection = reasonNotToRecover(facts);
-        if (objection.isPresent()) {
-            return detectIfPersistent(objection.get(), facts);
+        Optional<String> reasonNotToRecover = reasonNotToRecover(facts);
+        if (reasonNotToRecover.isPresent()) {
+            return detectIfPersistent(reasonNotToRecover.get(), facts);
         }
         if (hasUndecidedReplica(facts)) {
             return Actionability.notYet(
                     "Waiting for evidence from some replicas: " + summarizeEvidence(facts), nextReview(facts));
         }
         SourceFailure timing = facts.failureTiming().orElseThrow();
-        if (timing.mayBeStall()) {
+        if (timing.mayOnlyBeStalled()) {
             return Actionability.notYet(
                     "The primary may only be stalled; it is replaced after "
-                            + Confirmation.formatSeconds(timing.stallDelay()) + " without a response (PrimaryStallSeconds)",
+                            + Confirmation.formatSeconds(timing.stallDelay())
+                            + " without a response (PrimaryStallSeconds)",
                     later(timing.lastAlive().plus(timing.stallDelay()), nextReview(facts)));
         }
         int requiredReplicas = confirmation(facts).requiredReplicas(facts.reachableReplicaCount());
@@ -93,7 +98,7 @@ final class ActionabilityRules {
     private static String describeConfirmation(int requiredReplicas, Facts facts) {
         int attempts = facts.failedAttempts();
         return "The probe has failed " + (attempts == 1 ? "once" : attempts + " times in a row") + " over "
-                + Confirmation.formatSeconds(facts.failingFor()) + ", and replicas confirm the failure: "
+                + Confirmation.formatSeconds(facts.failureDuration()) + ", and replicas confirm the failure: "
                 + summarizeEvidence(facts)
                 + " (required: "
                 + Confirmation.describe(
@@ -120,19 +125,19 @@ final class ActionabilityRules {
         }
         if (facts.serverRole() == ServerRole.PRIMARY
                 && !facts.wasSeenByThisProcess()
-                && !facts.otherWriters().isEmpty()) {
-            return Optional.of(
-                    "The primary may have been replaced while this node was down; other writable primaries: "
-                    + facts.otherWriters());
+                && !facts.otherWritablePrimaries().isEmpty()) {
+            return Optional.of("The primary may have been replaced while this node was down; other writable primaries: "
+                    + facts.otherWritablePrimaries());
         }
-        int connectedReplicas = facts.count(ReplicaEvidence.CONNECTED) + facts.count(ReplicaEvidence.RECEIVING);
+        int connectedReplicas =
+                facts.countReplicasWith(ReplicaEvidence.CONNECTED) + facts.countReplicasWith(ReplicaEvidence.RECEIVING);
         return connectedReplicas == 0
                 ? Optional.empty()
                 : Optional.of("Replicas are connected to the server: " + summarizeEvidence(facts));
     }
 
     private static boolean hasUndecidedReplica(Facts facts) {
-        return facts.count(ReplicaEvidence.STALE) + facts.count(ReplicaEvidence.CONNECTING) > 0;
+        return facts.countReplicasWith(ReplicaEvidence.STALE) + facts.countReplicasWith(ReplicaEvidence.CONNECTING) > 0;
     }
 
     /**
@@ -149,9 +154,9 @@ final class ActionabilityRules {
                     nextReview(facts)));
         }
         Duration requiredDuration = requiredDuration(facts);
-        if (facts.failingFor().compareTo(requiredDuration) < 0) {
+        if (facts.failureDuration().compareTo(requiredDuration) < 0) {
             return Optional.of(Actionability.notYet(
-                    "Probes have failed for " + Confirmation.formatSeconds(facts.failingFor()) + "; "
+                    "Probes have failed for " + Confirmation.formatSeconds(facts.failureDuration()) + "; "
                             + Confirmation.formatSeconds(requiredDuration) + " are required",
                     failingSince(facts).plus(requiredDuration)));
         }
@@ -170,13 +175,13 @@ final class ActionabilityRules {
     }
 
     private static Duration requiredDuration(Facts facts) {
-        return facts.failureTiming().orElseThrow().window();
+        return facts.failureTiming().orElseThrow().confirmationWindow();
     }
 
     /** The failure must last one poll interval, so that hooks do not run for a transient fault. */
     private static Actionability detectIfPersistent(String reason, Facts facts) {
         Duration duration = facts.settings().pollPeriod();
-        boolean isConfirmed = facts.failingFor().compareTo(duration) >= 0
+        boolean isConfirmed = facts.failureDuration().compareTo(duration) >= 0
                 && (facts.failedAttempts() >= CONFIRMING_ATTEMPTS
                         || facts.failure().isEmpty());
         return isConfirmed
@@ -188,7 +193,7 @@ final class ActionabilityRules {
 
     /** The primary is alive, so no replica can confirm the failure. The failed write probes are the only evidence. */
     private static Actionability forPrimaryThatCannotWrite(WriteFailures failures, Facts facts) {
-        if (!facts.settings().replacesUnableToWrite()) {
+        if (!facts.settings().replacesPrimaryThatCannotWrite()) {
             return Actionability.detectionOnly("A reachable primary is not replaced (ReplacePrimaryThatCannotWrite)");
         }
         if (!failures.isServerFault()) {
@@ -202,7 +207,7 @@ final class ActionabilityRules {
         return failures.attempts() < attempts || duration.compareTo(window) < 0
                 ? Actionability.notYet(
                         message + "; a failover requires " + attempts + " failed writes over "
-                        + Confirmation.formatSeconds(window),
+                                + Confirmation.formatSeconds(window),
                         later(failures.since().plus(window), nextReview(facts)))
                 : Actionability.actionable(RecoveryKind.PRIMARY, message);
     }
@@ -213,8 +218,9 @@ final class ActionabilityRules {
             return Actionability.detectionOnly(
                     "A reachable primary is not replaced (ReplacePrimaryRefusingClientsSeconds)");
         }
-        String message = "The primary has refused clients for " + Confirmation.formatSeconds(facts.refusingFor());
-        return facts.refusingFor().compareTo(requiredDuration) < 0
+        String message =
+                "The primary has refused clients for " + Confirmation.formatSeconds(facts.clientRefusalDuration());
+        return facts.clientRefusalDuration().compareTo(requiredDuration) < 0
                 ? Actionability.notYet(
                         message + "; " + Confirmation.formatSeconds(requiredDuration) + " are required",
                         nextReview(facts))
@@ -222,13 +228,13 @@ final class ActionabilityRules {
     }
 
     private static Actionability detectUnlessReplicasConnect(DiagnosisCode code, Facts facts) {
-        return facts.count(ReplicaEvidence.CONNECTING) > 0
+        return facts.countReplicasWith(ReplicaEvidence.CONNECTING) > 0
                 ? Actionability.notYet("Some replicas are connecting: " + summarizeEvidence(facts), nextReview(facts))
                 : Actionability.detectionOnly("No recovery exists for a server that is " + code.meaning());
     }
 
     private static Actionability forReachableServer(DiagnosisCode code, RecoveryKind recovery, Facts facts) {
-        if (!facts.isValid()) {
+        if (!facts.isReachable()) {
             return Actionability.none("The server is unreachable, so its last known state may be stale");
         }
         if (!facts.wasSeenByThisProcess()) {
@@ -247,15 +253,16 @@ final class ActionabilityRules {
             boolean isPersistent =
                     since.isPresent() && !since.get().plus(duration).isAfter(facts.now());
             if (replicaReport.replicaEvidence() == ReplicaEvidence.LOST_CONNECTION && !isPersistent) {
-                Instant from = since.orElse(facts.now());
+                Instant disconnectedAt = since.orElse(facts.now());
                 return Actionability.notYet(
                         replicaReport.key() + " may reconnect automatically",
-                        later(from.plus(duration), nextReview(facts)));
+                        later(disconnectedAt.plus(duration), nextReview(facts)));
             }
         }
         return facts.confirmingReplicaCount() == 0
                 ? Actionability.detectionOnly("No replica has lost its connection: " + summarizeEvidence(facts))
-                : Actionability.actionable(recovery, "The server's replicas cannot reach it: " + summarizeEvidence(facts));
+                : Actionability.actionable(
+                        recovery, "The server's replicas cannot reach it: " + summarizeEvidence(facts));
     }
 
     // ---- helpers
@@ -264,7 +271,7 @@ final class ActionabilityRules {
     private static String summarizeEvidence(Facts facts) {
         List<String> parts = new ArrayList<>();
         for (ReplicaEvidence replicaEvidence : ReplicaEvidence.values()) {
-            int count = facts.count(replicaEvidence);
+            int count = facts.countReplicasWith(replicaEvidence);
             if (count > 0) {
                 parts.add(count + " " + replicaEvidence.description());
             }

@@ -38,28 +38,30 @@ public final class AnalysisChangelog {
     }
 
     /** Records the given diagnoses. Returns this instance if no code has changed. */
-    public AnalysisChangelog after(Topology topology, List<Diagnosis> diagnoses, Instant now) {
+    public AnalysisChangelog updatedWith(Topology topology, List<Diagnosis> diagnoses, Instant now) {
         Map<InstanceKey, DiagnosisCode> codes = latest;
         List<Entry> changes = List.of();
         for (Member member : topology.members()) {
             if (!topology.replicasOf(member.key()).isEmpty()
                     && !member.annotations().isInMaintenanceAt(now)) {
                 DiagnosisCode code = codeOf(member.key(), diagnoses);
-                DiagnosisCode before = latest.get(member.key());
-                if (code != before) {
+                DiagnosisCode previousCode = latest.get(member.key());
+                if (code != previousCode) {
                     codes = codes == latest ? new HashMap<>(latest) : codes;
                     codes.put(member.key(), code);
-                    if (before != null) {
+                    if (previousCode != null) {
                         changes = changes.isEmpty() ? new ArrayList<>(entries) : changes;
                         changes.add(new Entry(member.key(), now, code));
                     }
                 }
             }
         }
-        return codes == latest ? this : new AnalysisChangelog(codes, changes.isEmpty() ? entries : newest(changes));
+        return codes == latest
+                ? this
+                : new AnalysisChangelog(codes, changes.isEmpty() ? entries : newestEntries(changes));
     }
 
-    private static List<Entry> newest(List<Entry> changes) {
+    private static List<Entry> newestEntries(List<Entry> changes) {
         return List.copyOf(changes.subList(Math.max(0, changes.size() - MAX_ENTRIES), changes.size()));
     }
 
@@ -74,12 +76,12 @@ public final class AnalysisChangelog {
 
     /** Drops changes older than the retention, and the latest code of servers that have left the topology. */
     public AnalysisChangelog expire(Topology topology, Duration retention, Instant now) {
-        Map<InstanceKey, DiagnosisCode> known = new HashMap<>(latest);
-        known.keySet().removeIf(key -> topology.member(key).isEmpty());
-        List<Entry> kept = entries.stream()
+        Map<InstanceKey, DiagnosisCode> retainedCodes = new HashMap<>(latest);
+        retainedCodes.keySet().removeIf(key -> topology.member(key).isEmpty());
+        List<Entry> retainedEntries = entries.stream()
                 .filter(e -> !e.at().plus(retention).isBefore(now))
                 .toList();
-        return new AnalysisChangelog(known, kept);
+        return new AnalysisChangelog(retainedCodes, retainedEntries);
     }
 
     /** The changes, sorted by server and then by time. */

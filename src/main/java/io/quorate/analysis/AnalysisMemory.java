@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the analysis remembers about one cluster from earlier probes, such as how long a replica has made no progress.
- * Immutable: for each new topology, the caller obtains an updated memory from {@link #after} and then analyzes that
+ * Immutable: for each new topology, the caller obtains an updated memory from {@link #updatedWith} and then analyzes that
  * topology.
  *
  * <p>Observations from before this process started are not evidence and cannot confirm a failure. This rule replaces
@@ -23,28 +23,28 @@ import org.jspecify.annotations.Nullable;
 public final class AnalysisMemory {
 
     private final Instant startedAt;
-    private final Map<InstanceKey, IoThreadHistory> threads;
-    private final FrozenCoordinates frozen;
-    private final Map<InstanceKey, WriteFailures> writes;
+    private final Map<InstanceKey, IoThreadHistory> ioThreadHistories;
+    private final FrozenCoordinates frozenCoordinates;
+    private final Map<InstanceKey, WriteFailures> writeFailuresByServer;
     private final ReplicaStalls stalls;
     private final ClientRefusals clientRefusals;
-    private final SourceHistory sources;
+    private final SourceHistory sourceHistory;
 
     private AnalysisMemory(
             Instant startedAt,
-            Map<InstanceKey, IoThreadHistory> threads,
-            FrozenCoordinates frozen,
-            Map<InstanceKey, WriteFailures> writes,
+            Map<InstanceKey, IoThreadHistory> ioThreadHistories,
+            FrozenCoordinates frozenCoordinates,
+            Map<InstanceKey, WriteFailures> writeFailuresByServer,
             ReplicaStalls stalls,
             ClientRefusals clientRefusals,
-            SourceHistory sources) {
+            SourceHistory sourceHistory) {
         this.startedAt = startedAt;
-        this.threads = threads;
-        this.frozen = frozen;
-        this.writes = writes;
+        this.ioThreadHistories = ioThreadHistories;
+        this.frozenCoordinates = frozenCoordinates;
+        this.writeFailuresByServer = writeFailuresByServer;
         this.stalls = stalls;
         this.clientRefusals = clientRefusals;
-        this.sources = sources;
+        this.sourceHistory = sourceHistory;
     }
 
     /**
@@ -64,74 +64,98 @@ public final class AnalysisMemory {
     }
 
     /** Adds the topology's observations, and forgets servers that are not in the topology. */
-    public AnalysisMemory after(Topology topology) {
-        return after(topology, ClusterContext.NONE);
+    public AnalysisMemory updatedWith(Topology topology) {
+        return updatedWith(topology, ClusterContext.NONE);
     }
 
-    /** As {@link #after(Topology)}, with knowledge of the cluster from outside the topology. */
-    public AnalysisMemory after(Topology topology, ClusterContext context) {
-        Map<InstanceKey, IoThreadHistory> changed = null;
+    /** As {@link #updatedWith(Topology)}, with knowledge of the cluster from outside the topology. */
+    public AnalysisMemory updatedWith(Topology topology, ClusterContext context) {
+        Map<InstanceKey, IoThreadHistory> changedHistories = null;
         int historyCount = 0;
         for (Member member : topology.members()) {
-            IoThreadHistory before = threads.get(member.key());
-            Optional<IoThreadHistory> now = nextHistory(member, before);
-            historyCount += now.isPresent() ? 1 : 0;
-            if (now.isPresent() && !now.get().equals(before)) {
-                changed = changed == null ? new HashMap<>(threads) : changed;
-                changed.put(member.key(), now.get());
+            IoThreadHistory previousHistory = ioThreadHistories.get(member.key());
+            Optional<IoThreadHistory> currentHistory = nextHistory(member, previousHistory);
+            historyCount += currentHistory.isPresent() ? 1 : 0;
+            if (currentHistory.isPresent() && !currentHistory.get().equals(previousHistory)) {
+                changedHistories = changedHistories == null ? new HashMap<>(ioThreadHistories) : changedHistories;
+                changedHistories.put(member.key(), currentHistory.get());
             }
         }
-        Map<InstanceKey, IoThreadHistory> newHistories = changed == null ? threads : changed;
-        FrozenCoordinates frozenNow = frozen.after(topology);
-        Map<InstanceKey, WriteFailures> writesNow = writeFailuresIn(topology);
-        ReplicaStalls stallsNow = stalls.after(topology);
-        ClientRefusals clientRefusalsNow = clientRefusals.after(topology);
-        SourceHistory sourcesNow = sources.after(topology, context);
+        Map<InstanceKey, IoThreadHistory> newHistories =
+                changedHistories == null ? ioThreadHistories : changedHistories;
+        FrozenCoordinates newFrozenCoordinates = frozenCoordinates.updatedWith(topology);
+        Map<InstanceKey, WriteFailures> newWriteFailures = writeFailuresIn(topology);
+        ReplicaStalls newStalls = stalls.updatedWith(topology);
+        ClientRefusals newClientRefusals = clientRefusals.updatedWith(topology);
+        SourceHistory newSourceHistory = sourceHistory.updatedWith(topology, context);
         if (historyCount != newHistories.size()) {
-            newHistories = withoutRemoved(newHistories, topology);
-        } else if (changed == null
-                && frozenNow.equals(frozen)
-                && writesNow == writes
-                && stallsNow == stalls
-                && clientRefusalsNow == clientRefusals
-                && sourcesNow.equals(sources)) {
+            newHistories = withoutFormerReplicas(newHistories, topology);
+        } else if (changedHistories == null
+                && newFrozenCoordinates.equals(frozenCoordinates)
+                && newWriteFailures == writeFailuresByServer
+                && newStalls == stalls
+                && newClientRefusals == clientRefusals
+                && newSourceHistory.equals(sourceHistory)) {
             return this;
         }
-        return new AnalysisMemory(startedAt, newHistories, frozenNow, writesNow, stallsNow, clientRefusalsNow, sourcesNow);
+        return new AnalysisMemory(
+                startedAt,
+                newHistories,
+                newFrozenCoordinates,
+                newWriteFailures,
+                newStalls,
+                newClientRefusals,
+                newSourceHistory);
     }
 
     /** Adds the result of a write probe. Returns this instance if nothing changes. */
-    public AnalysisMemory after(WriteCheckResult trial) {
-        boolean isFailure = trial.isFailure();
-        if (!isFailure && !writes.containsKey(trial.key())) {
+    public AnalysisMemory updatedWith(WriteCheckResult writeCheck) {
+        boolean isFailure = writeCheck.isFailure();
+        if (!isFailure && !writeFailuresByServer.containsKey(writeCheck.key())) {
             return this;
         }
-        Map<InstanceKey, WriteFailures> next = new HashMap<>(writes);
+        Map<InstanceKey, WriteFailures> next = new HashMap<>(writeFailuresByServer);
         if (isFailure) {
-            next.merge(trial.key(), WriteFailures.first(trial), (previous, first) -> previous.plus(trial));
+            next.merge(
+                    writeCheck.key(), WriteFailures.first(writeCheck), (previous, first) -> previous.plus(writeCheck));
         } else {
-            next.remove(trial.key());
+            next.remove(writeCheck.key());
         }
-        return new AnalysisMemory(startedAt, threads, frozen, Map.copyOf(next), stalls, clientRefusals, sources);
+        return new AnalysisMemory(
+                startedAt,
+                ioThreadHistories,
+                frozenCoordinates,
+                Map.copyOf(next),
+                stalls,
+                clientRefusals,
+                sourceHistory);
     }
 
     /** Records the start or the end of a forced reconnect. */
-    public AnalysisMemory after(ForcedReconnect reconnect) {
-        return new AnalysisMemory(startedAt, threads, frozen, writes, stalls, clientRefusals, sources.after(reconnect));
+    public AnalysisMemory updatedWith(ForcedReconnect reconnect) {
+        return new AnalysisMemory(
+                startedAt,
+                ioThreadHistories,
+                frozenCoordinates,
+                writeFailuresByServer,
+                stalls,
+                clientRefusals,
+                sourceHistory.updatedWith(reconnect));
     }
 
     private Map<InstanceKey, WriteFailures> writeFailuresIn(Topology topology) {
-        if (writes.keySet().stream().allMatch(key -> topology.member(key).isPresent())) {
-            return writes;
+        if (writeFailuresByServer.keySet().stream()
+                .allMatch(key -> topology.member(key).isPresent())) {
+            return writeFailuresByServer;
         }
-        Map<InstanceKey, WriteFailures> remaining = new HashMap<>(writes);
+        Map<InstanceKey, WriteFailures> remaining = new HashMap<>(writeFailuresByServer);
         remaining.keySet().removeIf(key -> topology.member(key).isEmpty());
         return Map.copyOf(remaining);
     }
 
-    private static Map<InstanceKey, IoThreadHistory> withoutRemoved(
-            Map<InstanceKey, IoThreadHistory> threads, Topology topology) {
-        Map<InstanceKey, IoThreadHistory> remaining = new HashMap<>(threads);
+    private static Map<InstanceKey, IoThreadHistory> withoutFormerReplicas(
+            Map<InstanceKey, IoThreadHistory> ioThreadHistories, Topology topology) {
+        Map<InstanceKey, IoThreadHistory> remaining = new HashMap<>(ioThreadHistories);
         remaining
                 .keySet()
                 .removeIf(key -> topology.member(key)
@@ -142,13 +166,13 @@ public final class AnalysisMemory {
     }
 
     private Optional<IoThreadHistory> nextHistory(Member member, @Nullable IoThreadHistory previous) {
-        Optional<Instant> at = member.observation().lastSeen();
-        if (at.isEmpty() || member.instance().isEmpty() || at.get().isBefore(startedAt)) {
+        Optional<Instant> probedAt = member.observation().lastSeen();
+        if (probedAt.isEmpty() || member.instance().isEmpty() || probedAt.get().isBefore(startedAt)) {
             return Optional.empty();
         }
         return previous == null
-                ? IoThreadHistory.begin(member.instance().get(), at.get())
-                : previous.next(member.instance().get(), at.get());
+                ? IoThreadHistory.fromFirstProbe(member.instance().get(), probedAt.get())
+                : previous.updatedWith(member.instance().get(), probedAt.get());
     }
 
     /** When this process began to probe. */
@@ -156,48 +180,48 @@ public final class AnalysisMemory {
         return startedAt;
     }
 
-    Optional<IoThreadHistory> thread(InstanceKey replica) {
-        return Optional.ofNullable(threads.get(replica));
+    Optional<IoThreadHistory> ioThreadHistory(InstanceKey replica) {
+        return Optional.ofNullable(ioThreadHistories.get(replica));
     }
 
-    SourceHistory sources() {
-        return sources;
+    SourceHistory sourceHistory() {
+        return sourceHistory;
     }
 
     /** The binary logs that do not advance while commits wait for semi-sync acknowledgements. */
-    public FrozenCoordinates frozen() {
-        return frozen;
+    public FrozenCoordinates frozenCoordinates() {
+        return frozenCoordinates;
     }
 
     /** Evidence that the replica has made no progress for the given duration; empty otherwise. */
-    Optional<Evidence> stall(Member replica, Duration duration) {
+    Optional<Evidence> stallEvidence(Member replica, Duration duration) {
         return stalls.evidenceOfStall(replica, duration);
     }
 
     /** How long the server has refused clients because of too many connections; zero if it accepts them. */
-    Duration refusingFor(Member member) {
-        return clientRefusals.duration(member);
+    Duration clientRefusalDuration(Member member) {
+        return clientRefusals.refusalDuration(member);
     }
 
     /** The server's current run of consecutive failed write probes. */
     Optional<WriteFailures> writeFailures(InstanceKey key) {
-        return Optional.ofNullable(writes.get(key));
+        return Optional.ofNullable(writeFailuresByServer.get(key));
     }
 
     /** When a probe first showed the replica's current I/O thread state. */
     Optional<Instant> stateSince(InstanceKey replica) {
-        return Optional.ofNullable(threads.get(replica)).map(IoThreadHistory::stateSince);
+        return Optional.ofNullable(ioThreadHistories.get(replica)).map(IoThreadHistory::stateSince);
     }
 
     /**
      * Whether the replica has received events after the given time. Only recent progress counts: the probe that showed
      * the progress must be at most {@code duration} older than the replica's latest probe.
      */
-    boolean hasReceived(InstanceKey replica, Instant since, Duration duration) {
-        IoThreadHistory history = threads.get(replica);
+    boolean hasReceivedEvents(InstanceKey replica, Instant since, Duration duration) {
+        IoThreadHistory history = ioThreadHistories.get(replica);
         return history != null
-                && history.advancedAfter().isPresent()
-                && !history.advancedAfter().get().isBefore(since)
+                && history.lastProbeBeforeAdvance().isPresent()
+                && !history.lastProbeBeforeAdvance().get().isBefore(since)
                 && !history.advanceSeenAt().plus(duration).isBefore(history.observedAt());
     }
 }

@@ -12,17 +12,17 @@ import java.util.List;
  * The operator's settings for failure analysis.
  *
  * @param pollPeriod the interval between full probes ({@code InstancePollSeconds})
- * @param reasonableCheck a probe that runs longer counts as hung ({@code ReasonableInstanceCheckSeconds})
+ * @param maxProbeDuration a probe that runs longer counts as hung ({@code ReasonableInstanceCheckSeconds})
  * @param reasonableLag a replica that is further behind counts as lagging ({@code ReasonableReplicationLagSeconds})
  * @param lockedSemiSyncAfter how long the binary log must be stalled before the primary counts as locked
  *     ({@code ReasonableLockedSemiSyncMasterSeconds}); zero means {@code reasonableLag}
  * @param enforcesExactSemiSync {@code EnforceExactSemiSyncReplicas}
- * @param recoversNonWritable {@code RecoverNonWriteableMaster}
- * @param replacesUnableToWrite whether a reachable primary that cannot write is replaced
+ * @param recoversReadOnlyPrimary {@code RecoverNonWriteableMaster}
+ * @param replacesPrimaryThatCannotWrite whether a reachable primary that cannot write is replaced
  *     ({@code ReplacePrimaryThatCannotWrite})
  * @param refusalTimeout how long a primary may refuse clients because of too many connections before it is replaced
  *     ({@code ReplacePrimaryRefusingClientsSeconds}); zero disables the replacement
- * @param reducesEntries whether to skip healthy servers without replicas ({@code ReduceReplicationAnalysisCount})
+ * @param skipsHealthyLeafServers whether to skip healthy servers without replicas ({@code ReduceReplicationAnalysisCount})
  * @param ignoredHosts servers whose host matches are neither recovered nor shown by the v1 API
  *     ({@code RecoveryIgnoreHostnameFilters})
  * @param confirmation the evidence that a recovery requires
@@ -34,14 +34,14 @@ import java.util.List;
  */
 public record AnalysisSettings(
         Duration pollPeriod,
-        Duration reasonableCheck,
+        Duration maxProbeDuration,
         Duration reasonableLag,
         Duration lockedSemiSyncAfter,
         boolean enforcesExactSemiSync,
-        boolean recoversNonWritable,
-        boolean replacesUnableToWrite,
+        boolean recoversReadOnlyPrimary,
+        boolean replacesPrimaryThatCannotWrite,
         Duration refusalTimeout,
-        boolean reducesEntries,
+        boolean skipsHealthyLeafServers,
         List<UserPattern> ignoredHosts,
         Confirmation confirmation,
         Duration hungAfter,
@@ -70,7 +70,7 @@ public record AnalysisSettings(
             lockedSemiSyncAfter = reasonableLag;
         }
         requirePositive("InstancePollSeconds", pollPeriod);
-        requirePositive("ReasonableInstanceCheckSeconds", reasonableCheck);
+        requirePositive("ReasonableInstanceCheckSeconds", maxProbeDuration);
         requirePositive("the time after which a server counts as hung", hungAfter);
         requirePositive("the time a replica may take to connect", reconnectTimeout);
     }
@@ -107,39 +107,44 @@ public record AnalysisSettings(
         }
     }
 
-    public AnalysisSettings with(Confirmation other) {
-        return with(enforcesExactSemiSync, recoversNonWritable, replacesUnableToWrite, refusalTimeout, other);
+    public AnalysisSettings with(Confirmation newConfirmation) {
+        return with(
+                enforcesExactSemiSync,
+                recoversReadOnlyPrimary,
+                replacesPrimaryThatCannotWrite,
+                refusalTimeout,
+                newConfirmation);
     }
 
-    public AnalysisSettings replacingUnableToWrite(boolean isEnabled) {
-        return with(enforcesExactSemiSync, recoversNonWritable, isEnabled, refusalTimeout, confirmation);
+    public AnalysisSettings withReplacePrimaryThatCannotWrite(boolean isEnabled) {
+        return with(enforcesExactSemiSync, recoversReadOnlyPrimary, isEnabled, refusalTimeout, confirmation);
     }
 
-    public AnalysisSettings recoveringNonWritable(boolean isEnabled) {
-        return with(enforcesExactSemiSync, isEnabled, replacesUnableToWrite, refusalTimeout, confirmation);
+    public AnalysisSettings withRecoverReadOnlyPrimary(boolean isEnabled) {
+        return with(enforcesExactSemiSync, isEnabled, replacesPrimaryThatCannotWrite, refusalTimeout, confirmation);
     }
 
-    public AnalysisSettings enforcingExactSemiSync(boolean isEnabled) {
-        return with(isEnabled, recoversNonWritable, replacesUnableToWrite, refusalTimeout, confirmation);
+    public AnalysisSettings withExactSemiSync(boolean isEnabled) {
+        return with(isEnabled, recoversReadOnlyPrimary, replacesPrimaryThatCannotWrite, refusalTimeout, confirmation);
     }
 
     /** Copies these settings with new values for those that a cluster can override. */
     private AnalysisSettings with(
             boolean exactSemiSync,
-            boolean recoverNonWritable,
-            boolean replaceUnableToWrite,
+            boolean recoverReadOnlyPrimary,
+            boolean replacePrimaryThatCannotWrite,
             Duration newRefusalTimeout,
             Confirmation newConfirmation) {
         return new AnalysisSettings(
                 pollPeriod,
-                reasonableCheck,
+                maxProbeDuration,
                 reasonableLag,
                 lockedSemiSyncAfter,
                 exactSemiSync,
-                recoverNonWritable,
-                replaceUnableToWrite,
+                recoverReadOnlyPrimary,
+                replacePrimaryThatCannotWrite,
                 newRefusalTimeout,
-                reducesEntries,
+                skipsHealthyLeafServers,
                 ignoredHosts,
                 newConfirmation,
                 hungAfter,
@@ -148,7 +153,7 @@ public record AnalysisSettings(
     }
 
     /** Whether the host name, without the port, matches {@code RecoveryIgnoreHostnameFilters}. */
-    boolean ignores(String host) {
+    boolean ignoresHost(String host) {
         for (UserPattern pattern : ignoredHosts) {
             if (pattern.mayBeFoundIn(host)) {
                 return true;
@@ -158,7 +163,7 @@ public record AnalysisSettings(
     }
 
     /** How long a server that this process has never reached must fail before a recovery starts. */
-    Duration unseenFailureWindow() {
+    Duration failureWindowForUnseenServer() {
         return pollPeriod.multipliedBy(3);
     }
 }

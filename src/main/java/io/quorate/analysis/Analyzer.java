@@ -42,33 +42,33 @@ public final class Analyzer {
      * Diagnoses all servers, including downtimed and ignored ones. Servers with neither a code nor a warning are
      * omitted. The result is sorted with primaries first, then by number of replicas.
      *
-     * @param memory must already include this topology ({@link AnalysisMemory#after})
+     * @param memory must already include this topology ({@link AnalysisMemory#updatedWith})
      */
     public static List<Diagnosis> analyze(
             Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {
-        List<Diagnosis> found = new ArrayList<>();
+        List<Diagnosis> diagnoses = new ArrayList<>();
         for (Member member : topology.members()) {
             if (wasProbed(member.observation()) && !member.annotations().isInMaintenanceAt(now)) {
                 Facts facts = Facts.of(member, topology, settings, memory, now);
-                if (!settings.reducesEntries() || isOfInterest(facts)) {
-                    diagnose(facts).filter(Analyzer::hasFindings).ifPresent(found::add);
+                if (!settings.skipsHealthyLeafServers() || needsDiagnosis(facts)) {
+                    diagnose(facts).filter(Analyzer::hasFindings).ifPresent(diagnoses::add);
                 }
             }
         }
-        if (found.size() > 1) {
-            found.sort(order(topology.name()));
+        if (diagnoses.size() > 1) {
+            diagnoses.sort(diagnosisOrder(topology.name()));
         }
-        return found;
+        return diagnoses;
     }
 
     /** As {@link #analyze(Topology, AnalysisSettings, AnalysisMemory, Instant)}, with no memory of earlier probes. */
     public static List<Diagnosis> analyze(Topology topology, AnalysisSettings settings, Instant now) {
         return analyze(
-                topology, settings, AnalysisMemory.startingAt(Instant.EPOCH).after(topology), now);
+                topology, settings, AnalysisMemory.startingAt(Instant.EPOCH).updatedWith(topology), now);
     }
 
     /** Diagnoses one server, even if it is healthy or in maintenance. For commands that name a server. */
-    public static Diagnosis examine(
+    public static Diagnosis diagnoseServer(
             Member member, Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {
         Facts facts = Facts.of(member, topology, settings, memory, now);
         return diagnose(facts).orElseGet(() -> healthy(facts));
@@ -79,32 +79,32 @@ public final class Analyzer {
         return observation.lastChecked().isPresent();
     }
 
-    private static boolean isOfInterest(Facts facts) {
-        return !facts.isValid()
-                || facts.replicas().count() > 0
+    private static boolean needsDiagnosis(Facts facts) {
+        return !facts.isReachable()
+                || facts.replicaCounts().count() > 0
                 || facts.isFailingToConnect()
                 || facts.isOutOfConnections()
                 || facts.isWritableReplica()
-                || facts.awaitsSemiSyncAsReplica()
-                || facts.gap().isPresent()
-                || facts.isOneOfSeveralWriters()
-                || facts.stall().isPresent();
+                || facts.isApplierBlockedBySemiSync()
+                || facts.replicationGap().isPresent()
+                || facts.isOneOfSeveralWritablePrimaries()
+                || facts.stallEvidence().isPresent();
     }
 
     private static boolean hasFindings(Diagnosis diagnosis) {
         return diagnosis.code() != NO_PROBLEM || !diagnosis.warnings().isEmpty();
     }
 
-    private static Comparator<Diagnosis> order(String clusterName) {
+    private static Comparator<Diagnosis> diagnosisOrder(String clusterName) {
         return Comparator.<Diagnosis>comparingInt(d -> d.facts().isPrimary() ? 0 : 1)
                 .thenComparingInt(d -> d.key().toString().equals(clusterName) ? 0 : 1)
-                .thenComparingInt(d -> -d.facts().replicas().count())
+                .thenComparingInt(d -> -d.facts().replicaCounts().count())
                 .thenComparing(Diagnosis::key);
     }
 
     private static Optional<Diagnosis> diagnose(Facts facts) {
         Optional<Rule> rule = Rules.TABLE.firstMatch(facts);
-        Set<StructureWarning> warnings = StructureRules.matching(facts);
+        Set<StructureWarning> warnings = StructureRules.matchingWarnings(facts);
         if (rule.isEmpty() && warnings.isEmpty()) {
             return Optional.empty();
         }
@@ -113,11 +113,11 @@ public final class Analyzer {
 
     private static Diagnosis diagnosis(Rule rule, Set<StructureWarning> warnings, Facts facts) {
         DiagnosisCode code = rule.code();
-        Actionability verdict = ActionabilityRules.evaluate(code, facts);
+        Actionability actionability = ActionabilityRules.evaluate(code, facts);
         boolean isDowntimed = facts.member().isDowntimedAt(facts.now());
         boolean areReplicasDowntimed =
-                REPLICA_CODES.contains(code) && facts.replicas().areAllDowntimed();
-        boolean isIgnored = facts.settings().ignores(facts.key().host());
+                REPLICA_CODES.contains(code) && facts.replicaCounts().areAllDowntimed();
+        boolean isIgnored = facts.settings().ignoresHost(facts.key().host());
         boolean isSuppressed = isDowntimed || areReplicasDowntimed || isIgnored;
         return new Diagnosis(
                 code,
@@ -128,8 +128,8 @@ public final class Analyzer {
                 isDowntimed,
                 areReplicasDowntimed,
                 isIgnored,
-                verdict,
-                isSuppressed ? List.of() : EmergencyActions.of(code, facts, verdict));
+                actionability,
+                isSuppressed ? List.of() : EmergencyActions.of(code, facts, actionability));
     }
 
     private static Diagnosis warningsOnly(Set<StructureWarning> warnings, Facts facts) {
@@ -149,7 +149,7 @@ public final class Analyzer {
                 List.of(),
                 facts.member().isDowntimedAt(facts.now()),
                 false,
-                facts.settings().ignores(facts.key().host()),
+                facts.settings().ignoresHost(facts.key().host()),
                 Actionability.none("No failure"),
                 List.of());
     }
@@ -157,7 +157,7 @@ public final class Analyzer {
     private static List<Evidence> evidence(Facts facts) {
         List<Evidence> evidence = new ArrayList<>();
         evidence.add(probeEvidence(facts));
-        facts.stall().ifPresent(evidence::add);
+        facts.stallEvidence().ifPresent(evidence::add);
         facts.writeFailures().map(failures -> failures.evidence(facts.key())).ifPresent(evidence::add);
         facts.replicaReports().forEach(replicaReport -> evidence.add(replicaReport.evidence(facts.key())));
         return evidence;
@@ -166,7 +166,7 @@ public final class Analyzer {
     private static Evidence probeEvidence(Facts facts) {
         Observation observation = facts.member().observation();
         Instant at = observation.lastChecked().orElse(facts.now());
-        if (facts.isValid()) {
+        if (facts.isReachable()) {
             return new Evidence(facts.key(), observation.lastSeen().orElse(at), "is reachable");
         }
         String since = WallTime.text(facts.failingSince().orElse(at));

@@ -17,31 +17,32 @@ final class ClientRefusals {
 
     static final ClientRefusals NONE = new ClientRefusals(Map.of());
 
-    private final Map<InstanceKey, Instant> since;
+    private final Map<InstanceKey, Instant> refusingSince;
 
-    private ClientRefusals(Map<InstanceKey, Instant> since) {
-        this.since = since;
+    private ClientRefusals(Map<InstanceKey, Instant> refusingSince) {
+        this.refusingSince = refusingSince;
     }
 
     /** Adds the topology's observations. Returns this instance if nothing has changed. */
-    ClientRefusals after(Topology topology) {
+    ClientRefusals updatedWith(Topology topology) {
         Map<InstanceKey, Instant> next = new HashMap<>();
         for (Member member : topology.members()) {
-            boolean refuses =
-                    member.instance().map(i -> i.hindrances().refusesClients()).orElse(false);
-            if (refuses) {
+            boolean refusesClients =
+                    member.instance().map(i -> i.impairments().refusesClients()).orElse(false);
+            if (refusesClients) {
                 member.observation()
                         .lastSeen()
-                        .ifPresent(at -> next.put(member.key(), since.getOrDefault(member.key(), at)));
+                        .ifPresent(at -> next.put(member.key(), refusingSince.getOrDefault(member.key(), at)));
             }
         }
-        return next.equals(since) ? this : new ClientRefusals(Map.copyOf(next));
+        return next.equals(refusingSince) ? this : new ClientRefusals(Map.copyOf(next));
     }
 
     /** The time from the first to the latest consecutive probe that showed refusals; zero if the latest showed none. */
-    Duration duration(Member member) {
-        Optional<Instant> first = Optional.ofNullable(since.get(member.key()));
-        return first.flatMap(from -> member.observation().lastSeen().map(to -> Duration.between(from, to)))
+    Duration refusalDuration(Member member) {
+        Optional<Instant> firstRefusalAt = Optional.ofNullable(refusingSince.get(member.key()));
+        return firstRefusalAt
+                .flatMap(from -> member.observation().lastSeen().map(to -> Duration.between(from, to)))
                 .orElse(Duration.ZERO);
     }
 }

@@ -16,12 +16,12 @@ import java.util.List;
  *     ({@code FailureConfirmationSeconds})
  * @param replicas replicas that must have lost their connection to the server, capped at the number of reachable
  *     replicas; at least 1 ({@code FailureConfirmationReplicas})
- * @param stall how long a primary that may still acknowledge commits must be unresponsive
+ * @param stallTimeout how long a primary that may still acknowledge commits must be unresponsive
  *     ({@code PrimaryStallSeconds}); see {@link StallPolicy}
  */
-public record Confirmation(int attempts, Duration window, int replicas, Duration stall) {
+public record Confirmation(int attempts, Duration window, int replicas, Duration stallTimeout) {
 
-    private static final Duration DEFAULT_STALL = Duration.ofSeconds(8);
+    private static final Duration DEFAULT_STALL_TIMEOUT = Duration.ofSeconds(8);
 
     /**
      * The lowest allowed values for attempts, duration and replicas, with the default of {@code PrimaryStallSeconds}.
@@ -33,21 +33,21 @@ public record Confirmation(int attempts, Duration window, int replicas, Duration
 
     /** Uses the default of {@code PrimaryStallSeconds}. */
     public Confirmation(int attempts, Duration window, int replicas) {
-        this(attempts, window, replicas, DEFAULT_STALL);
+        this(attempts, window, replicas, DEFAULT_STALL_TIMEOUT);
     }
 
     public Confirmation {
-        if (stall.isNegative()) {
-            throw new IllegalArgumentException("PrimaryStallSeconds must be 0 or more, not " + stall);
+        if (stallTimeout.isNegative()) {
+            throw new IllegalArgumentException("PrimaryStallSeconds must be 0 or more, not " + stallTimeout);
         }
         if (attempts < 1 || replicas < 1 || window.isNegative()) {
             throw new IllegalArgumentException("failure confirmation requires at least 1 attempt, at least 1 replica"
-            + " and a non-negative window; got attempts=" + attempts + ", replicas=" + replicas + ", window="
-            + window);
+                    + " and a non-negative window; got attempts=" + attempts + ", replicas=" + replicas + ", window="
+                    + window);
         }
     }
 
-    public Confirmation withStall(Duration value) {
+    public Confirmation withStallTimeout(Duration value) {
         return new Confirmation(attempts, window, replicas, value);
     }
 

@@ -10,18 +10,19 @@ import java.util.Optional;
  * next retry, by default a minute later. MariaDB reports no time for the error, and MySQL reports it only by the
  * replica's own clock.
  *
- * @param after the start of the last probe without the error; empty if the first probe already showed it
- * @param seenAt the start of the first probe that showed the error
+ * @param lastProbeWithoutError the start of the last probe without the error; empty if the first probe already showed it
+ * @param firstSeenAt the start of the first probe that showed the error
  */
-record ConnectionError(ReplicationError error, Optional<Instant> after, Instant seenAt) {
+record ConnectionError(ReplicationError error, Optional<Instant> lastProbeWithoutError, Instant firstSeenAt) {
 
-    static Optional<ConnectionError> of(ReplicationChannel channel, Optional<Instant> after, Instant seenAt) {
+    static Optional<ConnectionError> of(
+            ReplicationChannel channel, Optional<Instant> lastProbeWithoutError, Instant firstSeenAt) {
         return !channel.ioThread().isRunning() && channel.ioError().isLostConnection()
-                ? Optional.of(new ConnectionError(channel.ioError(), after, seenAt))
+                ? Optional.of(new ConnectionError(channel.ioError(), lastProbeWithoutError, firstSeenAt))
                 : Optional.empty();
     }
 
     boolean isKnownToBeAfter(Instant moment) {
-        return after.filter(at -> !at.isBefore(moment)).isPresent();
+        return lastProbeWithoutError.filter(at -> !at.isBefore(moment)).isPresent();
     }
 }

@@ -20,7 +20,7 @@ import java.util.Set;
  * @param isIgnored whether the host matches {@code RecoveryIgnoreHostnameFilters}; such a server is neither recovered
  *     nor shown by the v1 API
  * @param actionability the justified action, without regard to downtimes and filters
- * @param emergencies actions that would collect missing evidence; empty for a downtimed or ignored server
+ * @param emergencyActions actions that would collect missing evidence; empty for a downtimed or ignored server
  */
 public record Diagnosis(
         DiagnosisCode code,
@@ -32,12 +32,12 @@ public record Diagnosis(
         boolean areReplicasDowntimed,
         boolean isIgnored,
         Actionability actionability,
-        List<EmergencyAction> emergencies) {
+        List<EmergencyAction> emergencyActions) {
 
     public Diagnosis {
         warnings = warnings.isEmpty() ? Set.of() : EnumSet.copyOf(warnings);
         evidence = List.copyOf(evidence);
-        emergencies = List.copyOf(emergencies);
+        emergencyActions = List.copyOf(emergencyActions);
     }
 
     public InstanceKey key() {
@@ -45,18 +45,18 @@ public record Diagnosis(
     }
 
     /** Whether a downtime suppresses automatic recovery. An operator's command still runs. */
-    public boolean isSkippable() {
+    public boolean isSuppressedByDowntime() {
         return isDowntimed || areReplicasDowntimed;
     }
 
     /** Whether this diagnosis allows an automatic recovery. */
     public boolean isActionable() {
-        return actionability.kind() == Actionability.Kind.ACTIONABLE && !isSkippable() && !isIgnored;
+        return actionability.kind() == Actionability.Kind.ACTIONABLE && !isSuppressedByDowntime() && !isIgnored;
     }
 
     /** Whether the failure should be recorded as detected, with or without a recovery. */
     public boolean isDetected() {
-        return actionability.kind() != Actionability.Kind.NONE && !isSkippable() && !isIgnored;
+        return actionability.kind() != Actionability.Kind.NONE && !isSuppressedByDowntime() && !isIgnored;
     }
 
     /**
@@ -65,16 +65,16 @@ public record Diagnosis(
      * @param commandHint the operator's command; empty if the analysis found the failure
      */
     public FailureSummary summary(String clusterName, String clusterAlias, String clusterDomain, String commandHint) {
-        List<String> sentences = new ArrayList<>();
-        evidence.forEach(e -> sentences.add(e.toString()));
+        List<String> evidenceLines = new ArrayList<>();
+        evidence.forEach(e -> evidenceLines.add(e.toString()));
         if (actionability.kind() == Actionability.Kind.ACTIONABLE) {
-            sentences.add(actionability.reason());
+            evidenceLines.add(actionability.reason());
         }
         return new FailureSummary(
                 key(),
                 code.apiName(),
                 description,
-                sentences,
+                evidenceLines,
                 clusterName,
                 clusterAlias,
                 clusterDomain,

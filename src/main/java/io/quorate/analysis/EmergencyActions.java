@@ -25,7 +25,7 @@ final class EmergencyActions {
 
     private EmergencyActions() {}
 
-    static List<EmergencyAction> of(DiagnosisCode code, Facts facts, Actionability verdict) {
+    static List<EmergencyAction> of(DiagnosisCode code, Facts facts, Actionability actionability) {
         return switch (code) {
             case UNREACHABLE_PRIMARY,
                     UNREACHABLE_PRIMARY_WITH_LAGGING_REPLICAS,
@@ -40,11 +40,13 @@ final class EmergencyActions {
             case FIRST_TIER_REPLICA_FAILING_TO_CONNECT_TO_PRIMARY ->
                 facts.source()
                         .filter(InstanceKey::isValid)
-                        .map(source -> List.of(probeSource(source, NORMAL_INTERVAL, "a replica cannot connect to the primary")))
+                        .map(source -> List.of(
+                                probeSource(source, NORMAL_INTERVAL, "a replica cannot connect to the primary")))
                         .orElse(List.of());
-            case STUCK_REPLICA -> facts.receivesNothing() ? List.of(reconnect(facts)) : List.of();
+            case STUCK_REPLICA -> facts.isIoThreadStuck() ? List.of(reconnectStuckReplica(facts)) : List.of();
             default ->
-                code.handling() == Handling.RECOVER_IF_CONFIRMED && verdict.kind() != Actionability.Kind.ACTIONABLE
+                code.handling() == Handling.RECOVER_IF_CONFIRMED
+                                && actionability.kind() != Actionability.Kind.ACTIONABLE
                         ? probeAndReconnect(facts)
                         : List.of();
         };
@@ -54,7 +56,7 @@ final class EmergencyActions {
      * Requests a restart of the I/O thread of a stuck replica. The cluster's policy decides whether the restart is
      * carried out.
      */
-    private static EmergencyAction reconnect(Facts facts) {
+    private static EmergencyAction reconnectStuckReplica(Facts facts) {
         return new EmergencyAction(
                 EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS,
                 List.of(facts.key()),
@@ -64,7 +66,8 @@ final class EmergencyActions {
     }
 
     private static List<EmergencyAction> probeSourceAndReplicas(Facts facts) {
-        Duration interval = facts.failingFor().compareTo(FAST_PROBING_PERIOD) < 0 ? FAST_INTERVAL : NORMAL_INTERVAL;
+        Duration interval =
+                facts.failureDuration().compareTo(FAST_PROBING_PERIOD) < 0 ? FAST_INTERVAL : NORMAL_INTERVAL;
         List<EmergencyAction> actions = new ArrayList<>(3);
         actions.add(probeSource(facts.key(), interval, "to check whether the source is still unreachable"));
         actions.add(new EmergencyAction(
@@ -83,13 +86,13 @@ final class EmergencyActions {
     private static List<EmergencyAction> probeAndReconnect(Facts facts) {
         List<EmergencyAction> actions = probeSourceAndReplicas(facts);
         if (facts.failureTiming()
-                .filter(timing -> !facts.now().isBefore(timing.reconnectFrom()))
+                .filter(timing -> !facts.now().isBefore(timing.earliestReconnectTime()))
                 .isEmpty()) {
             return actions;
         }
-        retryUnconfirmedErrors(facts).ifPresent(actions::add);
+        reconnectReplicasWithUnconfirmedErrors(facts).ifPresent(actions::add);
         List<InstanceKey> targets = facts.replicaReports().stream()
-                .filter(ReplicaReport::canBeAskedToReconnect)
+                .filter(ReplicaReport::canForceReconnect)
                 .map(ReplicaReport::key)
                 .toList();
         if (appearsHung(facts) && !targets.isEmpty()) {
@@ -108,7 +111,7 @@ final class EmergencyActions {
      * error cannot confirm the failure, and the replica's own next attempt may be a minute away, or never come if the
      * I/O thread has given up.
      */
-    private static Optional<EmergencyAction> retryUnconfirmedErrors(Facts facts) {
+    private static Optional<EmergencyAction> reconnectReplicasWithUnconfirmedErrors(Facts facts) {
         boolean isRefused = facts.failure()
                 .filter(f -> f.kind() == ProbeFailure.Kind.REFUSED)
                 .isPresent();
@@ -117,11 +120,12 @@ final class EmergencyActions {
                         || (isRefused
                                 && facts.replicaReports().stream()
                                         .map(ReplicaReport::replicaEvidence)
-                                        .noneMatch(t -> t.contradictsFailure() || t.isUndecided())));
+                                        .noneMatch(
+                                                evidence -> evidence.contradictsFailure() || evidence.isUndecided())));
         List<InstanceKey> targets = facts.replicaReports().stream()
-                .filter(w -> w.replicaEvidence() == ReplicaEvidence.UNCONFIRMED_ERROR
-                        || w.replicaEvidence() == ReplicaEvidence.GAVE_UP)
-                .filter(w -> ReplicaReport.canRetryNow(w.replica()))
+                .filter(report -> report.replicaEvidence() == ReplicaEvidence.UNCONFIRMED_ERROR
+                        || report.replicaEvidence() == ReplicaEvidence.RETRIES_EXHAUSTED)
+                .filter(report -> ReplicaReport.canRetryNow(report.replica()))
                 .map(ReplicaReport::key)
                 .toList();
         return isNeeded && !targets.isEmpty()
@@ -129,7 +133,7 @@ final class EmergencyActions {
                         EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS,
                         targets,
                         facts.key(),
-                        clamp(NORMAL_INTERVAL, facts.failingFor().dividedBy(2), MAX_RESTART_INTERVAL),
+                        clamp(NORMAL_INTERVAL, facts.failureDuration().dividedBy(2), MAX_RESTART_INTERVAL),
                         facts.key() + " is unreachable, and the replica's connection error may predate the failure"))
                 : Optional.empty();
     }
@@ -140,8 +144,8 @@ final class EmergencyActions {
                 facts.failure().map(f -> f.kind() == ProbeFailure.Kind.TIMEOUT).orElse(false);
         return hasTimedOut
                 && facts.failedAttempts() >= CONFIRMING_ATTEMPTS
-                && facts.failingFor().compareTo(facts.settings().hungAfter()) >= 0
-                && facts.count(ReplicaEvidence.RECEIVING) == 0;
+                && facts.failureDuration().compareTo(facts.settings().hungAfter()) >= 0
+                && facts.countReplicasWith(ReplicaEvidence.RECEIVING) == 0;
     }
 
     /**
@@ -151,10 +155,10 @@ final class EmergencyActions {
      * failure.
      */
     private static Duration restartInterval(Facts facts) {
-        Duration failing = facts.failingFor();
-        return failing.compareTo(MIN_RESTART_INTERVAL) < 0
-                ? clamp(NEW_FAILURE_RESTART_INTERVAL, failing, MIN_RESTART_INTERVAL)
-                : clamp(MIN_RESTART_INTERVAL, failing.dividedBy(2), MAX_RESTART_INTERVAL);
+        Duration failureDuration = facts.failureDuration();
+        return failureDuration.compareTo(MIN_RESTART_INTERVAL) < 0
+                ? clamp(NEW_FAILURE_RESTART_INTERVAL, failureDuration, MIN_RESTART_INTERVAL)
+                : clamp(MIN_RESTART_INTERVAL, failureDuration.dividedBy(2), MAX_RESTART_INTERVAL);
     }
 
     private static Duration clamp(Duration min, Duration value, Duration max) {

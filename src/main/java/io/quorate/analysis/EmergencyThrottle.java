@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how often emergency actions run on a server. Immutable: the caller keeps {@link Answer#next}. Probes and I/O
+ * Limits how often emergency actions run on a server. Immutable: the caller keeps {@link Decision#updatedThrottle}. Probes and I/O
  * thread restarts are limited separately. Probing a server as a source and probing it as a replica share one limit.
  */
 public final class EmergencyThrottle {
@@ -25,56 +25,56 @@ public final class EmergencyThrottle {
     /**
      * Identifies an action on one server.
      *
-     * @param restartedFor for a restart of the I/O thread, the source whose state is in doubt; empty for a probe. The
+     * @param suspectSource for a restart of the I/O thread, the source whose state is in doubt; empty for a probe. The
      *     source is part of the key so that, after a failover, a restart made for the old source does not throttle a
      *     restart for the new source
      */
-    private record ActionKey(InstanceKey key, Optional<InstanceKey> restartedFor) {}
+    private record ActionKey(InstanceKey key, Optional<InstanceKey> suspectSource) {}
 
     /**
      * The decision for one server.
      *
-     * @param next the throttle to use from now on
+     * @param updatedThrottle the throttle to use from now on
      */
-    public record Answer(boolean isAllowed, EmergencyThrottle next) {}
+    public record Decision(boolean isAllowed, EmergencyThrottle updatedThrottle) {}
 
     /**
      * The decision for all targets of an action.
      *
      * @param targets the servers on which the action may run now; may be empty
-     * @param next the throttle to use from now on
+     * @param updatedThrottle the throttle to use from now on
      */
-    public record Selection(List<InstanceKey> targets, EmergencyThrottle next) {}
+    public record Selection(List<InstanceKey> targets, EmergencyThrottle updatedThrottle) {}
 
     private EmergencyThrottle(Map<ActionKey, Instant> lastRunAt) {
         this.lastRunAt = lastRunAt;
     }
 
     /** Decides whether the action may run on the server now, and if so records it as run. */
-    public Answer allow(InstanceKey key, EmergencyAction action, Instant now) {
+    public Decision tryAcquire(InstanceKey key, EmergencyAction action, Instant now) {
         Selection selection = select(List.of(key), action, now);
-        return new Answer(!selection.targets().isEmpty(), selection.next());
+        return new Decision(!selection.targets().isEmpty(), selection.updatedThrottle());
     }
 
     /** Selects the targets on which the action may run now, and records it as run on them. */
-    public Selection allow(EmergencyAction action, Instant now) {
+    public Selection tryAcquire(EmergencyAction action, Instant now) {
         return select(action.targets(), action, now);
     }
 
     private Selection select(List<InstanceKey> keys, EmergencyAction action, Instant now) {
-        Optional<InstanceKey> restartedFor = action.kind() == EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS
+        Optional<InstanceKey> suspectSource = action.kind() == EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS
                 ? Optional.of(action.source())
                 : Optional.empty();
-        List<InstanceKey> allowed = keys.stream()
-                .filter(key -> isDue(lastRunAt.get(new ActionKey(key, restartedFor)), action.minInterval(), now))
+        List<InstanceKey> allowedTargets = keys.stream()
+                .filter(key -> isDue(lastRunAt.get(new ActionKey(key, suspectSource)), action.minInterval(), now))
                 .toList();
-        if (allowed.isEmpty()) {
-            return new Selection(allowed, this);
+        if (allowedTargets.isEmpty()) {
+            return new Selection(allowedTargets, this);
         }
-        Map<ActionKey, Instant> next = new HashMap<>(lastRunAt);
-        next.values().removeIf(at -> at.plus(MAX_INTERVAL).isBefore(now));
-        allowed.forEach(key -> next.put(new ActionKey(key, restartedFor), now));
-        return new Selection(allowed, new EmergencyThrottle(next));
+        Map<ActionKey, Instant> updatedRunTimes = new HashMap<>(lastRunAt);
+        updatedRunTimes.values().removeIf(at -> at.plus(MAX_INTERVAL).isBefore(now));
+        allowedTargets.forEach(key -> updatedRunTimes.put(new ActionKey(key, suspectSource), now));
+        return new Selection(allowedTargets, new EmergencyThrottle(updatedRunTimes));
     }
 
     private static boolean isDue(@Nullable Instant lastRun, Duration minInterval, Instant now) {

@@ -30,7 +30,7 @@ import java.util.Optional;
  */
 public final class Facts {
 
-    private static final int CONFIRMING_WRITES = 2;
+    private static final int MIN_FAILED_WRITE_PROBES = 2;
 
     private final Member member;
     private final List<Member> replicaMembers;
@@ -38,11 +38,11 @@ public final class Facts {
     private final AnalysisMemory memory;
     private final Instant now;
     private final boolean isHung;
-    private final Optional<ReplicationGap> gap;
-    private final ReplicaCounts replicas;
+    private final Optional<ReplicationGap> replicationGap;
+    private final ReplicaCounts replicaCounts;
     private final boolean isPrimary;
-    private final boolean isFrozen;
-    private final Optional<SourceFailure> timing;
+    private final boolean isBinlogFrozen;
+    private final Optional<SourceFailure> failureTiming;
     private final List<ReplicaReport> replicaReports;
 
     private Facts(Member member, Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {
@@ -52,12 +52,13 @@ public final class Facts {
         this.memory = memory;
         this.now = now;
         this.isHung = isHung(member.observation());
-        this.gap = hasDiverged() ? Optional.of(ReplicationGap.diverged()) : ReplicationGaps.of(member, topology);
-        this.replicas =
+        this.replicationGap =
+                hasDiverged() ? Optional.of(ReplicationGap.diverged()) : ReplicationGaps.of(member, topology);
+        this.replicaCounts =
                 ReplicaCounts.of(member.key(), replicaMembers, this::isReplicaReachable, settings.reasonableLag(), now);
         this.isPrimary = hasNoSource() && (groupName().isEmpty() || isGroupPrimary());
-        this.isFrozen = memory.frozen().isFrozenFor(member, settings.lockedSemiSyncAfter());
-        this.timing = failingSince()
+        this.isBinlogFrozen = memory.frozenCoordinates().isFrozenFor(member, settings.lockedSemiSyncAfter());
+        this.failureTiming = failingSince()
                 .map(since -> new SourceFailure(
                         member.observation(), since, replicaMembers, stallPolicy(topology), settings, memory));
         this.replicaReports = isHealthy() ? List.of() : collectReplicaReports();
@@ -76,17 +77,17 @@ public final class Facts {
 
     /** The timing of the server's current failure; empty while the server is reachable. */
     Optional<SourceFailure> failureTiming() {
-        return timing;
+        return failureTiming;
     }
 
     private boolean isHealthy() {
-        return isValid() && replicas.replicating() == replicas.count();
+        return isReachable() && replicaCounts.replicating() == replicaCounts.count();
     }
 
     private List<ReplicaReport> collectReplicaReports() {
         return replicaMembers.stream()
                 .filter(this::isDirectReplica)
-                .map(replica -> ReplicaReport.of(replica, isReplicaReachable(replica), timing, settings, memory))
+                .map(replica -> ReplicaReport.of(replica, isReplicaReachable(replica), failureTiming, settings, memory))
                 .toList();
     }
 
@@ -109,7 +110,7 @@ public final class Facts {
                 && observation
                         .lastSeen()
                         .map(at -> at.plus(settings.pollPeriod())
-                                .plus(settings.reasonableCheck())
+                                .plus(settings.maxProbeDuration())
                                 .isBefore(now))
                         .orElse(false);
     }
@@ -117,8 +118,9 @@ public final class Facts {
     private boolean isProbeOverdue(Observation observation) {
         return observation
                 .lastAttempted()
-                .filter(began -> observation.lastChecked().map(began::isAfter).orElse(true))
-                .map(began -> began.plus(settings.reasonableCheck()).isBefore(now))
+                .filter(probeStart ->
+                        observation.lastChecked().map(probeStart::isAfter).orElse(true))
+                .map(probeStart -> probeStart.plus(settings.maxProbeDuration()).isBefore(now))
                 .orElse(false);
     }
 
@@ -127,11 +129,11 @@ public final class Facts {
      * the replica unreachable, because a recovery cannot wait for that probe.
      */
     private boolean isReplicaReachable(Member replica) {
-        return replica.isLastCheckValid() && (isValid() || !isProbeOverdue(replica.observation()));
+        return replica.isLastCheckValid() && (isReachable() || !isProbeOverdue(replica.observation()));
     }
 
     /** Whether the latest probe or ping succeeded, and no probe is hung. */
-    public boolean isValid() {
+    public boolean isReachable() {
         return member.isLastCheckValid() && !isHung;
     }
 
@@ -161,7 +163,7 @@ public final class Facts {
     }
 
     /** How long the server has been unreachable; zero while the server is reachable. */
-    public Duration failingFor() {
+    public Duration failureDuration() {
         return failingSince().map(since -> Duration.between(since, now)).orElse(Duration.ZERO);
     }
 
@@ -209,7 +211,7 @@ public final class Facts {
 
     /** Whether the server and one of its replicas replicate from each other. */
     public boolean isCoPrimary() {
-        return member.isCoPrimary() || replicas.hasCoPrimary();
+        return member.isCoPrimary() || replicaCounts.hasCoPrimary();
     }
 
     /**
@@ -244,16 +246,21 @@ public final class Facts {
      * Replication members, for which that is normal.
      */
     public boolean isWritableReplica() {
-        return isValid() && !hasNoSource() && !isReadOnly() && !isCoPrimary() && !isGroupMember() && !isBinlogServer();
+        return isReachable()
+                && !hasNoSource()
+                && !isReadOnly()
+                && !isCoPrimary()
+                && !isGroupMember()
+                && !isBinlogServer();
     }
 
     /** The cluster's other writable primaries and co-primaries. */
-    public List<InstanceKey> otherWriters() {
-        return memory.sources().writablePrimaries().otherThan(key());
+    public List<InstanceKey> otherWritablePrimaries() {
+        return memory.sourceHistory().writablePrimaries().otherThan(key());
     }
 
-    boolean isOneOfSeveralWriters() {
-        return isValid() && memory.sources().writablePrimaries().isOneOfSeveral(key());
+    boolean isOneOfSeveralWritablePrimaries() {
+        return isReachable() && memory.sourceHistory().writablePrimaries().isOneOfSeveral(key());
     }
 
     /**
@@ -261,12 +268,13 @@ public final class Facts {
      * that its replicas received from that address earlier.
      */
     boolean hasChangedIdentity() {
-        return isValid() && memory.sources().identities().changed().contains(key());
+        return isReachable()
+                && memory.sourceHistory().identities().changedPrimaries().contains(key());
     }
 
     /** Transactions that the server lacks and will not get by replicating. */
-    Optional<ReplicationGap> gap() {
-        return isValid() && !isPrimary ? gap : Optional.empty();
+    Optional<ReplicationGap> replicationGap() {
+        return isReachable() && !isPrimary ? replicationGap : Optional.empty();
     }
 
     /**
@@ -274,7 +282,7 @@ public final class Facts {
      * other transactions. False once a tag on the replica records the divergence.
      */
     public boolean hasDiverged() {
-        return memory.sources().lostTransactionTracker().hasDiverged(key());
+        return memory.sourceHistory().lostTransactionTracker().hasDiverged(key());
     }
 
     /**
@@ -282,7 +290,7 @@ public final class Facts {
      * received those new transactions.
      */
     public Optional<GtidSet> reusedGtids() {
-        return memory.sources().lostTransactionTracker().reusedBy(key());
+        return memory.sourceHistory().lostTransactionTracker().gtidsReusedBy(key());
     }
 
     public int depth() {
@@ -295,17 +303,17 @@ public final class Facts {
 
     /** Whether commits wait for more acknowledgements than the connected replicas can give. */
     public boolean isShortOfSemiSyncReplicas() {
-        return semiSync().isShortOfReplicas();
+        return semiSync().hasTooFewReplicas();
     }
 
     /** Whether two consecutive probes showed waiting commits at the same binlog coordinates. */
     public boolean areCommitsBlocked() {
-        return memory.frozen().isFrozenFor(member, Duration.ZERO);
+        return memory.frozenCoordinates().isFrozenFor(member, Duration.ZERO);
     }
 
     /** Whether commits have waited at the same binlog coordinates for longer than {@code lockedSemiSyncAfter}. */
     public boolean isBinlogFrozen() {
-        return isFrozen;
+        return isBinlogFrozen;
     }
 
     /**
@@ -317,7 +325,9 @@ public final class Facts {
 
     /** Whether at least two consecutive write probes failed. */
     public boolean isUnableToWrite() {
-        return writeFailures().filter(f -> f.attempts() >= CONFIRMING_WRITES).isPresent();
+        return writeFailures()
+                .filter(f -> f.attempts() >= MIN_FAILED_WRITE_PROBES)
+                .isPresent();
     }
 
     /**
@@ -325,8 +335,8 @@ public final class Facts {
      * with "too many connections", admitted the probe only as an administrator, or reports that it has refused clients.
      */
     public boolean isOutOfConnections() {
-        return isValid()
-                ? hindrances().refusesClients()
+        return isReachable()
+                ? impairments().refusesClients()
                 : failure()
                         .map(ProbeFailure::kind)
                         .filter(kind -> kind == ProbeFailure.Kind.TOO_MANY_CONNECTIONS)
@@ -334,28 +344,28 @@ public final class Facts {
     }
 
     /** How long the server has refused clients because of too many connections. */
-    Duration refusingFor() {
-        return memory.refusingFor(member);
+    Duration clientRefusalDuration() {
+        return memory.clientRefusalDuration(member);
     }
 
-    private ServerImpairments hindrances() {
-        return member.instance().map(Instance::hindrances).orElse(ServerImpairments.NONE);
+    private ServerImpairments impairments() {
+        return member.instance().map(Instance::impairments).orElse(ServerImpairments.NONE);
     }
 
     /** Describes each setting of a primary (semi-sync, event scheduler) that the server has lost in a restart. */
     List<String> missingPrimarySettings() {
-        return PrimaryRole.toRestore(member)
-                .flatMap(role -> member.instance().map(role::missingFrom))
+        return PrimaryRole.pendingRestore(member)
+                .flatMap(role -> member.instance().map(role::describeMissingSettings))
                 .orElse(List.of());
     }
 
-    boolean awaitsSemiSyncAsReplica() {
-        return isValid()
+    boolean isApplierBlockedBySemiSync() {
+        return isReachable()
                 && member.instance().filter(SemiSyncWait::blocksApplier).isPresent();
     }
 
     /** Whether a replication thread is stopped and neither thread has an error, as after {@code STOP REPLICA}. */
-    boolean isPaused() {
+    boolean isReplicationStoppedManually() {
         return channelOf(member)
                 .filter(c -> c.ioThread() == ThreadState.STOPPED || c.sqlThread() == ThreadState.STOPPED)
                 .filter(c -> !c.ioError().isPresent() && !c.sqlError().isPresent())
@@ -363,16 +373,16 @@ public final class Facts {
     }
 
     /** Evidence that the server is a replica with pending work that makes no progress. */
-    Optional<Evidence> stall() {
+    Optional<Evidence> stallEvidence() {
         Duration duration = settings.stuckAfter();
-        return isValid() && !duration.isZero() ? memory.stall(member, duration) : Optional.empty();
+        return isReachable() && !duration.isZero() ? memory.stallEvidence(member, duration) : Optional.empty();
     }
 
     /**
      * Whether a stuck replica has applied everything that it received, which means that the I/O thread is stuck and not
      * the SQL thread.
      */
-    boolean receivesNothing() {
+    boolean isIoThreadStuck() {
         return member.instance()
                 .flatMap(Instance::channel)
                 .filter(channel -> channel.isReplicating() && channel.isSqlThreadUpToDate())
@@ -390,7 +400,10 @@ public final class Facts {
 
     /** Whether the replicas can be regrouped: by Oracle GTID, MariaDB GTID, binlog servers or Pseudo-GTID. */
     public boolean canRegroupReplicas() {
-        return replicas.allOracleGtid() || replicas.allMariaDbGtid() || replicas.allBinlogServers() || usesPseudoGtid();
+        return replicaCounts.allOracleGtid()
+                || replicaCounts.allMariaDbGtid()
+                || replicaCounts.allBinlogServers()
+                || usesPseudoGtid();
     }
 
     public BinlogCoordinates binlogCoordinates() {
@@ -412,8 +425,8 @@ public final class Facts {
         return channelOf(member).map(ReplicationChannel::source);
     }
 
-    public ReplicaCounts replicas() {
-        return replicas;
+    public ReplicaCounts replicaCounts() {
+        return replicaCounts;
     }
 
     /** The keys of the direct replicas. */
@@ -430,12 +443,12 @@ public final class Facts {
     }
 
     /** The number of direct replicas that report the given evidence. */
-    public int count(ReplicaEvidence replicaEvidence) {
-        int found = 0;
+    public int countReplicasWith(ReplicaEvidence replicaEvidence) {
+        int matchingReplicas = 0;
         for (ReplicaReport replicaReport : replicaReports) {
-            found += replicaReport.replicaEvidence() == replicaEvidence ? 1 : 0;
+            matchingReplicas += replicaReport.replicaEvidence() == replicaEvidence ? 1 : 0;
         }
-        return found;
+        return matchingReplicas;
     }
 
     /**
@@ -443,12 +456,12 @@ public final class Facts {
      * reports, which are not collected for a healthy server.
      */
     public int reachableReplicaCount() {
-        return replicaReports.size() - count(ReplicaEvidence.UNREACHABLE);
+        return replicaReports.size() - countReplicasWith(ReplicaEvidence.UNREACHABLE);
     }
 
     /** The number of replicas that confirm the server's failure. */
     public int confirmingReplicaCount() {
-        return count(ReplicaEvidence.LOST_CONNECTION) + count(ReplicaEvidence.CANNOT_CONNECT);
+        return countReplicasWith(ReplicaEvidence.LOST_CONNECTION) + countReplicasWith(ReplicaEvidence.CANNOT_CONNECT);
     }
 
     AnalysisSettings settings() {

@@ -8,9 +8,10 @@ import java.time.Instant;
  * A connection attempt that this node forced by restarting a replica's I/O thread. The time of this attempt is known,
  * whereas an error in the replica's status may be of any age.
  *
- * @param ended when the attempt ended; equal to {@code began} while the attempt is pending
+ * @param endedAt when the attempt ended; equal to {@code began} while the attempt is pending
  */
-public record ForcedReconnect(InstanceKey replica, InstanceKey source, Instant began, Instant ended, Result result) {
+public record ForcedReconnect(
+        InstanceKey replica, InstanceKey source, Instant startedAt, Instant endedAt, Result result) {
 
     /** The tag of a replica whose I/O thread a reconnect may have stopped. */
     public static final String TAG = "forced-reconnect";
@@ -28,22 +29,22 @@ public record ForcedReconnect(InstanceKey replica, InstanceKey source, Instant b
         return new ForcedReconnect(replica, source, now, now, Result.PENDING);
     }
 
-    public ForcedReconnect end(Result outcome, Instant now) {
-        return new ForcedReconnect(replica, source, began, now, outcome);
+    public ForcedReconnect withResult(Result outcome, Instant now) {
+        return new ForcedReconnect(replica, source, startedAt, now, outcome);
     }
 
     /**
      * Derives the result of the attempt from the state of the replication channel afterwards.
      *
-     * @param isSourceNameGone whether this node also fails to resolve the source's host name; only then does the
+     * @param isSourceUnresolvable whether this node also fails to resolve the source's host name; only then does the
      *     replica's "unknown host" error count as a failure of the source
      */
-    public static Result resultOf(ReplicationChannel channel, boolean isSourceNameGone) {
+    public static Result resultOf(ReplicationChannel channel, boolean isSourceUnresolvable) {
         IoState state = IoState.of(channel);
         if (state == IoState.RUNNING) {
             return Result.CONNECTED;
         }
-        return state == IoState.LOST_CONNECTION || (isSourceNameGone && IoState.isUnknownHost(channel.ioError()))
+        return state == IoState.LOST_CONNECTION || (isSourceUnresolvable && IoState.isUnknownHost(channel.ioError()))
                 ? Result.FAILED
                 : Result.INCONCLUSIVE;
     }

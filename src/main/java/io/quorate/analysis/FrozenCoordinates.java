@@ -22,53 +22,53 @@ public final class FrozenCoordinates {
 
     public static final FrozenCoordinates NONE = new FrozenCoordinates(Map.of());
 
-    private final Map<InstanceKey, Wait> waits;
+    private final Map<InstanceKey, CommitWait> waits;
 
-    private record Wait(BinlogCoordinates coordinates, Instant since) {}
+    private record CommitWait(BinlogCoordinates coordinates, Instant since) {}
 
-    private FrozenCoordinates(Map<InstanceKey, Wait> waits) {
+    private FrozenCoordinates(Map<InstanceKey, CommitWait> waits) {
         this.waits = waits;
     }
 
     /** Adds the topology's observations. Returns this instance if nothing has changed. */
-    public FrozenCoordinates after(Topology topology) {
-        Map<InstanceKey, Wait> next = null;
+    public FrozenCoordinates updatedWith(Topology topology) {
+        Map<InstanceKey, CommitWait> updatedWaits = null;
         for (Member member : topology.members()) {
-            Optional<Wait> current = currentWait(member);
+            Optional<CommitWait> current = currentWait(member);
             if (current.isPresent()) {
-                next = next == null ? new HashMap<>() : next;
-                next.put(member.key(), current.get());
+                updatedWaits = updatedWaits == null ? new HashMap<>() : updatedWaits;
+                updatedWaits.put(member.key(), current.get());
             }
         }
-        if (next == null) {
+        if (updatedWaits == null) {
             return waits.isEmpty() ? this : NONE;
         }
-        return next.equals(waits) ? this : new FrozenCoordinates(next);
+        return updatedWaits.equals(waits) ? this : new FrozenCoordinates(updatedWaits);
     }
 
-    private Optional<Wait> currentWait(Member member) {
+    private Optional<CommitWait> currentWait(Member member) {
         if (member.instance().isEmpty()
                 || member.observation().lastSeen().isEmpty()
-                || !member.instance().get().semiSync().keepsCommitsWaiting()) {
+                || !member.instance().get().semiSync().isBlockingCommits()) {
             return Optional.empty();
         }
-        BinlogCoordinates at = member.instance().get().binaryLog().coordinates();
-        Wait known = waits.get(member.key());
-        if (known != null && known.coordinates().equals(at)) {
-            return Optional.of(known);
+        BinlogCoordinates coordinates = member.instance().get().binaryLog().coordinates();
+        CommitWait previousWait = waits.get(member.key());
+        if (previousWait != null && previousWait.coordinates().equals(coordinates)) {
+            return Optional.of(previousWait);
         }
-        return member.observation().lastSeen().map(since -> new Wait(at, since));
+        return member.observation().lastSeen().map(since -> new CommitWait(coordinates, since));
     }
 
     /** Whether probes have shown waiting commits at the same coordinates for longer than the given duration. */
     public boolean isFrozenFor(Member member, Duration duration) {
-        Wait current = waits.get(member.key());
+        CommitWait current = waits.get(member.key());
         Optional<Instant> lastSeen = member.observation().lastSeen();
-        Optional<BinlogCoordinates> at =
+        Optional<BinlogCoordinates> coordinates =
                 member.instance().map(Instance::binaryLog).map(log -> log.coordinates());
         return current != null
                 && lastSeen.isPresent()
-                && at.equals(Optional.of(current.coordinates()))
+                && coordinates.equals(Optional.of(current.coordinates()))
                 && current.since().plus(duration).isBefore(lastSeen.get());
     }
 }

@@ -44,9 +44,9 @@ public enum IoState {
         if (indicatesUnreachableSource(channel.ioError())) {
             return LOST_CONNECTION;
         }
-        boolean hasFailed = channel.ioError().isPresent() && !isDnsOrTlsError(channel.ioError());
+        boolean hasOtherError = channel.ioError().isPresent() && !isDnsOrTlsError(channel.ioError());
         if (channel.ioThread() == ThreadState.CONNECTING) {
-            return hasFailed ? OTHER_ERROR : CONNECTING;
+            return hasOtherError ? OTHER_ERROR : CONNECTING;
         }
         return channel.ioError().isPresent() ? OTHER_ERROR : STOPPED;
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param state the state at that probe
  * @param stateSince the start of the first of the consecutive probes that showed this state
  * @param readCoordinates how far the thread had read
- * @param advancedAfter the start of the latest probe after which the thread read new events; empty if it was never seen
+ * @param lastProbeBeforeAdvance the start of the latest probe after which the thread read new events; empty if it was never seen
  *     to advance
  * @param advanceSeenAt the start of the probe that showed that advance
  * @param error the current connection error
@@ -26,45 +26,46 @@ record IoThreadHistory(
         IoState state,
         Instant stateSince,
         BinlogCoordinates readCoordinates,
-        Optional<Instant> advancedAfter,
+        Optional<Instant> lastProbeBeforeAdvance,
         Instant advanceSeenAt,
         Optional<ConnectionError> error) {
 
-    static Optional<IoThreadHistory> begin(Instance instance, Instant at) {
+    static Optional<IoThreadHistory> fromFirstProbe(Instance instance, Instant probedAt) {
         return instance.channel()
                 .map(c -> new IoThreadHistory(
                         c.source(),
-                        at,
+                        probedAt,
                         IoState.of(c),
-                        at,
+                        probedAt,
                         c.readCoordinates(),
                         Optional.empty(),
                         Instant.MIN,
-                        ConnectionError.of(c, Optional.empty(), at)));
+                        ConnectionError.of(c, Optional.empty(), probedAt)));
     }
 
     /** Adds a successful probe. Returns this history if it already includes that probe. */
-    Optional<IoThreadHistory> next(Instance instance, Instant at) {
-        if (at.equals(observedAt)) {
+    Optional<IoThreadHistory> updatedWith(Instance instance, Instant probedAt) {
+        if (probedAt.equals(observedAt)) {
             return Optional.of(this);
         }
         Optional<ReplicationChannel> channel = instance.channel();
         if (channel.isEmpty() || !channel.get().source().equals(source)) {
-            return begin(instance, at);
+            return fromFirstProbe(instance, probedAt);
         }
-        IoState now = IoState.of(channel.get());
-        boolean advanced = !channel.get().readCoordinates().equals(readCoordinates);
+        IoState currentState = IoState.of(channel.get());
+        boolean hasAdvanced = !channel.get().readCoordinates().equals(readCoordinates);
         return Optional.of(new IoThreadHistory(
                 source,
-                at,
-                now,
-                now == state ? stateSince : at,
+                probedAt,
+                currentState,
+                currentState == state ? stateSince : probedAt,
                 channel.get().readCoordinates(),
-                advanced ? Optional.of(observedAt) : advancedAfter,
-                advanced ? at : advanceSeenAt,
+                hasAdvanced ? Optional.of(observedAt) : lastProbeBeforeAdvance,
+                hasAdvanced ? probedAt : advanceSeenAt,
                 // MySQL numbers its attempts in the message, so a changed message is a new attempt.
-                ConnectionError.of(channel.get(), Optional.of(observedAt), at)
-                        .map(latest -> error.filter(known -> known.error().equals(latest.error()))
-                                .orElse(latest))));
+                ConnectionError.of(channel.get(), Optional.of(observedAt), probedAt)
+                        .map(latestError -> error.filter(
+                                        previousError -> previousError.error().equals(latestError.error()))
+                                .orElse(latestError))));
     }
 }

@@ -18,58 +18,62 @@ import java.util.function.Function;
  * Tracks the identity of the server at each primary's address, to detect a primary that was reinitialized, restored or
  * replaced. Immutable. The new identity is accepted once no replica holds transactions that the new server lacks.
  *
- * @param changed the addresses at which a server with a different identity answers
+ * @param changedPrimaries the addresses at which a server with a different identity answers
  */
-record PrimaryIdentities(Map<InstanceKey, ServerIdentity> known, Set<InstanceKey> changed) {
+record PrimaryIdentities(Map<InstanceKey, ServerIdentity> identities, Set<InstanceKey> changedPrimaries) {
 
     static final PrimaryIdentities NONE = new PrimaryIdentities(Map.of(), Set.of());
 
     /**
      * Adds the topology's observations.
      *
-     * @param stored identities recorded before this node started
-     * @param lostTails primaries that are known to have lost transactions, whatever their GTID sets show
+     * @param storedIdentity identities recorded before this node started
+     * @param primariesWithLostTransactions primaries that are known to have lost transactions, whatever their GTID sets show
      */
-    PrimaryIdentities after(
-            Topology topology, Function<InstanceKey, Optional<ServerIdentity>> stored, Set<InstanceKey> lostTails) {
-        Map<InstanceKey, ServerIdentity> next = new HashMap<>();
-        Set<InstanceKey> different = new HashSet<>(lostTails);
+    PrimaryIdentities updatedWith(
+            Topology topology,
+            Function<InstanceKey, Optional<ServerIdentity>> storedIdentity,
+            Set<InstanceKey> primariesWithLostTransactions) {
+        Map<InstanceKey, ServerIdentity> updatedIdentities = new HashMap<>();
+        Set<InstanceKey> updatedChangedPrimaries = new HashSet<>(primariesWithLostTransactions);
         for (Member member : topology.members()) {
             InstanceKey key = member.key();
             if (member.depth() > 0 || member.instance().isEmpty()) {
                 continue;
             }
-            Instance now = member.instance().get();
-            ServerIdentity before = Optional.ofNullable(known.get(key))
-                    .or(() -> stored.apply(key))
-                    .orElseGet(() -> ServerIdentity.of(now));
-            next.put(key, before);
+            Instance currentServer = member.instance().get();
+            ServerIdentity previousIdentity = Optional.ofNullable(identities.get(key))
+                    .or(() -> storedIdentity.apply(key))
+                    .orElseGet(() -> ServerIdentity.of(currentServer));
+            updatedIdentities.put(key, previousIdentity);
             if (!member.isLastCheckValid()) {
                 continue;
             }
             List<Instance> replicas = topology.replicasOf(key).stream()
                     .flatMap(replica -> replica.instance().stream())
                     .toList();
-            if (before.isContinuedBy(now)) {
-                next.put(key, ServerIdentity.of(now));
-            } else if (replicas.stream().anyMatch(replica -> holdsLostHistory(replica, before, now))) {
-                different.add(key);
+            if (previousIdentity.hasSameDataIn(currentServer)) {
+                updatedIdentities.put(key, ServerIdentity.of(currentServer));
+            } else if (replicas.stream()
+                    .anyMatch(replica -> holdsLostTransactions(replica, previousIdentity, currentServer))) {
+                updatedChangedPrimaries.add(key);
             } else if (replicas.stream().anyMatch(Instance::isReplicating)) {
-                next.put(key, ServerIdentity.of(now));
+                updatedIdentities.put(key, ServerIdentity.of(currentServer));
             }
         }
-        return new PrimaryIdentities(next, different);
+        return new PrimaryIdentities(updatedIdentities, updatedChangedPrimaries);
     }
 
-    private static boolean holdsLostHistory(Instance replica, ServerIdentity before, Instance now) {
-        Optional<GtidSet> missing = before.missingFrom(now);
-        if (missing.isEmpty()) {
+    private static boolean holdsLostTransactions(
+            Instance replica, ServerIdentity previousIdentity, Instance currentServer) {
+        Optional<GtidSet> lostGtids = previousIdentity.missingFrom(currentServer);
+        if (lostGtids.isEmpty()) {
             // Without GTIDs, only an I/O thread error shows that the replica's position does not fit the new server.
             return IoState.of(replica) == IoState.OTHER_ERROR || IoState.of(replica) == IoState.LOST_CONNECTION;
         }
         return ServerIdentity.of(replica)
-                .missingFrom(now)
-                .filter(extra -> extra.countBeyond(missing.get()) < extra.count())
+                .missingFrom(currentServer)
+                .filter(replicaOnlyGtids -> replicaOnlyGtids.countNotIn(lostGtids.get()) < replicaOnlyGtids.count())
                 .isPresent();
     }
 }

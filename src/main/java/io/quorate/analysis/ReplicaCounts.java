@@ -20,17 +20,17 @@ import java.util.function.Predicate;
 public final class ReplicaCounts {
 
     private int count;
-    private int valid;
+    private int reachable;
     private int replicating;
     private int failingToConnect;
     private int lagging;
     private int delayed;
     private int downtimed;
-    private int semiSync;
-    private int logging;
-    private int statement;
-    private int mixed;
-    private int row;
+    private int withSemiSync;
+    private int withBinlog;
+    private int withStatementFormat;
+    private int withMixedFormat;
+    private int withRowFormat;
     private int oracleGtid;
     private int mariaDbGtid;
     private int binlogServers;
@@ -38,24 +38,28 @@ public final class ReplicaCounts {
     private final Set<Integer> releaseSeries = new HashSet<>(4);
     private String minGtidMode = "";
     private String maxGtidMode = "";
-    private String maxErrant = "";
+    private String maxErrantGtidSet = "";
 
     private ReplicaCounts() {}
 
     /**
      * Counts the replicas whose channel names the source.
      *
-     * @param isValid tests whether a replica is reachable
+     * @param isReachable tests whether a replica is reachable
      */
     static ReplicaCounts of(
-            InstanceKey source, List<Member> replicas, Predicate<Member> isValid, Duration reasonableLag, Instant now) {
+            InstanceKey source,
+            List<Member> replicas,
+            Predicate<Member> isReachable,
+            Duration reasonableLag,
+            Instant now) {
         ReplicaCounts counts = new ReplicaCounts();
         for (Member member : replicas) {
             if (member.instance().isPresent()) {
                 Instance instance = member.instance().get();
                 instance.channel()
                         .filter(channel -> channel.source().equals(source))
-                        .ifPresent(channel -> counts.add(member, instance, channel, isValid, reasonableLag, now));
+                        .ifPresent(channel -> counts.add(member, instance, channel, isReachable, reasonableLag, now));
             }
         }
         return counts;
@@ -65,31 +69,32 @@ public final class ReplicaCounts {
             Member member,
             Instance instance,
             ReplicationChannel channel,
-            Predicate<Member> isValid,
+            Predicate<Member> isReachable,
             Duration reasonableLag,
             Instant now) {
-        if (isValid.test(member)) {
-            addValid(instance, channel);
+        if (isReachable.test(member)) {
+            addReachable(instance, channel);
         }
         lagging += oneIf(instance.lag().isKnownToExceed(reasonableLag));
         delayed += oneIf(!channel.configuredDelay().isZero());
-        semiSync += oneIf(instance.semiSync().replicaEnabled());
+        withSemiSync += oneIf(instance.semiSync().replicaEnabled());
         hasCoPrimary |= member.isCoPrimary();
         addGtidMode(instance.gtid().mode());
-        if (instance.binaryLog().canFeedReplicas()) {
-            addLogging(instance.binaryLog(), instance.version());
+        if (instance.binaryLog().canBeIntermediateSource()) {
+            addBinlogSettings(instance.binaryLog(), instance.version());
         }
         if (member.isDowntimedAt(now)) {
             downtimed++;
         } else if (instance.gtid().hasErrant()) {
-            String errant = instance.gtid().errant().map(set -> set.toLine()).orElse("");
-            maxErrant = errant.compareTo(maxErrant) > 0 ? errant : maxErrant;
+            String errantGtidSet =
+                    instance.gtid().errant().map(set -> set.toLine()).orElse("");
+            maxErrantGtidSet = errantGtidSet.compareTo(maxErrantGtidSet) > 0 ? errantGtidSet : maxErrantGtidSet;
         }
         count++;
     }
 
-    private void addValid(Instance instance, ReplicationChannel channel) {
-        valid++;
+    private void addReachable(Instance instance, ReplicationChannel channel) {
+        reachable++;
         replicating += oneIf(channel.isReplicating());
         failingToConnect += oneIf(IoState.isFailingToConnect(channel));
         oracleGtid += oneIf(channel.gtidMode() == ReplicationChannel.Positioning.ORACLE_GTID);
@@ -102,11 +107,11 @@ public final class ReplicaCounts {
         maxGtidMode = mode.compareTo(maxGtidMode) > 0 ? mode : maxGtidMode;
     }
 
-    private void addLogging(BinaryLog log, ServerVersion version) {
-        logging++;
-        statement += oneIf(log.format().equals("STATEMENT"));
-        mixed += oneIf(log.format().equals("MIXED"));
-        row += oneIf(log.format().equals("ROW"));
+    private void addBinlogSettings(BinaryLog log, ServerVersion version) {
+        withBinlog++;
+        withStatementFormat += oneIf(log.format().equals("STATEMENT"));
+        withMixedFormat += oneIf(log.format().equals("MIXED"));
+        withRowFormat += oneIf(log.format().equals("ROW"));
         releaseSeries.add(version.major() * 1000 + version.minor());
     }
 
@@ -119,8 +124,8 @@ public final class ReplicaCounts {
     }
 
     /** Reachable replicas. */
-    public int valid() {
-        return valid;
+    public int reachable() {
+        return reachable;
     }
 
     /** Reachable replicas with both threads running. */
@@ -148,48 +153,48 @@ public final class ReplicaCounts {
     }
 
     /** Replicas with semi-sync enabled. */
-    public int semiSync() {
-        return semiSync;
+    public int withSemiSync() {
+        return withSemiSync;
     }
 
     /** Replicas that log replicated transactions, and so can have replicas of their own. */
-    public int logging() {
-        return logging;
+    public int withBinlog() {
+        return withBinlog;
     }
 
     /** Replicas that log replicated transactions with {@code binlog_format=STATEMENT}. */
-    public int statement() {
-        return statement;
+    public int withStatementFormat() {
+        return withStatementFormat;
     }
 
     /** Replicas that log replicated transactions with {@code binlog_format=MIXED}. */
-    public int mixed() {
-        return mixed;
+    public int withMixedFormat() {
+        return withMixedFormat;
     }
 
     /** Replicas that log replicated transactions with {@code binlog_format=ROW}. */
-    public int row() {
-        return row;
+    public int withRowFormat() {
+        return withRowFormat;
     }
 
     /** The number of release series, such as 8.0, among the replicas that log replicated transactions. */
-    public int versions() {
+    public int releaseSeriesCount() {
         return releaseSeries.size();
     }
 
     /** Whether all reachable replicas use Oracle GTID; false if there are none. */
     public boolean allOracleGtid() {
-        return valid > 0 && oracleGtid == valid;
+        return reachable > 0 && oracleGtid == reachable;
     }
 
     /** Whether all reachable replicas use MariaDB GTID; false if there are none. */
     public boolean allMariaDbGtid() {
-        return valid > 0 && mariaDbGtid == valid;
+        return reachable > 0 && mariaDbGtid == reachable;
     }
 
     /** Whether all reachable replicas are binlog servers; false if there are none. */
     public boolean allBinlogServers() {
-        return valid > 0 && binlogServers == valid;
+        return reachable > 0 && binlogServers == reachable;
     }
 
     /** Whether one of the replicas is also the server's source. */
@@ -208,8 +213,8 @@ public final class ReplicaCounts {
     }
 
     /** The alphabetically last errant GTID set among replicas that are not downtimed; empty if there is none. */
-    public String maxErrant() {
-        return maxErrant;
+    public String maxErrantGtidSet() {
+        return maxErrantGtidSet;
     }
 
     /** False if there are no replicas. */

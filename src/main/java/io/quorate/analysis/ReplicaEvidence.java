@@ -30,7 +30,7 @@ public enum ReplicaEvidence {
      */
     UNCONFIRMED_ERROR(false, "waiting to retry after an unconfirmed error"),
     /** As {@link #UNCONFIRMED_ERROR}, but the I/O thread has stopped and will not retry until it is started. */
-    GAVE_UP(false, "stopped retrying after an unconfirmed error"),
+    RETRIES_EXHAUSTED(false, "stopped retrying after an unconfirmed error"),
     /** The I/O thread was stopped manually. No evidence. */
     STOPPED(false, "stopped manually"),
     /** The I/O thread has an unrelated error. No evidence. */

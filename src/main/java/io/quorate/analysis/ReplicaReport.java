@@ -21,27 +21,27 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
     /**
      * Classifies the replica's state.
      *
-     * @param isValid whether the replica is reachable
+     * @param isReachable whether the replica is reachable
      * @param failure the source's failure; empty if the source is reachable, in which case any probe by this process is
      *     recent enough
      */
     static ReplicaReport of(
             Member replica,
-            boolean isValid,
+            boolean isReachable,
             Optional<SourceFailure> failure,
             AnalysisSettings settings,
             AnalysisMemory memory) {
-        return new ReplicaReport(replica, classify(replica, isValid, failure, settings, memory));
+        return new ReplicaReport(replica, classify(replica, isReachable, failure, settings, memory));
     }
 
     private static ReplicaEvidence classify(
             Member replica,
-            boolean isValid,
+            boolean isReachable,
             Optional<SourceFailure> failure,
             AnalysisSettings settings,
             AnalysisMemory memory) {
         Optional<Instant> lastSeen = replica.observation().lastSeen();
-        if (!isValid || lastSeen.isEmpty() || replica.instance().isEmpty()) {
+        if (!isReachable || lastSeen.isEmpty() || replica.instance().isEmpty()) {
             return ReplicaEvidence.UNREACHABLE;
         }
         Instant notBefore = failure.map(SourceFailure::since)
@@ -51,13 +51,13 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
             return ReplicaEvidence.STALE;
         }
         Optional<ReplicaEvidence> failureEvidence =
-                failure.flatMap(current -> duringFailure(replica, lastSeen.get(), current, memory));
+                failure.flatMap(sourceFailure -> classifyDuringFailure(replica, lastSeen.get(), sourceFailure, memory));
         if (failureEvidence.isPresent()) {
             return failureEvidence.get();
         }
         return switch (IoState.of(replica.instance().get())) {
             case RUNNING ->
-                memory.hasReceived(replica.key(), notBefore, RECENT_RECEIVE_WINDOW)
+                memory.hasReceivedEvents(replica.key(), notBefore, RECENT_RECEIVE_WINDOW)
                         ? ReplicaEvidence.RECEIVING
                         : ReplicaEvidence.CONNECTED;
             case LOST_CONNECTION -> ReplicaEvidence.LOST_CONNECTION;
@@ -74,15 +74,18 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
      * Classifies the replica of a failing source by its forced reconnect and by the time of its connection error.
      * Returns empty if neither applies, in which case the caller uses the state of the I/O thread.
      */
-    private static Optional<ReplicaEvidence> duringFailure(
+    private static Optional<ReplicaEvidence> classifyDuringFailure(
             Member replica, Instant lastSeen, SourceFailure failure, AnalysisMemory memory) {
-        Optional<ForcedReconnect> forced = memory.sources().reconnectOf(replica.key());
-        if (forced.filter(attempt -> attempt.result() == ForcedReconnect.Result.PENDING
-                        && lastSeen.isBefore(attempt.began().plus(MAX_RECONNECT_WAIT)))
+        Optional<ForcedReconnect> forcedReconnect = memory.sourceHistory().reconnectOf(replica.key());
+        if (forcedReconnect
+                .filter(attempt -> attempt.result() == ForcedReconnect.Result.PENDING
+                        && lastSeen.isBefore(attempt.startedAt().plus(MAX_RECONNECT_WAIT)))
                 .isPresent()) {
             return Optional.of(ReplicaEvidence.CONNECTING);
         }
-        if (forced.filter(attempt -> lastSeen.isBefore(attempt.ended())).isPresent()) {
+        if (forcedReconnect
+                .filter(attempt -> lastSeen.isBefore(attempt.endedAt()))
+                .isPresent()) {
             return Optional.of(ReplicaEvidence.STALE);
         }
         return replica.instance()
@@ -91,14 +94,14 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
                         !channel.ioThread().isRunning() && channel.ioError().isLostConnection())
                 .map(channel -> failure.isConfirmedBy(replica.key(), channel)
                         ? ReplicaEvidence.LOST_CONNECTION
-                        : unconfirmed(channel));
+                        : classifyUnconfirmedError(channel));
     }
 
-    private static ReplicaEvidence unconfirmed(ReplicationChannel channel) {
-        return switch (StoppedReceiver.of(channel)) {
+    private static ReplicaEvidence classifyUnconfirmedError(ReplicationChannel channel) {
+        return switch (IoThreadStopReason.of(channel)) {
             case NOT_APPLICABLE -> ReplicaEvidence.UNCONFIRMED_ERROR;
-            case GAVE_UP, MAY_HAVE_GIVEN_UP -> ReplicaEvidence.GAVE_UP;
-            case BY_OPERATOR -> ReplicaEvidence.STOPPED;
+            case RETRIES_EXHAUSTED, RETRIES_PROBABLY_EXHAUSTED -> ReplicaEvidence.RETRIES_EXHAUSTED;
+            case STOPPED_BY_OPERATOR -> ReplicaEvidence.STOPPED;
         };
     }
 
@@ -124,7 +127,7 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
      * Whether the replica reports that it is connected, and its I/O thread can be restarted to test that connection
      * without losing the relay logs.
      */
-    boolean canBeAskedToReconnect() {
+    boolean canForceReconnect() {
         return replicaEvidence == ReplicaEvidence.CONNECTED
                 && replica.instance()
                         .flatMap(i -> i.channel())
@@ -141,7 +144,7 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
                 .flatMap(Instance::channel)
                 .filter(channel -> channel.ioThread() == ThreadState.CONNECTING
                         ? channel.ioError().isLostConnection()
-                        : StoppedReceiver.of(channel).mayBeRestarted())
+                        : IoThreadStopReason.of(channel).mayBeRestarted())
                 .filter(ReplicaReport::keepsRelayLogsOnRestart)
                 .isPresent();
     }
@@ -170,7 +173,7 @@ public record ReplicaReport(Member replica, ReplicaEvidence replicaEvidence) {
             case STALE -> "was not probed since the failure began: no evidence";
             case UNCONFIRMED_ERROR ->
                 "has an error that may not belong to this failure (" + ioError() + "): no evidence";
-            case GAVE_UP ->
+            case RETRIES_EXHAUSTED ->
                 "has a stopped I/O thread with an error that may not belong to this failure (" + ioError()
                         + "): no evidence until the thread is started";
             case STOPPED -> "has a manually stopped I/O thread: no evidence";

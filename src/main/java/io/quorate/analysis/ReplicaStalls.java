@@ -44,70 +44,84 @@ final class ReplicaStalls {
      *
      * @param backlogSince when the replica was first seen at {@code executedCoordinates} with a backlog; null if it
      *     has no backlog
-     * @param sourceAt the source's coordinates when the replica was first seen at {@code readCoordinates}
+     * @param sourceCoordinates the source's coordinates when the replica was first seen at {@code readCoordinates}
      * @param behindSince when the source was first known to be beyond {@code readCoordinates}; null if the source
      *     is not ahead
      */
     private record Position(
-            BinlogCoordinates executed,
+            BinlogCoordinates executedCoordinates,
             @Nullable Instant backlogSince,
-            BinlogCoordinates read,
-            BinlogCoordinates sourceAt,
+            BinlogCoordinates readCoordinates,
+            BinlogCoordinates sourceCoordinates,
             @Nullable Instant behindSince) {}
 
     /**
      * Adds the topology's observations. Returns this instance if nothing has changed. The map is copied only on a
      * change, because usually only one server has a new observation.
      */
-    ReplicaStalls after(Topology topology) {
-        Map<InstanceKey, Position> next = positions;
-        int kept = 0;
+    ReplicaStalls updatedWith(Topology topology) {
+        Map<InstanceKey, Position> updatedPositions = positions;
+        int trackedCount = 0;
         for (Member member : topology.members()) {
-            Position before = positions.get(member.key());
-            Position now = member.isLastCheckValid() ? positionOf(member, topology, before) : before;
-            kept += now != null ? 1 : 0;
-            if (now == null ? before != null : !now.equals(before)) {
-                next = next == positions ? new HashMap<>(positions) : next;
-                next.compute(member.key(), (key, old) -> now);
+            Position previousPosition = positions.get(member.key());
+            Position currentPosition =
+                    member.isLastCheckValid() ? positionOf(member, topology, previousPosition) : previousPosition;
+            trackedCount += currentPosition != null ? 1 : 0;
+            if (currentPosition == null ? previousPosition != null : !currentPosition.equals(previousPosition)) {
+                updatedPositions = updatedPositions == positions ? new HashMap<>(positions) : updatedPositions;
+                updatedPositions.compute(member.key(), (key, old) -> currentPosition);
             }
         }
-        if (kept < next.size()) {
-            next = new HashMap<>(next);
-            next.keySet().removeIf(key -> topology.member(key).isEmpty());
+        if (trackedCount < updatedPositions.size()) {
+            updatedPositions = new HashMap<>(updatedPositions);
+            updatedPositions.keySet().removeIf(key -> topology.member(key).isEmpty());
         }
-        return next == positions ? this : new ReplicaStalls(next);
+        return updatedPositions == positions ? this : new ReplicaStalls(updatedPositions);
     }
 
-    private static @Nullable Position positionOf(Member replica, Topology topology, @Nullable Position known) {
+    private static @Nullable Position positionOf(Member replica, Topology topology, @Nullable Position previous) {
         ReplicationChannel channel =
                 replica.instance().flatMap(Instance::channel).orElse(null);
         if (channel == null || channel.source().isDetached()) {
             return null;
         }
         Instant probedAt = replica.observation().lastSeen().orElse(null);
-        BinlogCoordinates executed = channel.executedCoordinates();
-        BinlogCoordinates read = channel.readCoordinates();
+        BinlogCoordinates executedCoordinates = channel.executedCoordinates();
+        BinlogCoordinates readCoordinates = channel.readCoordinates();
         Instant backlogSince = null;
         if (!channel.isSqlThreadUpToDate()) {
-            boolean isUnmoved = known != null && known.executed().equals(executed);
-            backlogSince = known != null && isUnmoved && known.backlogSince() != null ? known.backlogSince() : probedAt;
+            boolean isExecutedPositionUnchanged =
+                    previous != null && previous.executedCoordinates().equals(executedCoordinates);
+            backlogSince = previous != null && isExecutedPositionUnchanged && previous.backlogSince() != null
+                    ? previous.backlogSince()
+                    : probedAt;
         }
-        BinlogCoordinates source = topology.sourceOf(replica.key())
+        BinlogCoordinates currentSourceCoordinates = topology.sourceOf(replica.key())
                 .flatMap(Member::instance)
                 .map(i -> i.binaryLog().coordinates())
                 .orElse(BinlogCoordinates.NONE);
-        boolean isDisconnectedAndBehind = !channel.ioThread().isRunning() && source.follows(read);
-        if (known == null || !known.read().equals(read) || known.sourceAt().isEmpty()) {
-            return new Position(executed, backlogSince, read, source, isDisconnectedAndBehind ? probedAt : null);
+        boolean isDisconnectedAndBehind =
+                !channel.ioThread().isRunning() && currentSourceCoordinates.isAfter(readCoordinates);
+        if (previous == null
+                || !previous.readCoordinates().equals(readCoordinates)
+                || previous.sourceCoordinates().isEmpty()) {
+            return new Position(
+                    executedCoordinates,
+                    backlogSince,
+                    readCoordinates,
+                    currentSourceCoordinates,
+                    isDisconnectedAndBehind ? probedAt : null);
         }
         // For a connected replica, a source position beyond the read position is not enough: the two servers are probed
         // at different times. The source must also have advanced while the read position stayed the same.
-        boolean isBehind = source.follows(read) && (isDisconnectedAndBehind || source.follows(known.sourceAt()));
-        Instant behindSince = isBehind ? known.behindSince() : null;
+        boolean isBehind = currentSourceCoordinates.isAfter(readCoordinates)
+                && (isDisconnectedAndBehind || currentSourceCoordinates.isAfter(previous.sourceCoordinates()));
+        Instant behindSince = isBehind ? previous.behindSince() : null;
         if (behindSince == null && isBehind) {
             behindSince = probedAt;
         }
-        return new Position(executed, backlogSince, read, known.sourceAt(), behindSince);
+        return new Position(
+                executedCoordinates, backlogSince, readCoordinates, previous.sourceCoordinates(), behindSince);
     }
 
     /** Describes the replica's stall; empty unless the stall has lasted for the given duration. */
@@ -123,8 +137,8 @@ final class ReplicaStalls {
         if (backlogSince != null
                 && isApplierOverdue(server, channel, Duration.between(backlogSince, probedAt), duration)) {
             // With parallel replication the channel shows only the coordinator's state.
-            String waitsFor = server.hindrances().appliersWaitFor();
-            String state = waitsFor.isEmpty() ? channel.sqlState() : waitsFor;
+            String applierWaitState = server.impairments().applierWaitState();
+            String state = applierWaitState.isEmpty() ? channel.sqlState() : applierWaitState;
             return Optional.of(new Evidence(
                     replica.key(),
                     probedAt,
@@ -148,13 +162,14 @@ final class ReplicaStalls {
             return false;
         }
         if (!channel.sqlThread().isRunning()
-                || !server.hindrances().appliersWaitFor().isEmpty()) {
+                || !server.impairments().applierWaitState().isEmpty()) {
             return true;
         }
         // The read and executed coordinates also differ when the rest of the relay log holds no complete transaction.
         // Compare the GTID sets to rule that out.
         boolean hasAppliedAll = channel.retrievedGtids()
-                .flatMap(received -> server.gtid().executed().filter(all -> all.contains(received)))
+                .flatMap(retrievedGtids ->
+                        server.gtid().executed().filter(executedGtids -> executedGtids.contains(retrievedGtids)))
                 .isPresent();
         return !hasAppliedAll && stalledFor.compareTo(duration.plus(channel.configuredDelay())) >= 0;
     }

@@ -9,14 +9,14 @@ import java.util.function.Predicate;
  * The condition and the description of one diagnosis code. A condition does not depend on other rules. If several rules
  * can match one server, their precedence is declared explicitly.
  *
- * @param before the codes over which this rule takes precedence
+ * @param precedes the codes over which this rule takes precedence
  * @param describe gives one sentence for operators, without the server's name
  */
 record Rule(
-        DiagnosisCode code, Predicate<Facts> condition, Set<DiagnosisCode> before, Function<Facts, String> describe) {
+        DiagnosisCode code, Predicate<Facts> condition, Set<DiagnosisCode> precedes, Function<Facts, String> describe) {
 
     Rule {
-        before = Set.copyOf(before);
+        precedes = Set.copyOf(precedes);
     }
 
     static Builder rule(DiagnosisCode code) {
@@ -30,20 +30,20 @@ record Rule(
     static final class Builder {
 
         private final DiagnosisCode code;
-        private final Set<DiagnosisCode> before = EnumSet.noneOf(DiagnosisCode.class);
+        private final Set<DiagnosisCode> precedes = EnumSet.noneOf(DiagnosisCode.class);
         private Predicate<Facts> condition = facts -> false;
 
         private Builder(DiagnosisCode code) {
             this.code = code;
         }
 
-        Builder before(DiagnosisCode... codes) {
-            before.addAll(Set.of(codes));
+        Builder precedes(DiagnosisCode... codes) {
+            precedes.addAll(Set.of(codes));
             return this;
         }
 
-        Builder before(Set<DiagnosisCode> codes) {
-            before.addAll(codes);
+        Builder precedes(Set<DiagnosisCode> codes) {
+            precedes.addAll(codes);
             return this;
         }
 
@@ -53,7 +53,7 @@ record Rule(
         }
 
         Rule describe(Function<Facts, String> description) {
-            return new Rule(code, condition, before, description);
+            return new Rule(code, condition, precedes, description);
         }
 
         Rule describe(String description) {

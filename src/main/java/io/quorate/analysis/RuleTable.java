@@ -15,10 +15,10 @@ import java.util.Set;
  */
 final class RuleTable {
 
-    private final List<Rule> ordered;
+    private final List<Rule> orderedRules;
 
-    private RuleTable(List<Rule> ordered) {
-        this.ordered = List.copyOf(ordered);
+    private RuleTable(List<Rule> orderedRules) {
+        this.orderedRules = List.copyOf(orderedRules);
     }
 
     /**
@@ -33,22 +33,23 @@ final class RuleTable {
                 throw new IllegalStateException(rule.code() + " has more than one rule");
             }
         }
-        List<Rule> ordered = new ArrayList<>();
+        List<Rule> orderedRules = new ArrayList<>();
         while (!remaining.isEmpty()) {
             Rule next = remaining.values().stream()
                     .filter(rule -> remaining.values().stream()
-                            .noneMatch(other -> other.before().contains(rule.code())))
+                            .noneMatch(other -> other.precedes().contains(rule.code())))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalStateException("the rule precedence has a cycle among " + remaining.keySet()));
+                    .orElseThrow(() ->
+                            new IllegalStateException("the rule precedence has a cycle among " + remaining.keySet()));
             remaining.remove(next.code());
-            ordered.add(next);
+            orderedRules.add(next);
         }
-        return new RuleTable(ordered);
+        return new RuleTable(orderedRules);
     }
 
     /** The matching rule with the highest precedence; empty if nothing is wrong with the server. */
     Optional<Rule> firstMatch(Facts facts) {
-        for (Rule rule : ordered) {
+        for (Rule rule : orderedRules) {
             if (rule.matches(facts)) {
                 return Optional.of(rule);
             }
@@ -56,18 +57,18 @@ final class RuleTable {
         return Optional.empty();
     }
 
-    List<Rule> ordered() {
-        return ordered;
+    List<Rule> orderedRules() {
+        return orderedRules;
     }
 
     /** Whether the first code takes precedence over the second, directly or transitively. */
     boolean comesBefore(DiagnosisCode first, DiagnosisCode second) {
-        Set<DiagnosisCode> reached = EnumSet.of(first);
-        for (Rule rule : ordered) {
-            if (reached.contains(rule.code())) {
-                reached.addAll(rule.before());
+        Set<DiagnosisCode> reachableCodes = EnumSet.of(first);
+        for (Rule rule : orderedRules) {
+            if (reachableCodes.contains(rule.code())) {
+                reachableCodes.addAll(rule.precedes());
             }
         }
-        return first != second && reached.contains(second);
+        return first != second && reachableCodes.contains(second);
     }
 }

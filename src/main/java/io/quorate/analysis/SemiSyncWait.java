@@ -22,8 +22,8 @@ public final class SemiSyncWait {
      */
     public static boolean blocksApplier(Instance server) {
         SemiSync semiSync = server.semiSync();
-        return semiSync.isShortOfReplicas()
-                && (semiSync.waitsAlone() || semiSync.waitingCommits() > 0)
+        return semiSync.hasTooFewReplicas()
+                && (semiSync.waitsWithoutReplicas() || semiSync.waitingCommits() > 0)
                 && semiSync.sourceTimeout().compareTo(DEFAULT_TIMEOUT) > 0
                 && server.upstream().isPresent()
                 && server.group().isEmpty()

@@ -28,14 +28,14 @@ final class SourceFailure {
     /**
      * Computes the timing of the failure.
      *
-     * @param stall how long to wait for an unresponsive primary; empty for a source that takes no writes, because
+     * @param stallPolicy how long to wait for an unresponsive primary; empty for a source that takes no writes, because
      *     replacing such a source cannot lead to two primaries
      */
     SourceFailure(
             Observation source,
             Instant since,
             List<Member> replicas,
-            Optional<StallPolicy> stall,
+            Optional<StallPolicy> stallPolicy,
             AnalysisSettings settings,
             AnalysisMemory memory) {
         this.source = source;
@@ -43,26 +43,27 @@ final class SourceFailure {
         this.memory = memory;
         this.since = since;
         this.lastAlive = Stream.concat(
-                        outages().map(Outages::answeredAt).stream(),
-                        replicas.stream().flatMap(this::signsOfLife))
+                        outages().map(Outages::lastErrorResponseAt).stream(),
+                        replicas.stream().flatMap(this::timesSourceWasAlive))
                 .reduce(since, SourceFailure::later);
         boolean areSettingsCurrent = wasSeenByThisProcess()
                 && source.lastSeen().filter(this::isRecent).isPresent();
-        boolean mayAcknowledge = stall.filter(policy -> !policy.skipsStallWait() || !areSettingsCurrent)
+        boolean mayAcknowledgeCommits = stallPolicy
+                .filter(policy -> !policy.skipsStallWait() || !areSettingsCurrent)
                 .isPresent();
-        this.stallDelay = mayAcknowledge && StallPolicy.isSilent(source)
-                ? settings.confirmation().stall()
+        this.stallDelay = mayAcknowledgeCommits && StallPolicy.hasTimedOut(source)
+                ? settings.confirmation().stallTimeout()
                 : Duration.ZERO;
     }
 
-    private Stream<Instant> signsOfLife(Member replica) {
+    private Stream<Instant> timesSourceWasAlive(Member replica) {
         return Stream.concat(
-                memory.thread(replica.key()).flatMap(IoThreadHistory::advancedAfter).stream(),
+                memory.ioThreadHistory(replica.key()).flatMap(IoThreadHistory::lastProbeBeforeAdvance).stream(),
                 memory
-                        .sources()
+                        .sourceHistory()
                         .reconnectOf(replica.key())
                         .filter(attempt -> attempt.result() == ForcedReconnect.Result.CONNECTED)
-                        .map(ForcedReconnect::ended)
+                        .map(ForcedReconnect::endedAt)
                         .stream());
     }
 
@@ -91,7 +92,7 @@ final class SourceFailure {
      * Whether the source may only be stalled, because the stall delay has not yet passed. Time is measured up to the
      * latest failed probe and not up to now, so the wait ends only after a new probe has failed.
      */
-    boolean mayBeStall() {
+    boolean mayOnlyBeStalled() {
         return !stallDelay.isZero() && source.lastChecked().orElse(since).isBefore(lastAlive.plus(stallDelay));
     }
 
@@ -99,44 +100,46 @@ final class SourceFailure {
      * How long the failure must last before a recovery. Longer for a source that this process has never reached,
      * because a node that has just started needs time to find all replicas.
      */
-    Duration window() {
-        Duration window = settings.confirmation().window();
-        return wasSeenByThisProcess() || window.compareTo(settings.unseenFailureWindow()) > 0
-                ? window
-                : settings.unseenFailureWindow();
+    Duration confirmationWindow() {
+        Duration confirmationWindow = settings.confirmation().window();
+        return wasSeenByThisProcess() || confirmationWindow.compareTo(settings.failureWindowForUnseenServer()) > 0
+                ? confirmationWindow
+                : settings.failureWindowForUnseenServer();
     }
 
     /**
      * The earliest time at which the replicas may be forced to reconnect. This is shortly before a failover could
      * start, so that the replicas are not disturbed if the source resumes sooner.
      */
-    Instant reconnectFrom() {
-        return later(lastAlive.plus(stallDelay), since.plus(window())).minus(settings.reconnectTimeout());
+    Instant earliestReconnectTime() {
+        return later(lastAlive.plus(stallDelay), since.plus(confirmationWindow()))
+                .minus(settings.reconnectTimeout());
     }
 
     /** Whether the channel's connection error comes from an attempt that confirms this failure. */
     boolean isConfirmedBy(InstanceKey replica, ReplicationChannel channel) {
         // A connection attempt that failed early in a stall does not show that the stall continued, so only late
         // attempts count. The exception is a stopped I/O thread, which makes no further attempts.
-        Instant from = channel.ioThread() == ThreadState.STOPPED
+        Instant earliestConfirmingAttempt = channel.ioThread() == ThreadState.STOPPED
                 ? lastAlive
                 : later(lastAlive, lastAlive.plus(stallDelay).minus(settings.reconnectTimeout()));
-        if (memory.sources()
+        if (memory.sourceHistory()
                 .reconnectOf(replica)
                 .filter(attempt -> attempt.result() == ForcedReconnect.Result.FAILED
-                        && !attempt.began().isBefore(from))
+                        && !attempt.startedAt().isBefore(earliestConfirmingAttempt))
                 .isPresent()) {
             return true;
         }
         boolean isRefused = source.failure()
                 .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
                 .isPresent();
-        boolean isAboutSource = IoState.of(channel) == IoState.LOST_CONNECTION
+        boolean errorIndicatesSourceFailure = IoState.of(channel) == IoState.LOST_CONNECTION
                 || (isRefused && IoState.isUnknownHost(channel.ioError()));
-        return isAboutSource
-                && memory.thread(replica)
+        return errorIndicatesSourceFailure
+                && memory.ioThreadHistory(replica)
                         .flatMap(IoThreadHistory::error)
-                        .filter(error -> error.isKnownToBeAfter(from) || (isRefused && coincidesWithFailure(error)))
+                        .filter(error -> error.isKnownToBeAfter(earliestConfirmingAttempt)
+                                || (isRefused && coincidesWithFailure(error)))
                         .isPresent();
     }
 
@@ -146,15 +149,15 @@ final class SourceFailure {
      * and no earlier outage of the source can have caused it.
      */
     private boolean coincidesWithFailure(ConnectionError error) {
-        Instant earlierOutage = outages().map(Outages::disconnectedUntil).orElse(Instant.MIN);
+        Instant previousOutageEnd = outages().map(Outages::disconnectedUntil).orElse(Instant.MIN);
         return wasSeenByThisProcess()
-                && !error.seenAt().isBefore(lastAlive)
-                && error.after().map(this::isRecent).orElse(true)
-                && !error.after().orElse(Instant.MIN).isBefore(earlierOutage);
+                && !error.firstSeenAt().isBefore(lastAlive)
+                && error.lastProbeWithoutError().map(this::isRecent).orElse(true)
+                && !error.lastProbeWithoutError().orElse(Instant.MIN).isBefore(previousOutageEnd);
     }
 
-    private boolean isRecent(Instant probe) {
-        return !probe.plus(settings.unseenFailureWindow()).isBefore(lastAlive);
+    private boolean isRecent(Instant probedAt) {
+        return !probedAt.plus(settings.failureWindowForUnseenServer()).isBefore(lastAlive);
     }
 
     private boolean wasSeenByThisProcess() {
@@ -162,7 +165,7 @@ final class SourceFailure {
     }
 
     private Optional<Outages> outages() {
-        return memory.sources().outagesOf(source.key());
+        return memory.sourceHistory().outagesOf(source.key());
     }
 
     private static Instant later(Instant a, Instant b) {

@@ -23,27 +23,28 @@ record SourceHistory(
     static final SourceHistory NONE = new SourceHistory(
             WritablePrimaries.NONE, PrimaryIdentities.NONE, LostTransactionTracker.NONE, Map.of(), Map.of());
 
-    SourceHistory after(Topology topology, ClusterContext context) {
-        Map<InstanceKey, Outages> failed = new HashMap<>();
+    SourceHistory updatedWith(Topology topology, ClusterContext context) {
+        Map<InstanceKey, Outages> updatedOutages = new HashMap<>();
         for (Member member : topology.members()) {
-            Outages.after(outagesOf(member.key()), member.observation())
-                    .ifPresent(memberOutages -> failed.put(member.key(), memberOutages));
+            Outages.update(outagesOf(member.key()), member.observation())
+                    .ifPresent(memberOutages -> updatedOutages.put(member.key(), memberOutages));
         }
         Map<InstanceKey, ForcedReconnect> activeReconnects = new HashMap<>(reconnects);
         activeReconnects.values().removeIf(reconnect -> isObsolete(reconnect, topology));
-        LostTransactionTracker lost = lostTransactionTracker.after(topology);
+        LostTransactionTracker updatedTracker = lostTransactionTracker.updatedWith(topology);
         return new SourceHistory(
-                writablePrimaries.after(topology, context.detachedMembers()),
-                identities.after(topology, context.storedIdentity(), lost.primaries()),
-                lost,
-                failed,
+                writablePrimaries.updatedWith(topology, context.detachedMembers()),
+                identities.updatedWith(
+                        topology, context.storedIdentity(), updatedTracker.primariesWithLostTransactions()),
+                updatedTracker,
+                updatedOutages,
                 activeReconnects);
     }
 
-    SourceHistory after(ForcedReconnect reconnect) {
-        Map<InstanceKey, ForcedReconnect> next = new HashMap<>(reconnects);
-        next.put(reconnect.replica(), reconnect);
-        return new SourceHistory(writablePrimaries, identities, lostTransactionTracker, outages, next);
+    SourceHistory updatedWith(ForcedReconnect reconnect) {
+        Map<InstanceKey, ForcedReconnect> updatedReconnects = new HashMap<>(reconnects);
+        updatedReconnects.put(reconnect.replica(), reconnect);
+        return new SourceHistory(writablePrimaries, identities, lostTransactionTracker, outages, updatedReconnects);
     }
 
     private static boolean isObsolete(ForcedReconnect reconnect, Topology topology) {
@@ -54,7 +55,7 @@ record SourceHistory(
                         && topology.member(reconnect.replica())
                                 .filter(Member::isReplicating)
                                 .flatMap(replica -> replica.observation().lastSeen())
-                                .filter(reconnect.ended()::isBefore)
+                                .filter(reconnect.endedAt()::isBefore)
                                 .isPresent());
     }
 

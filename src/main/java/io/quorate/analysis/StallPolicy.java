@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * @param delay how long the primary must be unresponsive before a failover; collecting the replicas' evidence takes
  *     about two seconds in any case
  */
-public record StallPolicy(Case kind, Duration delay) {
+public record StallPolicy(Kind kind, Duration delay) {
 
     /**
      * The shortest semi-sync timeout that counts as safe. It leaves time to fence the old primary before that server
@@ -32,7 +32,7 @@ public record StallPolicy(Case kind, Duration delay) {
     private static final Duration MIN_SAFE_SEMI_SYNC_TIMEOUT = Duration.ofHours(1);
 
     /** Whether a replaced primary could acknowledge a commit, and why. */
-    public enum Case {
+    public enum Kind {
         CANNOT_ACKNOWLEDGE(
                 "lossless semi-sync keeps the primary from acknowledging commits once its replicas are stopped"),
         ASYNCHRONOUS("replication is asynchronous"),
@@ -43,7 +43,7 @@ public record StallPolicy(Case kind, Duration delay) {
 
         private final String reason;
 
-        Case(String reason) {
+        Kind(String reason) {
             this.reason = reason;
         }
     }
@@ -55,11 +55,12 @@ public record StallPolicy(Case kind, Duration delay) {
 
     static StallPolicy of(
             Topology topology, InstanceKey primary, AnalysisSettings settings, Predicate<Member> canBeStopped) {
-        Case kind = classify(topology, primary, canBeStopped);
+        Kind kind = classify(topology, primary, canBeStopped);
         Confirmation confirmation = settings.confirmation();
-        boolean isWindowEnough =
-                kind == Case.CANNOT_ACKNOWLEDGE || confirmation.window().compareTo(confirmation.stall()) > 0;
-        return new StallPolicy(kind, isWindowEnough ? confirmation.window() : confirmation.stall());
+        boolean isConfirmationWindowSufficient =
+                kind == Kind.CANNOT_ACKNOWLEDGE || confirmation.window().compareTo(confirmation.stallTimeout()) > 0;
+        return new StallPolicy(
+                kind, isConfirmationWindowSufficient ? confirmation.window() : confirmation.stallTimeout());
     }
 
     /**
@@ -67,25 +68,25 @@ public record StallPolicy(Case kind, Duration delay) {
      * if the primary has not timed out, or can no longer acknowledge commits.
      *
      * @param topology as diagnosed, before the recovery changed any server
-     * @param stopped replicas whose I/O thread is verified to be stopped; a thread that is still connecting does not
+     * @param stoppedReplicas replicas whose I/O thread is verified to be stopped; a thread that is still connecting does not
      *     count
      */
-    public static Optional<Instant> promoteNotBefore(
-            Topology topology, InstanceKey primary, Set<InstanceKey> stopped, AnalysisSettings settings) {
-        StallPolicy policy = of(topology, primary, settings, replica -> stopped.contains(replica.key()));
+    public static Optional<Instant> earliestPromotionTime(
+            Topology topology, InstanceKey primary, Set<InstanceKey> stoppedReplicas, AnalysisSettings settings) {
+        StallPolicy policy = of(topology, primary, settings, replica -> stoppedReplicas.contains(replica.key()));
         return topology.member(primary)
                 .map(Member::observation)
-                .filter(observation -> !policy.skipsStallWait() && isSilent(observation))
+                .filter(observation -> !policy.skipsStallWait() && hasTimedOut(observation))
                 .flatMap(Observation::failingSince)
                 .map(since -> since.plus(policy.delay()));
     }
 
     /** Whether semi-sync lets the primary acknowledge a commit only after one of these replicas has received it. */
     public static boolean needsAcknowledgementFrom(Topology topology, InstanceKey primary, Predicate<Member> replicas) {
-        return classify(topology, primary, replicas) == Case.CANNOT_ACKNOWLEDGE;
+        return classify(topology, primary, replicas) == Kind.CANNOT_ACKNOWLEDGE;
     }
 
-    static boolean isSilent(Observation observation) {
+    static boolean hasTimedOut(Observation observation) {
         return observation
                 .failure()
                 .filter(failure -> failure.kind() == ProbeFailure.Kind.TIMEOUT)
@@ -93,7 +94,7 @@ public record StallPolicy(Case kind, Duration delay) {
     }
 
     public boolean skipsStallWait() {
-        return kind == Case.CANNOT_ACKNOWLEDGE;
+        return kind == Kind.CANNOT_ACKNOWLEDGE;
     }
 
     /** Explains to operators why the stall wait applies or is skipped. */
@@ -101,20 +102,25 @@ public record StallPolicy(Case kind, Duration delay) {
         return kind.reason;
     }
 
-    private static Case classify(Topology topology, InstanceKey primary, Predicate<Member> canBeStopped) {
-        SemiSync source = topology.member(primary).map(StallPolicy::semiSync).orElse(SemiSync.NONE);
-        if (!source.sourceEnabled() || !source.sourceActive() || source.waitForReplicas() < 1) {
-            return Case.ASYNCHRONOUS;
+    private static Kind classify(Topology topology, InstanceKey primary, Predicate<Member> canBeStopped) {
+        SemiSync primarySemiSync =
+                topology.member(primary).map(StallPolicy::semiSync).orElse(SemiSync.NONE);
+        if (!primarySemiSync.sourceEnabled()
+                || !primarySemiSync.sourceActive()
+                || primarySemiSync.waitForReplicas() < 1) {
+            return Kind.ASYNCHRONOUS;
         }
-        if (!source.isLossless()) {
-            return Case.NOT_LOSSLESS;
+        if (!primarySemiSync.isLossless()) {
+            return Kind.NOT_LOSSLESS;
         }
-        if (!source.waitsAlone() || source.sourceTimeout().compareTo(MIN_SAFE_SEMI_SYNC_TIMEOUT) < 0) {
-            return Case.MAY_FALL_BACK;
+        if (!primarySemiSync.waitsWithoutReplicas()
+                || primarySemiSync.sourceTimeout().compareTo(MIN_SAFE_SEMI_SYNC_TIMEOUT) < 0) {
+            return Kind.MAY_FALL_BACK;
         }
-        return uncontrolledReplicaCount(source, topology.replicasOf(primary), canBeStopped) < source.waitForReplicas()
-                ? Case.CANNOT_ACKNOWLEDGE
-                : Case.UNCONTROLLED_REPLICAS;
+        return uncontrolledReplicaCount(primarySemiSync, topology.replicasOf(primary), canBeStopped)
+                        < primarySemiSync.waitForReplicas()
+                ? Kind.CANNOT_ACKNOWLEDGE
+                : Kind.UNCONTROLLED_REPLICAS;
     }
 
     /**
@@ -122,13 +128,13 @@ public record StallPolicy(Case kind, Duration delay) {
      * be stopped, plus semi-sync clients of the primary that Quorate does not monitor.
      */
     private static long uncontrolledReplicaCount(
-            SemiSync source, List<Member> replicas, Predicate<Member> canBeStopped) {
-        List<Member> acknowledging = replicas.stream()
+            SemiSync primarySemiSync, List<Member> replicas, Predicate<Member> canBeStopped) {
+        List<Member> semiSyncReplicas = replicas.stream()
                 .filter(replica ->
                         semiSync(replica).replicaEnabled() || semiSync(replica).replicaActive())
                 .toList();
         // Count distinct server IDs, because one server may be monitored under two names.
-        long knownClients = acknowledging.stream()
+        long knownClients = semiSyncReplicas.stream()
                 .flatMap(replica -> replica.instance().stream())
                 .filter(replica -> replica.channel()
                         .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
@@ -136,8 +142,8 @@ public record StallPolicy(Case kind, Duration delay) {
                 .map(Instance::serverId)
                 .distinct()
                 .count();
-        return acknowledging.stream().filter(canBeStopped.negate()).count()
-                + Math.max(0, source.sourceClients() - knownClients);
+        return semiSyncReplicas.stream().filter(canBeStopped.negate()).count()
+                + Math.max(0, primarySemiSync.sourceClients() - knownClients);
     }
 
     private static SemiSync semiSync(Member member) {

@@ -11,41 +11,42 @@ final class StructureRules {
 
     private StructureRules() {}
 
-    static Set<StructureWarning> matching(Facts facts) {
-        Set<StructureWarning> found = Set.of();
+    static Set<StructureWarning> matchingWarnings(Facts facts) {
+        Set<StructureWarning> warnings = Set.of();
         for (StructureWarning warning : ALL) {
             if (matches(warning, facts)) {
-                found = found.isEmpty() ? EnumSet.noneOf(StructureWarning.class) : found;
-                found.add(warning);
+                warnings = warnings.isEmpty() ? EnumSet.noneOf(StructureWarning.class) : warnings;
+                warnings.add(warning);
             }
         }
-        return found;
+        return warnings;
     }
 
     static boolean matches(StructureWarning warning, Facts facts) {
-        ReplicaCounts replicas = facts.replicas();
+        ReplicaCounts replicas = facts.replicaCounts();
         return switch (warning) {
-            case NO_LOGGING_REPLICAS -> facts.isPrimary() && replicas.count() > 1 && replicas.logging() == 0;
+            case NO_LOGGING_REPLICAS -> facts.isPrimary() && replicas.count() > 1 && replicas.withBinlog() == 0;
             case NO_FAILOVER_SUPPORT -> facts.isPrimary() && replicas.count() > 1 && !facts.canRegroupReplicas();
             case STATEMENT_AND_MIXED_LOGGING_REPLICAS ->
-                facts.isPrimary() && replicas.statement() > 0 && replicas.mixed() > 0;
+                facts.isPrimary() && replicas.withStatementFormat() > 0 && replicas.withMixedFormat() > 0;
             case STATEMENT_AND_ROW_LOGGING_REPLICAS ->
-                facts.isPrimary() && replicas.statement() > 0 && replicas.row() > 0;
-            case MIXED_AND_ROW_LOGGING_REPLICAS -> facts.isPrimary() && replicas.mixed() > 0 && replicas.row() > 0;
-            case MULTIPLE_MAJOR_VERSIONS_LOGGING_REPLICAS -> facts.isPrimary() && replicas.versions() > 1;
+                facts.isPrimary() && replicas.withStatementFormat() > 0 && replicas.withRowFormat() > 0;
+            case MIXED_AND_ROW_LOGGING_REPLICAS ->
+                facts.isPrimary() && replicas.withMixedFormat() > 0 && replicas.withRowFormat() > 0;
+            case MULTIPLE_MAJOR_VERSIONS_LOGGING_REPLICAS -> facts.isPrimary() && replicas.releaseSeriesCount() > 1;
             case DIFFERENT_GTID_MODES -> facts.wasEverSeen() && replicas.count() > 0 && gtidModesDiffer(facts);
-            case ERRANT_GTID -> !replicas.maxErrant().isEmpty();
+            case ERRANT_GTID -> !replicas.maxErrantGtidSet().isEmpty();
             case NO_WRITABLE_PRIMARY -> facts.isPrimary() && facts.isReadOnly();
-            case NOT_ENOUGH_VALID_SEMI_SYNC_REPLICAS -> facts.isPrimary() && hasFallenBack(facts.semiSync());
+            case NOT_ENOUGH_VALID_SEMI_SYNC_REPLICAS -> facts.isPrimary() && hasFallenBackToAsync(facts.semiSync());
         };
     }
 
     private static boolean gtidModesDiffer(Facts facts) {
-        return !facts.gtidMode().equals(facts.replicas().minGtidMode())
-                || !facts.gtidMode().equals(facts.replicas().maxGtidMode());
+        return !facts.gtidMode().equals(facts.replicaCounts().minGtidMode())
+                || !facts.gtidMode().equals(facts.replicaCounts().maxGtidMode());
     }
 
-    private static boolean hasFallenBack(SemiSync semiSync) {
+    private static boolean hasFallenBackToAsync(SemiSync semiSync) {
         return semiSync.sourceEnabled()
                 && !semiSync.sourceActive()
                 && semiSync.waitForReplicas() > 0

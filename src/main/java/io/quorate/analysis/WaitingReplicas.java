@@ -17,16 +17,16 @@ import java.util.Optional;
  */
 public final class WaitingReplicas {
 
-    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration FAST_RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * For how long after a source's return its replicas are reconnected at short intervals. A replica that still cannot
      * connect after this time has a problem of its own.
      */
-    private static final Duration RETRY_PERIOD = Duration.ofSeconds(15);
+    private static final Duration FAST_RETRY_PERIOD = Duration.ofSeconds(15);
 
     /** The default of {@code SOURCE_CONNECT_RETRY}. After this time a waiting replica has retried on its own. */
-    private static final Duration CONNECT_RETRY = Duration.ofSeconds(60);
+    private static final Duration DEFAULT_CONNECT_RETRY = Duration.ofSeconds(60);
 
     private WaitingReplicas() {}
 
@@ -37,9 +37,11 @@ public final class WaitingReplicas {
             if (replica.isLastCheckValid() && !replica.isReplicating() && ReplicaReport.canRetryNow(replica)) {
                 topology.sourceOf(replica.key())
                         .filter(Member::isLastCheckValid)
-                        .filter(source ->
-                                !memory.sources().identities().changed().contains(source.key()))
-                        .flatMap(source -> interval(replica, source, memory, now)
+                        .filter(source -> !memory.sourceHistory()
+                                .identities()
+                                .changedPrimaries()
+                                .contains(source.key()))
+                        .flatMap(source -> reconnectInterval(replica, source, memory, now)
                                 .map(minInterval -> new EmergencyAction(
                                         EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS,
                                         List.of(replica.key()),
@@ -53,50 +55,56 @@ public final class WaitingReplicas {
     }
 
     /** The minimum interval between reconnects; empty if the replica should not be reconnected. */
-    private static Optional<Duration> interval(Member replica, Member source, AnalysisMemory memory, Instant now) {
-        Optional<Outages> outages = memory.sources().outagesOf(source.key());
-        Optional<Outages> recentOutage =
-                outages.filter(latest -> now.isBefore(latest.recoveredAt().plus(RETRY_PERIOD)));
-        Optional<ForcedReconnect> forced = memory.sources().reconnectOf(replica.key());
-        if (recentOutage.isPresent() && forced.isPresent()) {
-            return Optional.of(RETRY_INTERVAL)
-                    .filter(minInterval -> forced.get().result() != ForcedReconnect.Result.CONNECTED);
+    private static Optional<Duration> reconnectInterval(
+            Member replica, Member source, AnalysisMemory memory, Instant now) {
+        Optional<Outages> outages = memory.sourceHistory().outagesOf(source.key());
+        Optional<Outages> recentOutage = outages.filter(
+                sourceOutages -> now.isBefore(sourceOutages.recoveredAt().plus(FAST_RETRY_PERIOD)));
+        Optional<ForcedReconnect> forcedReconnect = memory.sourceHistory().reconnectOf(replica.key());
+        if (recentOutage.isPresent() && forcedReconnect.isPresent()) {
+            return Optional.of(FAST_RETRY_INTERVAL)
+                    .filter(minInterval -> forcedReconnect.get().result() != ForcedReconnect.Result.CONNECTED);
         }
-        StoppedReceiver stopped =
-                StoppedReceiver.of(replica.instance().flatMap(Instance::channel).orElseThrow());
+        IoThreadStopReason stopReason = IoThreadStopReason.of(
+                replica.instance().flatMap(Instance::channel).orElseThrow());
         if (isDowntimedOrInMaintenance(source, now)
                 || isDowntimedOrInMaintenance(replica, now)
-                || stopped == StoppedReceiver.MAY_HAVE_GIVEN_UP) {
+                || stopReason == IoThreadStopReason.RETRIES_PROBABLY_EXHAUSTED) {
             return Optional.empty();
         }
-        Optional<ConnectionError> error = memory.thread(replica.key()).flatMap(IoThreadHistory::error);
+        Optional<ConnectionError> error = memory.ioThreadHistory(replica.key()).flatMap(IoThreadHistory::error);
         // After a stall, the replica's error must be newer than the start of the outage. Other outages skip this check,
         // because replicas notice a killed source before this node does.
         if (recentOutage
-                .filter(outage -> !StallPolicy.isSilent(outage.latest())
-                        || error.filter(e -> e.isKnownToBeAfter(outage.began())).isPresent())
+                .filter(outage -> !StallPolicy.hasTimedOut(outage.latestFailedProbe())
+                        || error.filter(e -> e.isKnownToBeAfter(outage.latestOutageStart()))
+                                .isPresent())
                 .isPresent()) {
-            return Optional.of(RETRY_INTERVAL);
+            return Optional.of(FAST_RETRY_INTERVAL);
         }
-        if (isBackFromRestart(source, outages, error, now)) {
-            return Optional.of(RETRY_PERIOD);
+        if (hasRestartedRecently(source, outages, error, now)) {
+            return Optional.of(FAST_RETRY_PERIOD);
         }
-        return stopped == StoppedReceiver.GAVE_UP ? Optional.of(CONNECT_RETRY) : Optional.empty();
+        return stopReason == IoThreadStopReason.RETRIES_EXHAUSTED
+                ? Optional.of(DEFAULT_CONNECT_RETRY)
+                : Optional.empty();
     }
 
     /**
      * Whether the source has restarted recently. Also true if this node saw no outage, because the restart fell between
      * two probes or this node became the leader only afterwards.
      */
-    private static boolean isBackFromRestart(
+    private static boolean hasRestartedRecently(
             Member source, Optional<Outages> outages, Optional<ConnectionError> error, Instant now) {
-        if (outages.filter(latest -> !StallPolicy.isSilent(latest.latest()))
-                .filter(latest -> now.isBefore(latest.recoveredAt().plus(CONNECT_RETRY)))
+        if (outages.filter(sourceOutages -> !StallPolicy.hasTimedOut(sourceOutages.latestFailedProbe()))
+                .filter(sourceOutages ->
+                        now.isBefore(sourceOutages.recoveredAt().plus(DEFAULT_CONNECT_RETRY)))
                 .isPresent()) {
             return true;
         }
-        Instant connectedAt = error.flatMap(ConnectionError::after).orElse(now.minus(CONNECT_RETRY));
-        return Restarts.mayHaveStartedAfter(source.observation(), now.minus(CONNECT_RETRY))
+        Instant connectedAt =
+                error.flatMap(ConnectionError::lastProbeWithoutError).orElse(now.minus(DEFAULT_CONNECT_RETRY));
+        return Restarts.mayHaveStartedAfter(source.observation(), now.minus(DEFAULT_CONNECT_RETRY))
                 && Restarts.mayHaveStartedAfter(source.observation(), connectedAt);
     }
 

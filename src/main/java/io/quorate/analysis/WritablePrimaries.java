@@ -27,16 +27,19 @@ record WritablePrimaries(Map<InstanceKey, Instant> seenAt, Instant since) {
      *
      * @param detachedMembers servers of the same cluster outside this topology
      */
-    WritablePrimaries after(Topology topology, Collection<Member> detachedMembers) {
-        Map<InstanceKey, Instant> next = new TreeMap<>();
+    WritablePrimaries updatedWith(Topology topology, Collection<Member> detachedMembers) {
+        Map<InstanceKey, Instant> updatedSeenAt = new TreeMap<>();
         Stream.concat(topology.members().stream(), detachedMembers.stream())
                 .filter(WritablePrimaries::isWritablePrimary)
-                .forEach(member -> member.observation().lastSeen().ifPresent(at -> next.put(member.key(), at)));
+                .forEach(
+                        member -> member.observation().lastSeen().ifPresent(at -> updatedSeenAt.put(member.key(), at)));
         return new WritablePrimaries(
-                next,
-                next.keySet().equals(seenAt.keySet())
+                updatedSeenAt,
+                updatedSeenAt.keySet().equals(seenAt.keySet())
                         ? since
-                        : next.values().stream().max(Comparator.naturalOrder()).orElse(Instant.MIN));
+                        : updatedSeenAt.values().stream()
+                                .max(Comparator.naturalOrder())
+                                .orElse(Instant.MIN));
     }
 
     private static boolean isWritablePrimary(Member member) {

@@ -26,13 +26,13 @@ public final class WriteTarget {
                 .filter(primary -> primary.isLastCheckValid() && !primary.isReplica())
                 .filter(primary -> !primary.annotations().isInMaintenanceAt(now))
                 .filter(primary -> primary.instance()
-                        .filter(WriteTarget::canTakeWriteProbe)
+                        .filter(WriteTarget::supportsWriteProbe)
                         .isPresent())
                 .map(Member::key)
                 .filter(primary -> topology.replicasOf(primary).stream().anyMatch(WriteTarget::isConnected));
     }
 
-    private static boolean canTakeWriteProbe(Instance instance) {
+    private static boolean supportsWriteProbe(Instance instance) {
         return !instance.isReadOnly()
                 && instance.group().isEmpty()
                 && !instance.isBinlogServer()

@@ -20,8 +20,8 @@ public final class ClusterHealth {
      * warnings, or if a downtime suppresses its recovery.
      */
     public static Severity severity(Diagnosis diagnosis) {
-        boolean isWarning = diagnosis.code() == DiagnosisCode.NO_PROBLEM || diagnosis.isSkippable();
-        return isWarning ? Severity.NOTICE : diagnosis.code().severity();
+        boolean isOnlyNotice = diagnosis.code() == DiagnosisCode.NO_PROBLEM || diagnosis.isSuppressedByDowntime();
+        return isOnlyNotice ? Severity.NOTICE : diagnosis.code().severity();
     }
 
     /**
@@ -38,7 +38,7 @@ public final class ClusterHealth {
      * as a former primary: that topology is never healthy.
      */
     public static String of(ClusterView cluster, Thresholds thresholds, Instant now) {
-        Severity worst = cluster.diagnoses().stream()
+        Severity worstSeverity = cluster.diagnoses().stream()
                 .filter(d -> !d.isIgnored())
                 .map(ClusterHealth::severity)
                 .min(Comparator.naturalOrder())
@@ -47,20 +47,23 @@ public final class ClusterHealth {
                 .primary()
                 .map(primary -> !primary.isLastCheckValid() && !primary.isDowntimedAt(now))
                 .orElse(true);
-        if (isPrimaryUnreachable || worst == Severity.CRITICAL) {
+        if (isPrimaryUnreachable || worstSeverity == Severity.CRITICAL) {
             return "failing";
         }
         boolean hasProblem = cluster.topology().members().stream()
                 .anyMatch(m -> !m.isDowntimedAt(now)
                         && !Condition.of(m, thresholds, now).problems().isEmpty());
-        boolean isLeftBehind = cluster.leftBehind().isPresent()
+        boolean isSeparatedByRecovery = cluster.leftBehindStatus().isPresent()
                 || cluster.topology()
                         .primary()
                         .filter(primary -> !primary.isLastCheckValid())
                         .flatMap(primary -> primary.downtimeAt(now))
                         .filter(Downtime::isLostInRecovery)
                         .isPresent();
-        return hasProblem || isLeftBehind || cluster.aliasConflict().isPresent() || worst == Severity.WARNING
+        return hasProblem
+                        || isSeparatedByRecovery
+                        || cluster.aliasConflict().isPresent()
+                        || worstSeverity == Severity.WARNING
                 ? "degraded"
                 : "healthy";
     }

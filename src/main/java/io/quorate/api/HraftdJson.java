@@ -34,7 +34,7 @@ public final class HraftdJson {
     }
 
     /** Renders one key and its value. A value that is valid JSON is embedded as JSON, and any other as a string. */
-    public static byte[] pair(String key, String value) {
+    public static byte[] keyValuePair(String key, String value) {
         return Json.bytes(json -> {
             json.writeStartObject();
             json.writeFieldName(key);
@@ -52,11 +52,11 @@ public final class HraftdJson {
             json.writeNumberField("revision", store.revision());
             json.writeArrayFieldStart("keys");
             int remaining = limit;
-            boolean more = false;
+            boolean hasMore = false;
             for (Map.Entry<String, KeyValues.Entry> entry :
                     store.withPrefix(prefix).entrySet()) {
                 if (remaining-- == 0) {
-                    more = true;
+                    hasMore = true;
                     break;
                 }
                 json.writeStartObject();
@@ -66,7 +66,7 @@ public final class HraftdJson {
                 json.writeEndObject();
             }
             json.writeEndArray();
-            json.writeBooleanField("more", more);
+            json.writeBooleanField("more", hasMore);
             json.writeEndObject();
         };
     }
@@ -131,10 +131,12 @@ public final class HraftdJson {
 
     private static String lastContact(NodeClusterStatus status) {
         boolean isLeader = status.leader().equals(Optional.of(status.self()));
-        return isLeader ? "0" : status.lastContact().map(HraftdJson::duration).orElse("never");
+        return isLeader
+                ? "0"
+                : status.lastContact().map(HraftdJson::formatDuration).orElse("never");
     }
 
-    private static String duration(Duration age) {
+    private static String formatDuration(Duration age) {
         double millis = age.toNanos() / 1e6;
         return millis < 1000
                 ? String.format(Locale.ROOT, "%.3fms", millis)
@@ -157,8 +159,8 @@ public final class HraftdJson {
 
     private static void writePeer(JsonGenerator json, NodeClusterStatus status, Optional<String> id)
             throws IOException {
-        Optional<MemberStatus> member = id.flatMap(wanted ->
-                status.members().stream().filter(m -> m.id().equals(wanted)).findFirst());
+        Optional<MemberStatus> member = id.flatMap(memberId ->
+                status.members().stream().filter(m -> m.id().equals(memberId)).findFirst());
         json.writeStartObject();
         json.writeStringField("address", member.map(MemberStatus::address).orElse(""));
         json.writeStringField("id", member.map(HraftdJson::idOf).orElse(""));

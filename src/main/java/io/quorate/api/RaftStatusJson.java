@@ -25,14 +25,14 @@ public final class RaftStatusJson {
     public static Json.Body v1(
             NodeClusterStatus status,
             boolean isHealthy,
-            String bind,
-            String advertise,
+            String bindAddress,
+            String advertisedAddress,
             String leaderAddress,
             List<String> peers) {
         return json -> {
             json.writeStartObject();
-            json.writeStringField("RaftBind", bind);
-            json.writeStringField("RaftAdvertise", advertise);
+            json.writeStringField("RaftBind", bindAddress);
+            json.writeStringField("RaftAdvertise", advertisedAddress);
             json.writeStringField("State", status.role());
             json.writeBooleanField("Healthy", isHealthy);
             json.writeBooleanField(
@@ -46,22 +46,26 @@ public final class RaftStatusJson {
 
     /** The response of {@code /api/v2/raft}. Unknown values are null. */
     public static Json.Body v2(
-            NodeClusterStatus status, NodeFacts node, String bind, String advertise, Optional<Instant> leadingSince) {
+            NodeClusterStatus status,
+            NodeFacts node,
+            String bindAddress,
+            String advertisedAddress,
+            Optional<Instant> leaderSince) {
         ServiceHealth health = node.health().get();
         return json -> {
             json.writeStartObject();
             writeNullableString(json, "group", status.clusterId());
             json.writeStringField("self", status.self());
-            json.writeStringField("bind", bind);
-            json.writeStringField("advertise", advertise);
+            json.writeStringField("bind", bindAddress);
+            json.writeStringField("advertise", advertisedAddress);
             json.writeStringField("role", status.role());
             json.writeBooleanField("healthy", status.healthy() && node.isHealthy());
             json.writeNumberField("term", status.term());
-            writeLeader(json, status, leadingSince);
+            writeLeader(json, status, leaderSince);
             writeLog(json, status);
             json.writeNumberField("pendingProposals", status.pendingProposals());
             writeDisk(json, status.disk());
-            writeNullableString(json, "removed", status.removed());
+            writeNullableString(json, "removed", status.removalMessage());
             writeProblems(json, Optional.of(health.problems()));
             json.writeNumberField("survivableFailures", health.survivableFailures());
             json.writeFieldName("members");
@@ -109,7 +113,8 @@ public final class RaftStatusJson {
         json.writeEndObject();
     }
 
-    private static void writeDisk(JsonGenerator json, Optional<NodeClusterStatus.Disk> disk) throws IOException {
+    private static void writeDisk(JsonGenerator json, Optional<NodeClusterStatus.AppendLatency> disk)
+            throws IOException {
         if (disk.isEmpty()) {
             json.writeNullField("disk");
             return;
@@ -117,7 +122,7 @@ public final class RaftStatusJson {
         json.writeObjectFieldStart("disk");
         writeNullableNumber(json, "lastAppendMillis", disk.get().lastAppend().map(Duration::toMillis));
         json.writeNumberField("slowAppends", disk.get().slowAppends());
-        writeNullableNumber(json, "slowestMillis", disk.get().slowest().map(Duration::toMillis));
+        writeNullableNumber(json, "slowestMillis", disk.get().slowestAppend().map(Duration::toMillis));
         json.writeEndObject();
     }
 
@@ -145,7 +150,8 @@ public final class RaftStatusJson {
         writeNullableNumber(json, "lastContactMillis", member.lastContact().map(Duration::toMillis));
         json.writeNumberField("priority", member.priority());
         writeNullableNumber(json, "matchIndex", member.matchIndex());
-        writeNullableNumber(json, "behind", member.matchIndex().map(match -> highestKnownIndex(status) - match));
+        writeNullableNumber(
+                json, "behind", member.matchIndex().map(matchIndex -> highestKnownIndex(status) - matchIndex));
         writeNullableString(json, "version", Optional.ofNullable(member.labels().get("version")));
         json.writeObjectFieldStart("labels");
         for (Map.Entry<String, String> label : new TreeMap<>(member.labels()).entrySet()) {

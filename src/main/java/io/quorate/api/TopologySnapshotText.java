@@ -20,15 +20,15 @@ public final class TopologySnapshotText {
 
     private final Map<InstanceKey, List<InstanceKey>> replicas = new TreeMap<>();
     private final List<InstanceKey> roots = new ArrayList<>();
-    private final List<InstanceKey> all = new ArrayList<>();
+    private final List<InstanceKey> allServers = new ArrayList<>();
 
     /** @param servers the servers of one cluster */
     public TopologySnapshotText(Collection<Placement> servers) {
-        Set<InstanceKey> present = new HashSet<>();
-        servers.forEach(server -> present.add(server.key()));
+        Set<InstanceKey> serverKeys = new HashSet<>();
+        servers.forEach(server -> serverKeys.add(server.key()));
         servers.stream().sorted((a, b) -> a.key().compareTo(b.key())).forEach(server -> {
-            all.add(server.key());
-            if (server.source().filter(present::contains).isPresent()) {
+            allServers.add(server.key());
+            if (server.source().filter(serverKeys::contains).isPresent()) {
                 replicas.computeIfAbsent(server.source().get(), key -> new ArrayList<>())
                         .add(server.key());
             } else {
@@ -52,7 +52,7 @@ public final class TopologySnapshotText {
     public Map<InstanceKey, Integer> depths() {
         Map<InstanceKey, Integer> depths = new LinkedHashMap<>();
         roots.forEach(root -> assignDepth(root, 0, depths));
-        all.forEach(server -> assignDepth(server, 0, depths));
+        allServers.forEach(server -> assignDepth(server, 0, depths));
         return depths;
     }
 

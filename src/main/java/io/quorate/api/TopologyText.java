@@ -35,21 +35,21 @@ public final class TopologyText {
      * Draws the tree with lines such as {@code + db2:3306 [0s,ok,8.0.31,ro,ROW,>>,GTID]}. The bracketed descriptions
      * start in the same column.
      */
-    public String plain() {
-        return aligned(line -> " [" + shortDescription(line.member()) + "]");
+    public String renderPlain() {
+        return renderAligned(line -> " [" + shortDescription(line.member()) + "]");
     }
 
     /** The plain form with {@code [name=value,...]} at the end of each line. */
-    public String withTags() {
-        return aligned(line -> " [" + shortDescription(line.member()) + "] [" + tags(line.member()) + "]");
+    public String renderWithTags() {
+        return renderAligned(line -> " [" + shortDescription(line.member()) + "] [" + tags(line.member()) + "]");
     }
 
     /** Columns separated by {@code |} and padded to their widest cell. The second column is right-aligned. */
-    public String tabulated() {
+    public String renderTable() {
         List<List<String>> rows = lines().stream()
                 .map(line -> {
                     List<String> row = new ArrayList<>(List.of(line.name()));
-                    row.addAll(tokens(line.member()));
+                    row.addAll(statusFields(line.member()));
                     return row;
                 })
                 .toList();
@@ -60,10 +60,10 @@ public final class TopologyText {
                 widths[i] = Math.max(widths[i], row.get(i).length());
             }
         });
-        return rows.stream().map(row -> padded(row, widths)).collect(Collectors.joining("\n"));
+        return rows.stream().map(row -> padRow(row, widths)).collect(Collectors.joining("\n"));
     }
 
-    private static String padded(List<String> row, int[] widths) {
+    private static String padRow(List<String> row, int[] widths) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
             String padding = " ".repeat(widths[i] - row.get(i).length());
@@ -72,11 +72,11 @@ public final class TopologyText {
         return text.toString();
     }
 
-    private interface Description {
+    private interface LineDescriber {
         String of(Line line);
     }
 
-    private String aligned(Description description) {
+    private String renderAligned(LineDescriber description) {
         List<Line> lines = lines();
         int width = lines.stream().mapToInt(line -> line.name().length()).max().orElse(0);
         return lines.stream()
@@ -87,14 +87,14 @@ public final class TopologyText {
     /** Each root is followed by its replicas. Servers that are not below any root come last, without indentation. */
     private List<Line> lines() {
         List<Line> lines = new ArrayList<>();
-        Set<InstanceKey> drawn = new HashSet<>();
-        topology.roots().forEach(root -> draw(root, root.isCoPrimary() ? 1 : 0, lines, drawn));
-        topology.members().forEach(member -> draw(member, 0, lines, drawn));
+        Set<InstanceKey> drawnServers = new HashSet<>();
+        topology.roots().forEach(root -> draw(root, root.isCoPrimary() ? 1 : 0, lines, drawnServers));
+        topology.members().forEach(member -> draw(member, 0, lines, drawnServers));
         return lines;
     }
 
-    private void draw(Member member, int depth, List<Line> lines, Set<InstanceKey> drawn) {
-        if (!drawn.add(member.key())) {
+    private void draw(Member member, int depth, List<Line> lines, Set<InstanceKey> drawnServers) {
+        if (!drawnServers.add(member.key())) {
             return;
         }
         String alias = member.instance().map(Instance::alias).orElse("");
@@ -102,7 +102,7 @@ public final class TopologyText {
         lines.add(new Line(depth == 0 ? name : "  ".repeat(depth - 1) + statusMarker(member) + name, member));
         for (Member replica : topology.replicasOf(member.key())) {
             if (!replica.isCoPrimary()) {
-                draw(replica, depth + 1, lines, drawn);
+                draw(replica, depth + 1, lines, drawnServers);
             }
         }
     }
@@ -123,10 +123,10 @@ public final class TopologyText {
     }
 
     private String shortDescription(Member member) {
-        return tokens(member).stream().filter(token -> !token.isEmpty()).collect(Collectors.joining(","));
+        return statusFields(member).stream().filter(field -> !field.isEmpty()).collect(Collectors.joining(","));
     }
 
-    private List<String> tokens(Member member) {
+    private List<String> statusFields(Member member) {
         Condition condition = Condition.of(member, thresholds, now);
         Optional<Instance> instance = member.instance();
         return List.of(
@@ -136,44 +136,44 @@ public final class TopologyText {
                 instance.map(Instance::isReadOnly).orElse(false) ? "ro" : "rw",
                 instance.map(i -> i.binaryLog().isEnabled() ? i.binaryLog().format() : "nobinlog")
                         .orElse("nobinlog"),
-                extras(member));
+                featureFlags(member));
     }
 
-    private String extras(Member member) {
-        List<String> extras = new ArrayList<>();
+    private String featureFlags(Member member) {
+        List<String> featureFlags = new ArrayList<>();
         member.instance().ifPresent(instance -> {
-            if (instance.binaryLog().canFeedReplicas()) {
-                extras.add(">>");
+            if (instance.binaryLog().canBeIntermediateSource()) {
+                featureFlags.add(">>");
             }
             if (instance.usesOracleGtid()
                     || instance.usesMariaDbGtid()
                     || instance.gtid().supportsOracleGtid()) {
-                extras.add(instance.gtid().hasErrant() ? "GTID:errant" : "GTID");
+                featureFlags.add(instance.gtid().hasErrant() ? "GTID:errant" : "GTID");
             }
             if (instance.usesPseudoGtid()) {
-                extras.add("P-GTID");
+                featureFlags.add("P-GTID");
             }
-            addSemiSync(instance.semiSync(), extras);
+            addSemiSync(instance.semiSync(), featureFlags);
         });
         if (member.isDowntimedAt(now)) {
-            extras.add("downtimed");
+            featureFlags.add("downtimed");
         }
-        return String.join(",", extras);
+        return String.join(",", featureFlags);
     }
 
-    private static void addSemiSync(SemiSync semiSync, List<String> extras) {
+    private static void addSemiSync(SemiSync semiSync, List<String> featureFlags) {
         if (semiSync.sourceActive()) {
-            extras.add("semi:master");
+            featureFlags.add("semi:master");
         }
         if (semiSync.replicaActive()) {
-            extras.add("semi:replica");
+            featureFlags.add("semi:replica");
         }
     }
 
     private static String tags(Member member) {
         return member.annotations().tags().entrySet().stream()
                 .map(tag -> tag.getValue().isEmpty() ? tag.getKey() : tag.getKey() + "=" + tag.getValue())
-                .map(Printable::line)
+                .map(Printable::escapeLine)
                 .collect(Collectors.joining(","));
     }
 }

@@ -61,7 +61,7 @@ public final class Main implements Runnable {
     public static void main(String[] arguments) {
         DnsCache.shorten();
         List<String> args = List.of(arguments);
-        startProcessesWithoutHelper();
+        useForkToStartProcesses();
         if (startsNode(args)) {
             ConsoleOutput.makeNonBlocking();
         }
@@ -75,7 +75,7 @@ public final class Main implements Runnable {
      * {@code jspawnhelper} program, which refuses to work for a running JVM once a package upgrade has replaced that
      * program. Call this method before any process is started, because the JVM reads the property only then.
      */
-    private static void startProcessesWithoutHelper() {
+    private static void useForkToStartProcesses() {
         System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
     }
 
@@ -89,17 +89,17 @@ public final class Main implements Runnable {
     }
 
     public static int execute(List<String> args) {
-        CommandLine line = commandLine();
+        CommandLine commandLine = commandLine();
         boolean isLegacyCommandHelp = args.size() == 2
                 && args.get(0).equals("help")
-                && !line.getSubcommands().containsKey(args.get(1));
+                && !commandLine.getSubcommands().containsKey(args.get(1));
         List<String> help = isLegacyCommandHelp ? LegacyCommandLine.help(args.get(1)) : List.of();
         if (!help.isEmpty()) {
             help.forEach(System.out::println);
             return CommandLine.ExitCode.OK;
         }
         try {
-            return line.execute(LegacyArguments.translate(args).toArray(String[]::new));
+            return commandLine.execute(LegacyArguments.translate(args).toArray(String[]::new));
         } catch (IllegalArgumentException e) {
             System.err.println("quorate: " + e.getMessage());
             return CommandLine.ExitCode.USAGE;
@@ -107,16 +107,16 @@ public final class Main implements Runnable {
     }
 
     public static CommandLine commandLine() {
-        CommandLine line = new CommandLine(new Main());
-        demoCommand().ifPresent(line::addSubcommand);
-        return line.setCaseInsensitiveEnumValuesAllowed(true).setExecutionExceptionHandler(Main::reportFailure);
+        CommandLine commandLine = new CommandLine(new Main());
+        demoCommand().ifPresent(commandLine::addSubcommand);
+        return commandLine.setCaseInsensitiveEnumValuesAllowed(true).setExecutionExceptionHandler(Main::reportFailure);
     }
 
     /** Looks up the {@code demo} command by reflection, because it is in a separate jar that a server does not load. */
     private static Optional<Class<?>> demoCommand() {
         try {
             return Optional.of(Class.forName("io.quorate.demo.DemoCommand"));
-        } catch (ClassNotFoundException absent) {
+        } catch (ClassNotFoundException e) {
             return Optional.empty();
         }
     }
@@ -133,10 +133,10 @@ public final class Main implements Runnable {
      * reported.
      */
     private static boolean isShuttingDown() {
-        Thread probe = new Thread(() -> {});
+        Thread dummyHook = new Thread(() -> {});
         try {
-            Runtime.getRuntime().addShutdownHook(probe);
-            Runtime.getRuntime().removeShutdownHook(probe);
+            Runtime.getRuntime().addShutdownHook(dummyHook);
+            Runtime.getRuntime().removeShutdownHook(dummyHook);
             return false;
         } catch (IllegalStateException shuttingDown) {
             return true;

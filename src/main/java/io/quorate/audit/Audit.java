@@ -13,15 +13,15 @@ import java.util.Optional;
 public interface Audit {
 
     /** Discards all records. */
-    Audit NONE = (type, key, by, message) -> {};
+    Audit NONE = (type, key, requester, message) -> {};
 
     /**
      * Records one change.
      *
      * @param type the API name of the change, such as {@code begin-downtime}
      * @param key the affected server, if any
-     * @param by the requester; empty if there is none or it is unknown
+     * @param requester the requester; empty if there is none or it is unknown
      * @param message the outcome, in one sentence without secrets
      */
-    void record(String type, Optional<InstanceKey> key, String by, String message);
+    void record(String type, Optional<InstanceKey> key, String requester, String message);
 }

@@ -26,7 +26,7 @@ import java.util.Set;
  */
 final class AuditFile implements AuditSink {
 
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
+    private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
     private final Path file;
 
@@ -55,7 +55,7 @@ final class AuditFile implements AuditSink {
     private static String line(Entry entry, String clusterName) {
         return String.join(
                         "\t",
-                        TIME.format(LocalDateTime.ofInstant(WallTime.of(entry.at()), ZoneOffset.UTC)),
+                        TIME_FORMAT.format(LocalDateTime.ofInstant(WallTime.of(entry.at()), ZoneOffset.UTC)),
                         AuditSink.oneLine(entry.type()),
                         AuditSink.oneLine(entry.key().map(InstanceKey::host).orElse("")),
                         entry.key().map(InstanceKey::port).orElse(0).toString(),

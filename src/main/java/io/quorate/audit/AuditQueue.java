@@ -16,31 +16,31 @@ final class AuditQueue {
 
     private final Deque<Entry> entries = new ArrayDeque<>();
     private boolean isDraining;
-    private long dropped;
+    private long droppedCount;
 
     /** Returns true if the caller must start draining the queue. Drops the record if the queue is full. */
     synchronized boolean add(Entry entry) {
         if (entries.size() >= CAPACITY) {
-            dropped++;
+            droppedCount++;
             return false;
         }
         entries.add(entry);
-        boolean isFirst = !isDraining;
+        boolean mustStartDraining = !isDraining;
         isDraining = true;
-        return isFirst;
+        return mustStartDraining;
     }
 
     /** Removes the next batch. An empty batch ends the drain, and the next {@link #add} starts a new one. */
     synchronized List<Entry> take(int maxCount) {
-        if (dropped > 0) {
-            LOG.warn("{} audit records were dropped: the queue was full", dropped);
-            dropped = 0;
+        if (droppedCount > 0) {
+            LOG.warn("{} audit records were dropped: the queue was full", droppedCount);
+            droppedCount = 0;
         }
-        List<Entry> taken = new ArrayList<>();
-        while (taken.size() < maxCount && !entries.isEmpty()) {
-            taken.add(entries.remove());
+        List<Entry> batch = new ArrayList<>();
+        while (batch.size() < maxCount && !entries.isEmpty()) {
+            batch.add(entries.remove());
         }
-        isDraining = !taken.isEmpty();
-        return taken;
+        isDraining = !batch.isEmpty();
+        return batch;
     }
 }

@@ -19,6 +19,6 @@ interface AuditSink {
 
     /** Removes line breaks and tabs and escapes control characters, because the text may contain user input. */
     static String oneLine(String text) {
-        return Printable.line(text.replaceAll("[\\t\\r\\n]+", " "));
+        return Printable.escapeLine(text.replaceAll("[\\t\\r\\n]+", " "));
     }
 }

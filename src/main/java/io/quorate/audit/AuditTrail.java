@@ -26,7 +26,7 @@ public final class AuditTrail implements Audit {
     private final ReplicatedLog log;
     private final InstantSource clock;
     private final Function<InstanceKey, String> clusterName;
-    private final Executor io;
+    private final Executor ioExecutor;
     private final List<AuditSink> sinks;
     private final AuditQueue logQueue = new AuditQueue();
     private final AuditQueue sinkQueue = new AuditQueue();
@@ -36,20 +36,20 @@ public final class AuditTrail implements Audit {
      * Creates an audit trail with the configured sinks.
      *
      * @param clusterName returns a server's cluster name, or an empty string if unknown
-     * @param io runs the blocking writes to the file and to syslog
+     * @param ioExecutor runs the blocking writes to the file and to syslog
      */
     public static AuditTrail of(
             AuditSettings settings,
             ReplicatedLog log,
             Function<InstanceKey, String> clusterName,
             InstantSource clock,
-            Executor io) {
+            Executor ioExecutor) {
         List<AuditSink> sinks = new ArrayList<>();
         settings.file().ifPresent(file -> sinks.add(new AuditFile(file)));
         if (settings.toSyslog()) {
-            sinks.add(new SystemLog(SystemLog.LOGGER));
+            sinks.add(new SystemLog(SystemLog.LOGGER_COMMAND));
         }
-        return new AuditTrail(settings.isReplicated(), sinks, log, clusterName, clock, io);
+        return new AuditTrail(settings.isReplicated(), sinks, log, clusterName, clock, ioExecutor);
     }
 
     AuditTrail(
@@ -58,27 +58,27 @@ public final class AuditTrail implements Audit {
             ReplicatedLog log,
             Function<InstanceKey, String> clusterName,
             InstantSource clock,
-            Executor io) {
+            Executor ioExecutor) {
         this.isReplicated = isReplicated;
         this.sinks = List.copyOf(sinks);
         this.log = log;
         this.clusterName = clusterName;
         this.clock = clock;
-        this.io = io;
+        this.ioExecutor = ioExecutor;
     }
 
     @Override
-    public void record(String type, Optional<InstanceKey> key, String by, String message) {
-        Entry entry = new Entry(clock.instant(), type, key, by, message);
+    public void record(String type, Optional<InstanceKey> key, String requester, String message) {
+        Entry entry = new Entry(clock.instant(), type, key, requester, message);
         if (isReplicated && logQueue.add(entry)) {
-            propose();
+            proposeNextBatch();
         }
         if (!sinks.isEmpty() && sinkQueue.add(entry)) {
-            io.execute(this::write);
+            ioExecutor.execute(this::write);
         }
     }
 
-    private void propose() {
+    private void proposeNextBatch() {
         List<Entry> batch = logQueue.take(MAX_BATCH_SIZE);
         if (batch.isEmpty()) {
             return;
@@ -87,7 +87,7 @@ public final class AuditTrail implements Audit {
             if (failure != null) {
                 LOG.warn("{} audit records were not stored: {}", batch.size(), messageOf(failure));
             }
-            propose();
+            proposeNextBatch();
         });
     }
 

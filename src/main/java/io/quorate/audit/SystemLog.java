@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SystemLog implements AuditSink {
 
-    static final List<String> LOGGER = List.of("logger", "-t", "quorate", "-p", "user.info");
+    static final List<String> LOGGER_COMMAND = List.of("logger", "-t", "quorate", "-p", "user.info");
 
     private final List<String> command;
     private @Nullable Process process;
@@ -56,16 +56,16 @@ public final class SystemLog implements AuditSink {
     }
 
     private BufferedWriter writer() throws IOException {
-        BufferedWriter open = stdin;
-        Process running = process;
-        if (open != null && running != null && running.isAlive()) {
-            return open;
+        BufferedWriter currentWriter = stdin;
+        Process currentProcess = process;
+        if (currentWriter != null && currentProcess != null && currentProcess.isAlive()) {
+            return currentWriter;
         }
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);
-        Process started = ProcessStarter.start(builder, Duration.ofSeconds(1));
-        BufferedWriter writer = started.outputWriter(StandardCharsets.UTF_8);
-        process = started;
+        Process newProcess = ProcessStarter.start(builder, Duration.ofSeconds(1));
+        BufferedWriter writer = newProcess.outputWriter(StandardCharsets.UTF_8);
+        process = newProcess;
         stdin = writer;
         return writer;
     }

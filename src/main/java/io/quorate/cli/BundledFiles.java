@@ -26,13 +26,15 @@ final class BundledFiles {
         if (source == null) {
             throw new IOException(name + ": cannot locate the program's files");
         }
-        Path home;
+        Path codeLocation;
         try {
-            home = Path.of(source.getLocation().toURI());
+            codeLocation = Path.of(source.getLocation().toURI());
         } catch (URISyntaxException e) {
             throw new IOException(name + ": " + source.getLocation() + " is not a valid path", e);
         }
-        return Files.isDirectory(home) ? Files.readString(home.resolve(FOLDER + name)) : readFromJar(home, name);
+        return Files.isDirectory(codeLocation)
+                ? Files.readString(codeLocation.resolve(FOLDER + name))
+                : readFromJar(codeLocation, name);
     }
 
     private static String readFromJar(Path jar, String name) throws IOException {

@@ -19,11 +19,11 @@ public final class ClientMain {
      */
     public static void main(String[] arguments) {
         SystemTerminal terminal = new SystemTerminal();
-        int code = run(List.of(arguments), Environment.ofProcess(), terminal);
+        int exitCode = run(List.of(arguments), Environment.ofProcess(), terminal);
         terminal.out().flush();
         terminal.err().flush();
         // Halt instead of exit: the output is already flushed, so an orderly JVM shutdown would have nothing to do.
-        Runtime.getRuntime().halt(code);
+        Runtime.getRuntime().halt(exitCode);
     }
 
     /** The text for {@code --version}. The version is {@code dev} if the classes do not come from a jar. */
@@ -67,19 +67,25 @@ public final class ClientMain {
         }
         boolean isLegacySyntax = arguments.stream().anyMatch(ClientMain::isCommandOption);
         try {
-            CommandLine line = CommandLine.parse(arguments);
-            isLegacySyntax = line.isLegacySyntax() || (line.command().isEmpty() && environment.isLegacyProgramName());
-            if (line.command().isEmpty()) {
+            CommandLine commandLine = CommandLine.parse(arguments);
+            isLegacySyntax = commandLine.isLegacySyntax()
+                    || (commandLine.command().isEmpty() && environment.isLegacyProgramName());
+            if (commandLine.command().isEmpty()) {
                 throw new UsageError("No command given; see " + environment.program() + " help");
             }
-            String name = line.command().get();
+            String name = commandLine.command().get();
             Command command = table.find(name).orElseThrow(() -> new UsageError(table.unknownCommandMessage(name)));
-            return new Runner(terminal, table, CommandArguments.of(line, command, environment), line.isLegacySyntax())
+            return new Runner(
+                            terminal,
+                            table,
+                            CommandArguments.of(commandLine, command, environment),
+                            commandLine.isLegacySyntax())
                     .run(command);
         } catch (UsageError | CommandFailedException | QuorateException e) {
             String pid = isLegacySyntax ? "[" + ProcessHandle.current().pid() + "]" : "";
             terminal.err()
-                    .println(environment.program() + pid + ": " + TerminalText.block(String.valueOf(e.getMessage())));
+                    .println(environment.program() + pid + ": "
+                            + TerminalText.escapeMultiLine(String.valueOf(e.getMessage())));
             return e instanceof UsageError && !isLegacySyntax ? EXIT_USAGE : EXIT_FAILURE;
         }
     }

@@ -31,15 +31,15 @@ record Command(
      */
     enum Kind {
         READ,
-        NOTE,
+        METADATA,
         OPERATION,
         /**
          * Changes servers, and can show its plan in a dry run. A retry with the same request ID takes effect only once.
          */
-        SHOWN,
-        /** Like {@link #SHOWN}, and also accepts the plan ID of a dry run. */
+        PREVIEWABLE,
+        /** Like {@link #PREVIEWABLE}, and also accepts the plan ID of a dry run. */
         PLANNED,
-        HERE
+        LOCAL
     }
 
     Command {
@@ -51,6 +51,6 @@ record Command(
     }
 
     boolean supportsDryRun() {
-        return kind == Kind.SHOWN || kind == Kind.PLANNED;
+        return kind == Kind.PREVIEWABLE || kind == Kind.PLANNED;
     }
 }

@@ -14,12 +14,12 @@ final class CommandArguments implements PathTemplate.Resolver {
      * The name of the variable that collects all remaining positional arguments. Unlike other variables, its value is
      * not put into the API path.
      */
-    private static final String CHANGES = "changes";
+    private static final String REMAINING_ARGUMENTS_VARIABLE = "changes";
 
     private final EnumMap<Option, String> options = new EnumMap<>(Option.class);
     private final Environment environment;
     private Optional<String> cluster = Optional.empty();
-    private List<String> changes = List.of();
+    private List<String> remainingArguments = List.of();
 
     private CommandArguments(Map<Option, String> options, Environment environment) {
         this.options.putAll(options);
@@ -27,15 +27,15 @@ final class CommandArguments implements PathTemplate.Resolver {
     }
 
     /** @throws UsageError if there are more arguments than the command takes */
-    static CommandArguments of(CommandLine line, Command command, Environment environment) {
-        CommandArguments commandArguments = new CommandArguments(line.options(), environment);
-        List<String> positionals = new ArrayList<>(line.positionals());
+    static CommandArguments of(CommandLine commandLine, Command command, Environment environment) {
+        CommandArguments commandArguments = new CommandArguments(commandLine.options(), environment);
+        List<String> positionals = new ArrayList<>(commandLine.positionals());
         for (PathTemplate.Variable variable : command.path().variables()) {
             if (positionals.isEmpty()) {
                 break;
             }
-            if (variable.name().equals(CHANGES)) {
-                commandArguments.changes = List.copyOf(positionals);
+            if (variable.name().equals(REMAINING_ARGUMENTS_VARIABLE)) {
+                commandArguments.remainingArguments = List.copyOf(positionals);
                 positionals.clear();
             } else if (!commandArguments.isOptionOnly(variable.name()) && !commandArguments.isGiven(variable.name())) {
                 commandArguments.put(variable.name(), positionals.remove(0));
@@ -65,12 +65,12 @@ final class CommandArguments implements PathTemplate.Resolver {
         };
     }
 
-    private void put(String name, String word) {
+    private void put(String name, String value) {
         switch (name) {
-            case "instance", "server", "text" -> options.put(Option.INSTANCE, word);
-            case "position" -> options.put(Option.BINLOG, word);
-            case "cluster", "cluster-name" -> cluster = Optional.of(word);
-            default -> Option.ofLongName(name).ifPresent(option -> options.put(option, word));
+            case "instance", "server", "text" -> options.put(Option.INSTANCE, value);
+            case "position" -> options.put(Option.BINLOG, value);
+            case "cluster", "cluster-name" -> cluster = Optional.of(value);
+            default -> Option.ofLongName(name).ifPresent(option -> options.put(option, value));
         }
     }
 
@@ -87,8 +87,8 @@ final class CommandArguments implements PathTemplate.Resolver {
      * The remaining positional arguments, such as {@code set NAME=VALUE} after {@code policy CLUSTER}. Empty for a
      * command that accepts none.
      */
-    List<String> changes() {
-        return changes;
+    List<String> remainingArguments() {
+        return remainingArguments;
     }
 
     Environment environment() {
@@ -96,14 +96,14 @@ final class CommandArguments implements PathTemplate.Resolver {
     }
 
     Optional<ServerKey> instance() {
-        return instanceText().map(this::key);
+        return instanceText().map(this::parseServer);
     }
 
     private Optional<String> instanceText() {
         return get(Option.INSTANCE).or(() -> environment.clientVariable("INSTANCE"));
     }
 
-    private ServerKey key(String text) {
+    private ServerKey parseServer(String text) {
         String port = get(Option.DEFAULT_PORT).orElse(Integer.toString(ServerKey.DEFAULT_PORT));
         try {
             return ServerKey.parse(text, Integer.parseInt(port));
@@ -114,11 +114,11 @@ final class CommandArguments implements PathTemplate.Resolver {
         }
     }
 
-    private static List<String> elements(ServerKey key) {
+    private static List<String> pathElements(ServerKey key) {
         return List.of(key.host(), Integer.toString(key.port()));
     }
 
-    private static List<String> position(String text) {
+    private static List<String> parseBinlogPosition(String text) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0 || !text.substring(colon + 1).matches("\\d{1,18}")) {
             throw new UsageError("'" + text + "' is not a binlog position; expected FILE:POSITION (-n)");
@@ -132,7 +132,7 @@ final class CommandArguments implements PathTemplate.Resolver {
      */
     Optional<String> namedCluster() {
         return cluster.or(() -> get(Option.ALIAS))
-                .or(() -> get(Option.INSTANCE).map(text -> key(text).toString()));
+                .or(() -> get(Option.INSTANCE).map(text -> parseServer(text).toString()));
     }
 
     private Optional<String> cluster() {
@@ -142,12 +142,12 @@ final class CommandArguments implements PathTemplate.Resolver {
     @Override
     public Optional<List<String>> apply(String name) {
         return switch (name) {
-            case "instance" -> instance().map(CommandArguments::elements);
+            case "instance" -> instance().map(CommandArguments::pathElements);
             case "server" -> instance().map(key -> List.of(key.toString()));
             case "text" -> instanceText().map(List::of);
             case "cluster", "cluster-name" -> cluster().map(List::of);
-            case "destination" -> get(Option.DESTINATION).map(this::key).map(CommandArguments::elements);
-            case "position" -> get(Option.BINLOG).map(CommandArguments::position);
+            case "destination" -> get(Option.DESTINATION).map(this::parseServer).map(CommandArguments::pathElements);
+            case "position" -> get(Option.BINLOG).map(CommandArguments::parseBinlogPosition);
             case "owner" -> Optional.of(List.of(get(Option.OWNER).orElseGet(environment::user)));
             case "clone" -> has(Option.CLONE) ? Optional.of(List.of("true")) : Optional.empty();
             case "force" -> has(Option.FORCE) ? Optional.of(List.of("true")) : Optional.empty();

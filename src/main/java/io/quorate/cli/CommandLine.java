@@ -48,7 +48,7 @@ record CommandLine(
             } else if (parsed.option().takesValue() && !parsed.option().isValueOptional()) {
                 if (index == arguments.size()) {
                     throw new UsageError(
-                            argument + " needs a value: " + parsed.option().value());
+                            argument + " needs a value: " + parsed.option().valuePlaceholder());
                 }
                 value = arguments.get(index++);
             }
@@ -76,13 +76,14 @@ record CommandLine(
     private record ParsedOption(Option option, Optional<String> value) {
 
         static ParsedOption of(String argument) {
-            String word = argument.startsWith("--") ? argument.substring(2) : argument.substring(1);
-            int equals = word.indexOf('=');
-            String name = equals < 0 ? word : word.substring(0, equals);
+            String optionText = argument.startsWith("--") ? argument.substring(2) : argument.substring(1);
+            int equalsIndex = optionText.indexOf('=');
+            String name = equalsIndex < 0 ? optionText : optionText.substring(0, equalsIndex);
             Optional<Option> longOption = Option.ofLongName(name);
             if (longOption.isPresent()) {
                 return new ParsedOption(
-                        longOption.get(), equals < 0 ? Optional.empty() : Optional.of(word.substring(equals + 1)));
+                        longOption.get(),
+                        equalsIndex < 0 ? Optional.empty() : Optional.of(optionText.substring(equalsIndex + 1)));
             }
             Optional<Option> shortOption =
                     argument.startsWith("--") ? Optional.empty() : Option.ofLetter(argument.charAt(1));

@@ -31,14 +31,14 @@ final class CommandTable {
             if (line.startsWith("[")) {
                 section = line.substring(1, line.length() - 1);
             } else {
-                table.add(command(section, line));
+                table.add(parseCommand(section, line));
             }
         }
         return table;
     }
 
     /** The commands of {@code quorate -c}: those of the client, with the overrides in {@code server-commands.txt}. */
-    static CommandTable ofServerProgram() {
+    static CommandTable forLegacyCommandLine() {
         CommandTable table = new CommandTable();
         Map<String, String[]> overrides = new HashMap<>();
         for (String line : lines(SERVER_FILE)) {
@@ -77,7 +77,7 @@ final class CommandTable {
         return lines;
     }
 
-    private static Command command(String section, String line) {
+    private static Command parseCommand(String section, String line) {
         String[] columns = line.split("\\|");
         if (columns.length != 5) {
             throw new IllegalStateException(FILE + ": five columns expected: " + line);
@@ -113,32 +113,33 @@ final class CommandTable {
 
     /** Finds a command by any of its names. Also accepts {@code slave} in place of {@code replica}. */
     Optional<Command> find(String name) {
-        Command exact = byName.get(name);
-        int slave = name.indexOf("slave");
-        if (exact != null || slave < 0) {
-            return Optional.ofNullable(exact);
+        Command exactMatch = byName.get(name);
+        int slaveIndex = name.indexOf("slave");
+        if (exactMatch != null || slaveIndex < 0) {
+            return Optional.ofNullable(exactMatch);
         }
-        return Optional.ofNullable(byName.get(name.substring(0, slave) + "replica" + name.substring(slave + 5)));
+        return Optional.ofNullable(
+                byName.get(name.substring(0, slaveIndex) + "replica" + name.substring(slaveIndex + 5)));
     }
 
     String unknownCommandMessage(String name) {
         if (removedCommands.containsKey(name)) {
             return name + " is not supported: " + removedCommands.get(name);
         }
-        List<String> similar = similarTo(name);
+        List<String> similarNames = similarTo(name);
         return "There is no command " + name
-                + (similar.isEmpty() ? "; see help" : "; did you mean " + String.join(", ", similar) + "?");
+                + (similarNames.isEmpty() ? "; see help" : "; did you mean " + String.join(", ", similarNames) + "?");
     }
 
     private List<String> similarTo(String name) {
-        List<String> similar = new ArrayList<>();
+        List<String> similarNames = new ArrayList<>();
         for (Command command : commands) {
-            for (String other : command.names()) {
-                if (other.contains(name) || Suggestion.distance(name, other) <= 2) {
-                    similar.add(other);
+            for (String candidateName : command.names()) {
+                if (candidateName.contains(name) || Suggestion.distance(name, candidateName) <= 2) {
+                    similarNames.add(candidateName);
                 }
             }
         }
-        return similar.subList(0, Math.min(5, similar.size()));
+        return similarNames.subList(0, Math.min(5, similarNames.size()));
     }
 }

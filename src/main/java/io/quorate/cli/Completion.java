@@ -104,11 +104,12 @@ final class Completion {
             default -> throw new UsageError("completion '" + shell + "': expected bash or zsh");
         };
         List<String> names = new ArrayList<>();
-        List<String> described = new ArrayList<>();
+        List<String> commandDescriptions = new ArrayList<>();
         List<String> clusterCommands = new ArrayList<>();
         for (Command command : table.all()) {
             names.add(command.name());
-            described.add("    '" + command.name() + ":" + command.summary().replace("'", "'\\''") + "'");
+            commandDescriptions.add(
+                    "    '" + command.name() + ":" + command.summary().replace("'", "'\\''") + "'");
             List<PathTemplate.Variable> variables = command.path().variables();
             if (!variables.isEmpty() && variables.get(0).name().startsWith("cluster")) {
                 clusterCommands.add(command.name());
@@ -123,7 +124,7 @@ final class Completion {
                         String.join(" ", names),
                         String.join(" ", options),
                         String.join("|", clusterCommands),
-                        String.join("\n", described))
+                        String.join("\n", commandDescriptions))
                 .stripTrailing();
     }
 }

@@ -36,18 +36,19 @@ final class ConnectionOptions {
         }
     }
 
-    private static ClientSettings withCredentials(ClientSettings base, CommandArguments commandArguments) {
+    private static ClientSettings withCredentials(ClientSettings baseSettings, CommandArguments commandArguments) {
         Environment environment = commandArguments.environment();
-        ClientSettings settings = base;
+        ClientSettings settings = baseSettings;
         String user = environment.clientVariable("AUTH_USER").orElse("");
         String password = environment.clientVariable("AUTH_PASSWORD").orElse("");
-        String pair = commandArguments.get(Option.AUTH).orElse(user + ":" + password);
-        if (pair.length() > 1) {
-            int colon = pair.indexOf(':');
+        String userAndPassword = commandArguments.get(Option.AUTH).orElse(user + ":" + password);
+        if (userAndPassword.length() > 1) {
+            int colon = userAndPassword.indexOf(':');
             settings = settings.with(
                     colon < 0
-                            ? Credentials.basic(pair, "")
-                            : Credentials.basic(pair.substring(0, colon), pair.substring(colon + 1)));
+                            ? Credentials.basic(userAndPassword, "")
+                            : Credentials.basic(
+                                    userAndPassword.substring(0, colon), userAndPassword.substring(colon + 1)));
         }
         Optional<String> header =
                 commandArguments.get(Option.HEADERS_AUTH).or(() -> environment.clientVariable("AUTH_USER_HEADER"));
@@ -63,9 +64,9 @@ final class ConnectionOptions {
         return token.isPresent() ? settings.with(Credentials.token(token.get())) : settings;
     }
 
-    private static ClientSettings withTls(ClientSettings base, CommandArguments commandArguments) {
+    private static ClientSettings withTls(ClientSettings baseSettings, CommandArguments commandArguments) {
         Environment environment = commandArguments.environment();
-        Optional<Path> trusted = commandArguments
+        Optional<Path> trustedCertificates = commandArguments
                 .get(Option.CA)
                 .or(() -> environment.clientVariable("CA"))
                 .map(Path::of);
@@ -77,10 +78,10 @@ final class ConnectionOptions {
                 .get(Option.KEY)
                 .or(() -> environment.clientVariable("KEY"))
                 .map(Path::of);
-        if (trusted.isEmpty() && certificate.isEmpty()) {
-            return base;
+        if (trustedCertificates.isEmpty() && certificate.isEmpty()) {
+            return baseSettings;
         }
         String password = environment.clientVariable("STORE_PASSWORD").orElse("");
-        return base.withTls(ClientTls.context(trusted, password, certificate, key));
+        return baseSettings.withTls(ClientTls.context(trustedCertificates, password, certificate, key));
     }
 }

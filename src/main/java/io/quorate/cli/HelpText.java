@@ -17,25 +17,25 @@ final class HelpText {
     }
 
     /** @param topic a command, or empty for the overview */
-    List<String> about(Optional<String> topic) {
+    List<String> helpFor(Optional<String> topic) {
         if (topic.isEmpty()) {
             return overview();
         }
         return table.find(topic.get())
-                .map(this::about)
+                .map(this::helpFor)
                 .orElseThrow(() -> new UsageError(table.unknownCommandMessage(topic.get())));
     }
 
     /** Whether the help is for {@code quorate}, which accepts these commands only with {@code -c}. */
-    private boolean isServer() {
-        return program.equals(LegacyCommandLine.NAME);
+    private boolean isForServerProgram() {
+        return program.equals(LegacyCommandLine.PROGRAM_NAME);
     }
 
     private List<String> overview() {
         List<String> lines = new ArrayList<>();
-        if (isServer()) {
-            lines.add("Usage: " + program + " -c COMMAND [OPTIONS]      same syntax as orchestrator -c; see also: " + program
-                    + " help");
+        if (isForServerProgram()) {
+            lines.add("Usage: " + program + " -c COMMAND [OPTIONS]      same syntax as orchestrator -c; see also: "
+                    + program + " help");
         } else {
             lines.add("Usage: " + program + " COMMAND [VALUES] [OPTIONS]      interactive use");
             lines.add("       " + program + " -c COMMAND [OPTIONS]            orchestrator-client syntax");
@@ -57,11 +57,11 @@ final class HelpText {
         for (Option option : Option.values()) {
             lines.add("  " + padded(optionSyntax(option), 32) + "  " + option.description());
         }
-        lines.addAll(environment());
+        lines.addAll(environmentHelp());
         return lines;
     }
 
-    private static List<String> environment() {
+    private static List<String> environmentHelp() {
         return List.of(
                 "",
                 "Environment: QUORATE_API, QUORATE_INSTANCE, QUORATE_AUTH_USER, QUORATE_AUTH_PASSWORD,",
@@ -82,16 +82,18 @@ final class HelpText {
     }
 
     private static String optionSyntax(Option option) {
-        String value = option.value().isEmpty() || option.isValueOptional() ? option.value() : " " + option.value();
-        String joined = option == Option.WATCH ? "[=SECONDS]" : value;
-        return option.shortFlag().map(flag -> flag + ", ").orElse("    ") + "--" + option.longName() + joined;
+        String value = option.valuePlaceholder().isEmpty() || option.isValueOptional()
+                ? option.valuePlaceholder()
+                : " " + option.valuePlaceholder();
+        String valueSyntax = option == Option.WATCH ? "[=SECONDS]" : value;
+        return option.shortFlag().map(flag -> flag + ", ").orElse("    ") + "--" + option.longName() + valueSyntax;
     }
 
-    private List<String> about(Command command) {
+    private List<String> helpFor(Command command) {
         List<String> lines = new ArrayList<>();
         lines.add(command.name() + ": " + command.summary());
         lines.add("");
-        if (!isServer()) {
+        if (!isForServerProgram()) {
             lines.add("  " + program + " " + command.name() + positionalSyntax(command));
         }
         lines.add("  " + program + " -c " + command.name() + options(command));
@@ -102,19 +104,19 @@ final class HelpText {
                             + (variable.isRequired() ? "" : " (optional)")));
         }
         if (command.supportsDryRun()) {
-            String form = isServer() ? "-noop" : optionSyntax(Option.DRY_RUN);
-            lines.add("  " + padded(form, 32) + "  " + Option.DRY_RUN.description());
+            String flagSyntax = isForServerProgram() ? "-noop" : optionSyntax(Option.DRY_RUN);
+            lines.add("  " + padded(flagSyntax, 32) + "  " + Option.DRY_RUN.description());
         }
-        if (command.kind() == Command.Kind.PLANNED && !isServer()) {
+        if (command.kind() == Command.Kind.PLANNED && !isForServerProgram()) {
             lines.add("  " + padded(optionSyntax(Option.PLAN), 32) + "  " + Option.PLAN.description());
         }
-        if (command.kind() != Command.Kind.HERE) {
+        if (command.kind() != Command.Kind.LOCAL) {
             lines.add("");
             lines.add("Calls /api/" + command.path().text() + ", "
                     + switch (command.kind()) {
                         case READ -> "which changes nothing.";
-                        case NOTE -> "which changes the stored state and is safe to retry.";
-                        case PLANNED, SHOWN -> "which changes servers and runs once, even if retried.";
+                        case METADATA -> "which changes the stored state and is safe to retry.";
+                        case PLANNED, PREVIEWABLE -> "which changes servers and runs once, even if retried.";
                         default -> "which performs an action and is sent only once.";
                     });
         }
@@ -126,13 +128,13 @@ final class HelpText {
         return lines;
     }
 
-    private static Optional<Option> optionOf(String value) {
-        return switch (value) {
+    private static Optional<Option> optionOf(String variableName) {
+        return switch (variableName) {
             case "text" -> Optional.of(Option.INSTANCE);
             case "cluster", "cluster-name" -> Optional.of(Option.ALIAS);
             case "position" -> Optional.of(Option.BINLOG);
             case "length" -> Optional.of(Option.DURATION);
-            default -> Option.ofLongName(value);
+            default -> Option.ofLongName(variableName);
         };
     }
 
@@ -144,16 +146,16 @@ final class HelpText {
     }
 
     private static String positionalSyntax(Command command) {
-        StringBuilder words = new StringBuilder();
+        StringBuilder arguments = new StringBuilder();
         for (PathTemplate.Variable variable : command.path().variables()) {
-            String shown = variable.name().toUpperCase(Locale.ROOT);
+            String syntax = variable.name().toUpperCase(Locale.ROOT);
             if (isPositional(variable.name())) {
-                words.append(variable.isRequired() ? " " + shown : " [" + shown + "]");
+                arguments.append(variable.isRequired() ? " " + syntax : " [" + syntax + "]");
             } else if (variable.name().equals("reason")) {
-                words.append(" --reason TEXT");
+                arguments.append(" --reason TEXT");
             }
         }
-        return words.toString();
+        return arguments.toString();
     }
 
     private static String options(Command command) {
@@ -163,11 +165,11 @@ final class HelpText {
             if (option.isPresent()) {
                 String name =
                         option.get().shortFlag().orElse("--" + option.get().longName());
-                String shown = (name + " " + option.get().value()).trim();
+                String syntax = (name + " " + option.get().valuePlaceholder()).trim();
                 boolean isRequired = variable.isRequired()
                         && !variable.name().equals("owner")
                         && !variable.name().equals("duration");
-                options.append(isRequired ? " " + shown : " [" + shown + "]");
+                options.append(isRequired ? " " + syntax : " [" + syntax + "]");
             }
         }
         return options.toString();

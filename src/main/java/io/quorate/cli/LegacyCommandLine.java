@@ -11,7 +11,7 @@ import java.util.Set;
  * Parses and runs orchestrator's {@code orchestrator -c command} syntax, whose flags have one or two dashes.
  * Orchestrator ran these commands on its database; Quorate sends them to a node.
  *
- * @param configurations the configuration files, in order
+ * @param configFiles the configuration files, in order
  * @param ignoresRaft whether the command may run although Raft is enabled
  * @param command the command as typed
  * @param options the equivalent client options, except {@code -i}
@@ -19,13 +19,9 @@ import java.util.Set;
  *     empty.
  */
 public record LegacyCommandLine(
-        List<String> configurations,
-        boolean ignoresRaft,
-        String command,
-        List<String> options,
-        List<String> instances) {
+        List<String> configFiles, boolean ignoresRaft, String command, List<String> options, List<String> instances) {
 
-    static final String NAME = "quorate";
+    static final String PROGRAM_NAME = "quorate";
 
     /** Boolean flags of orchestrator that have no effect in Quorate. */
     private static final Set<String> IGNORED_FLAGS = Set.of(
@@ -49,7 +45,7 @@ public record LegacyCommandLine(
             "owner", "reason", "duration", "pattern", "alias", "pool", "hostname", "tag", "binlog", "promotion-rule");
 
     public LegacyCommandLine {
-        configurations = List.copyOf(configurations);
+        configFiles = List.copyOf(configFiles);
         options = List.copyOf(options);
         instances = List.copyOf(instances);
     }
@@ -63,15 +59,15 @@ public record LegacyCommandLine(
 
     /** The help for a command; empty if the command does not exist. */
     public static List<String> help(String command) {
-        CommandTable table = CommandTable.ofServerProgram();
+        CommandTable table = CommandTable.forLegacyCommandLine();
         return table.find(command)
-                .map(found -> new HelpText(table, NAME).about(Optional.of(command)))
+                .map(tableEntry -> new HelpText(table, PROGRAM_NAME).helpFor(Optional.of(command)))
                 .orElse(List.of());
     }
 
     /** @throws IllegalArgumentException for an unknown flag or a missing value */
     public static LegacyCommandLine parse(List<String> arguments) {
-        List<String> configurations = new ArrayList<>();
+        List<String> configFiles = new ArrayList<>();
         List<String> options = new ArrayList<>();
         List<String> instances = new ArrayList<>();
         boolean ignoresRaft = false;
@@ -80,35 +76,36 @@ public record LegacyCommandLine(
         int index = 0;
         while (index < arguments.size()) {
             String argument = arguments.get(index++);
-            String word = argument.startsWith("--")
+            String flagText = argument.startsWith("--")
                     ? argument.substring(2)
                     : argument.substring(Math.min(1, argument.length()));
-            int equals = word.indexOf('=');
-            String name = equals < 0 ? word : word.substring(0, equals);
+            int equalsIndex = flagText.indexOf('=');
+            String name = equalsIndex < 0 ? flagText : flagText.substring(0, equalsIndex);
             if (argument.equals("cli")) {
                 continue;
             }
             if (!argument.startsWith("-")) {
                 break;
             }
-            boolean isOn = equals < 0 || !word.substring(equals + 1).equals("false");
+            boolean isEnabled =
+                    equalsIndex < 0 || !flagText.substring(equalsIndex + 1).equals("false");
             if (IGNORED_FLAGS.contains(name)) {
                 continue;
             }
             if (name.equals("ignore-raft-setup")) {
-                ignoresRaft = isOn;
+                ignoresRaft = isEnabled;
                 continue;
             }
             if (name.equals("noop")) {
-                isDryRun = isOn;
+                isDryRun = isEnabled;
                 continue;
             }
-            if (equals < 0 && index == arguments.size()) {
+            if (equalsIndex < 0 && index == arguments.size()) {
                 throw new IllegalArgumentException(argument + " needs a value");
             }
-            String value = equals < 0 ? arguments.get(index++) : word.substring(equals + 1);
+            String value = equalsIndex < 0 ? arguments.get(index++) : flagText.substring(equalsIndex + 1);
             switch (name) {
-                case "config" -> configurations.add(value);
+                case "config" -> configFiles.add(value);
                 case "c" -> command = value;
                 case "i" -> instances.add(value);
                 default -> options.addAll(List.of(clientOption(argument, name), value));
@@ -117,7 +114,7 @@ public record LegacyCommandLine(
         if (isDryRun && isMutating(command)) {
             options.add("--dry-run");
         }
-        return new LegacyCommandLine(configurations, ignoresRaft, command, options, split(command, instances));
+        return new LegacyCommandLine(configFiles, ignoresRaft, command, options, splitServerLists(command, instances));
     }
 
     /**
@@ -127,7 +124,7 @@ public record LegacyCommandLine(
     private static boolean isMutating(String command) {
         return CommandTable.read()
                 .find(command)
-                .filter(found -> found.kind() != Command.Kind.READ && found.kind() != Command.Kind.HERE)
+                .filter(tableEntry -> tableEntry.kind() != Command.Kind.READ && tableEntry.kind() != Command.Kind.LOCAL)
                 .isPresent();
     }
 
@@ -143,18 +140,18 @@ public record LegacyCommandLine(
      * for every command that needs a server or cluster, except {@code forget}.
      */
     private boolean defaultsToLocalServer(CommandTable table) {
-        boolean namesCluster = options.contains("-alias");
-        return table.find(command).filter(found -> !found.name().equals("forget")).stream()
-                .flatMap(found -> found.path().variables().stream())
+        boolean hasClusterAlias = options.contains("-alias");
+        return table.find(command).filter(tableEntry -> !tableEntry.name().equals("forget")).stream()
+                .flatMap(tableEntry -> tableEntry.path().variables().stream())
                 .filter(PathTemplate.Variable::isRequired)
                 .anyMatch(variable ->
-                        variable.name().equals("instance") || (variable.name().equals("cluster") && !namesCluster));
+                        variable.name().equals("instance") || (variable.name().equals("cluster") && !hasClusterAlias));
     }
 
     /**
      * Splits lists at commas and spaces, except for {@code submit-pool-instances}, which takes the list as one value.
      */
-    private static List<String> split(String command, List<String> instances) {
+    private static List<String> splitServerLists(String command, List<String> instances) {
         if (command.equals("submit-pool-instances")) {
             return instances;
         }
@@ -178,35 +175,35 @@ public record LegacyCommandLine(
      */
     public int run(String address, ServerKey localServer, Map<String, String> variables) {
         SystemTerminal terminal = new SystemTerminal();
-        Environment environment = new Environment(variables, NAME, System.getProperty("user.name", "unknown"));
-        int code = run(address, localServer, environment, terminal);
+        Environment environment = new Environment(variables, PROGRAM_NAME, System.getProperty("user.name", "unknown"));
+        int exitCode = run(address, localServer, environment, terminal);
         terminal.out().flush();
-        return code;
+        return exitCode;
     }
 
     int run(String address, ServerKey localServer, Environment environment, Terminal terminal) {
-        List<String> line =
+        List<String> clientArguments =
                 new ArrayList<>(List.of("-U", address, "-D", Integer.toString(localServer.port()), "-c", command));
-        line.addAll(options);
+        clientArguments.addAll(options);
         if (!options.contains("-promotion-rule")) {
-            line.addAll(List.of("-R", "prefer"));
+            clientArguments.addAll(List.of("-R", "prefer"));
         }
         // Orchestrator's search takes its text from -pattern.
         if (command.equals("search") && instances.isEmpty() && options.contains("-pattern")) {
-            line.addAll(List.of("-i", options.get(options.indexOf("-pattern") + 1)));
+            clientArguments.addAll(List.of("-i", options.get(options.indexOf("-pattern") + 1)));
         }
-        CommandTable table = CommandTable.ofServerProgram();
+        CommandTable table = CommandTable.forLegacyCommandLine();
         List<String> targets =
                 instances.isEmpty() && defaultsToLocalServer(table) ? List.of(localServer.toString()) : instances;
         if (targets.isEmpty()) {
-            return ClientMain.run(line, environment, terminal, table);
+            return ClientMain.run(clientArguments, environment, terminal, table);
         }
         for (String instance : targets) {
-            List<String> instanceArguments = new ArrayList<>(line);
+            List<String> instanceArguments = new ArrayList<>(clientArguments);
             instanceArguments.addAll(List.of("-i", instance));
-            int code = ClientMain.run(instanceArguments, environment, terminal, table);
-            if (code != 0) {
-                return code;
+            int exitCode = ClientMain.run(instanceArguments, environment, terminal, table);
+            if (exitCode != 0) {
+                return exitCode;
             }
         }
         return 0;

@@ -46,17 +46,17 @@ enum Option {
     TIMEOUT("SECONDS", "how long to retry; default: 10");
 
     private final char letter;
-    private final String value;
+    private final String valuePlaceholder;
     private final String description;
 
-    Option(char letter, String value, String description) {
+    Option(char letter, String valuePlaceholder, String description) {
         this.letter = letter;
-        this.value = value;
+        this.valuePlaceholder = valuePlaceholder;
         this.description = description;
     }
 
-    Option(String value, String description) {
-        this('\0', value, description);
+    Option(String valuePlaceholder, String description) {
+        this('\0', valuePlaceholder, description);
     }
 
     /**
@@ -72,8 +72,8 @@ enum Option {
     }
 
     /** The placeholder for the value in the help; empty if the option takes no value. */
-    String value() {
-        return value;
+    String valuePlaceholder() {
+        return valuePlaceholder;
     }
 
     String description() {
@@ -81,7 +81,7 @@ enum Option {
     }
 
     boolean takesValue() {
-        return !value.isEmpty();
+        return !valuePlaceholder.isEmpty();
     }
 
     /**
@@ -89,16 +89,16 @@ enum Option {
      * {@code --watch=5}.
      */
     boolean isValueOptional() {
-        return value.startsWith("[");
+        return valuePlaceholder.startsWith("[");
     }
 
     /** Finds an option by its long name, which may follow one dash or two, as in orchestrator-client. */
-    static Optional<Option> ofLongName(String word) {
-        if (word.equals("to")) {
+    static Optional<Option> ofLongName(String name) {
+        if (name.equals("to")) {
             return Optional.of(DESTINATION);
         }
         for (Option option : values()) {
-            if (option.longName().equals(word)) {
+            if (option.longName().equals(name)) {
                 return Optional.of(option);
             }
         }

@@ -39,14 +39,14 @@ record PathTemplate(String text) {
         StringBuilder path = new StringBuilder();
         int index = 0;
         while (index < text.length()) {
-            int optional = text.indexOf('[', index);
-            int end = optional < 0 ? text.length() : optional;
+            int optionalStart = text.indexOf('[', index);
+            int end = optionalStart < 0 ? text.length() : optionalStart;
             append(path, text.substring(index, end), resolver);
             index = end;
-            if (optional >= 0) {
-                int close = text.indexOf(']', optional);
-                appendIfComplete(path, text.substring(optional + 1, close), resolver);
-                index = close + 1;
+            if (optionalStart >= 0) {
+                int closeIndex = text.indexOf(']', optionalStart);
+                appendIfComplete(path, text.substring(optionalStart + 1, closeIndex), resolver);
+                index = closeIndex + 1;
             }
         }
         return path.toString();
@@ -63,12 +63,12 @@ record PathTemplate(String text) {
 
     private static void append(StringBuilder path, String part, Resolver resolver) {
         int index = 0;
-        for (int open = part.indexOf('{'); open >= 0; open = part.indexOf('{', index)) {
-            int close = part.indexOf('}', open);
-            path.append(part, index, open);
-            String name = part.substring(open + 1, close);
+        for (int openIndex = part.indexOf('{'); openIndex >= 0; openIndex = part.indexOf('{', index)) {
+            int closeIndex = part.indexOf('}', openIndex);
+            path.append(part, index, openIndex);
+            String name = part.substring(openIndex + 1, closeIndex);
             appendValue(path, resolver.apply(name).orElseThrow(() -> new UsageError(missingValueMessage(name))));
-            index = close + 1;
+            index = closeIndex + 1;
         }
         path.append(part, index, part.length());
     }
@@ -89,7 +89,8 @@ record PathTemplate(String text) {
             default ->
                 Option.ofLongName(name)
                         .map(option -> name + " must be provided ("
-                                + option.shortFlag().orElse("--" + option.longName()) + " " + option.value() + ")")
+                                + option.shortFlag().orElse("--" + option.longName()) + " " + option.valuePlaceholder()
+                                + ")")
                         .orElse(name + " must be provided");
         };
     }

@@ -16,21 +16,21 @@ final class PlainOutput {
     // The values of ReplicationSQLThreadState and ReplicationIOThreadState.
     private static final int THREAD_STOPPED = 0;
     private static final int THREAD_RUNNING = 1;
-    
+
     private PlainOutput() {}
 
     /**
      * @param format a format from {@code commands.txt}; a capitalized format is the name of a JSON field
      * @param pattern the regular expression for the format {@code matching-keys}
      */
-    static List<String> lines(String format, Answer answer, String pattern) {
-        JsonNode value = answer.value();
+    static List<String> lines(String format, Answer response, String pattern) {
+        JsonNode value = response.value();
         if (Character.isUpperCase(format.charAt(0))) {
             return List.of(value.path(format).asText());
         }
         return switch (format) {
             case "nothing" -> List.of();
-            case "document" -> List.of(singleLineJson(answer.document()));
+            case "document" -> List.of(singleLineJson(response.document()));
             case "json" -> List.of(JsonTree.indented(value));
             case "json-line" -> List.of(singleLineJson(value));
             case "text" -> text(value);
@@ -45,14 +45,14 @@ final class PlainOutput {
                         ? List.of()
                         : List.of(key(value.path("MasterKey")));
             // The message holds the binlog coordinates, and the value holds the text of the entry.
-            case "place-and-text" -> List.of(answer.message() + ":" + value.asText());
+            case "place-and-text" -> List.of(response.message() + ":" + value.asText());
             case "acknowledged" ->
-                List.of(answer.message().replaceAll("\\D*(\\d+).*", "$1") + " recoveries acknowledged");
-            case "sentence" -> List.of("OK: " + answer.message());
+                List.of(response.message().replaceAll("\\D*(\\d+).*", "$1") + " recoveries acknowledged");
+            case "sentence" -> List.of("OK: " + response.message());
             case "successor" -> List.of(key(value.path("SuccessorKey")));
-            case "if-true" -> answer.message().contains("true") ? List.of(key(value)) : List.of();
-            case "if-replicating" -> areBothThreadsIn(value, THREAD_RUNNING) ? List.of(key(value)) : List.of();
-            case "if-stopped" -> areBothThreadsIn(value, THREAD_STOPPED) ? List.of(key(value)) : List.of();
+            case "if-true" -> response.message().contains("true") ? List.of(key(value)) : List.of();
+            case "if-replicating" -> areBothThreadsInState(value, THREAD_RUNNING) ? List.of(key(value)) : List.of();
+            case "if-stopped" -> areBothThreadsInState(value, THREAD_STOPPED) ? List.of(key(value)) : List.of();
             default -> listLines(format, value, pattern);
         };
     }
@@ -62,10 +62,10 @@ final class PlainOutput {
             // Some of orchestrator's endpoints return a single key instead of a list.
             case "keys" -> value.isObject() ? List.of(key(value)) : keys(value, any -> true);
             case "broken-keys" -> keys(value, PlainOutput::isBroken);
-            case "running-keys" -> keys(value, server -> areBothThreadsIn(server, THREAD_RUNNING));
+            case "running-keys" -> keys(value, server -> areBothThreadsInState(server, THREAD_RUNNING));
             case "lost-keys" ->
                 keys(value, server -> server.path("DowntimeReason").asText().equals("lost-in-recovery"));
-            case "matching-keys" -> keys(value, matching(pattern));
+            case "matching-keys" -> keys(value, keyMatches(pattern));
             case "lines" -> mapElements(value, JsonNode::asText);
             case "cluster-names" ->
                 mapElements(value, cluster -> cluster.path("ClusterName").asText());
@@ -89,23 +89,23 @@ final class PlainOutput {
                         cluster -> cluster.path("ClusterName").asText() + "\t"
                                 + cluster.path("ClusterAlias").asText());
             case "pairs" -> mapElements(value, server -> key(server) + "<" + key(server.path("MasterKey")));
-            case "analysis" -> mapElements(value, PlainOutput::analysis);
+            case "analysis" -> mapElements(value, PlainOutput::formatAnalysis);
             case "analysis-all" -> allAnalyses(value);
             case "dominant-dc" ->
                 mostFrequent(
                         mapElements(value, server -> server.path("DataCenter").asText()));
-            default -> otherLines(format, value);
+            default -> remainingFormatLines(format, value);
         };
     }
 
-    private static List<String> otherLines(String format, JsonNode value) {
+    private static List<String> remainingFormatLines(String format, JsonNode value) {
         return switch (format) {
-            case "resolved" -> resolved(value);
+            case "resolved" -> resolvedHostnames(value);
             case "unresolved" ->
                 mapElements(
                         value,
-                        name -> name.path("Hostname").asText() + " "
-                                + name.path("UnresolvedHostname").asText());
+                        hostname -> hostname.path("Hostname").asText() + " "
+                                + hostname.path("UnresolvedHostname").asText());
             case "recoveries" ->
                 mapElements(
                         value,
@@ -159,10 +159,10 @@ final class PlainOutput {
         };
     }
 
-    private static List<String> mapElements(JsonNode list, java.util.function.Function<JsonNode, String> line) {
+    private static List<String> mapElements(JsonNode list, java.util.function.Function<JsonNode, String> formatter) {
         List<String> lines = new ArrayList<>();
         for (JsonNode element : list) {
-            lines.add(line.apply(element));
+            lines.add(formatter.apply(element));
         }
         return lines;
     }
@@ -211,12 +211,13 @@ final class PlainOutput {
 
     private static List<String> leader(JsonNode value) {
         if (value.asText().isEmpty()) {
-            throw new CommandFailedException("Cannot determine the leader: the queried node does not know of any leader");
+            throw new CommandFailedException(
+                    "Cannot determine the leader: the queried node does not know of any leader");
         }
         return text(value);
     }
 
-    private static boolean areBothThreadsIn(JsonNode server, int state) {
+    private static boolean areBothThreadsInState(JsonNode server, int state) {
         return server.path("ReplicationSQLThreadState").asInt(-1) == state
                 && server.path("ReplicationIOThreadState").asInt(-1) == state;
     }
@@ -224,19 +225,19 @@ final class PlainOutput {
     private static boolean isBroken(JsonNode server) {
         boolean hasError = !server.path("LastSQLError").asText().isEmpty()
                 || !server.path("LastIOError").asText().isEmpty();
-        return hasError && !areBothThreadsIn(server, THREAD_RUNNING);
+        return hasError && !areBothThreadsInState(server, THREAD_RUNNING);
     }
 
-    private static Predicate<JsonNode> matching(String pattern) {
+    private static Predicate<JsonNode> keyMatches(String pattern) {
         try {
-            Pattern compiled = Pattern.compile(pattern);
-            return server -> compiled.matcher(key(server)).find();
+            Pattern compiledPattern = Pattern.compile(pattern);
+            return server -> compiledPattern.matcher(key(server)).find();
         } catch (PatternSyntaxException e) {
             throw new UsageError("--pattern " + pattern + ": " + e.getDescription());
         }
     }
 
-    private static String analysis(JsonNode entry) {
+    private static String formatAnalysis(JsonNode entry) {
         String code = entry.path("Analysis").asText();
         return key(entry.path("AnalyzedInstanceKey")) + " (cluster "
                 + entry.path("ClusterDetails").path("ClusterName").asText() + "): "
@@ -263,25 +264,25 @@ final class PlainOutput {
         return lines;
     }
 
-    private static List<String> resolved(JsonNode cache) {
+    private static List<String> resolvedHostnames(JsonNode cache) {
         List<String> lines = new ArrayList<>();
         cache.properties()
-                .forEach(name -> lines.add(
-                        name.getKey() + " " + name.getValue().path("Object").asText()));
+                .forEach(hostname -> lines.add(hostname.getKey() + " "
+                        + hostname.getValue().path("Object").asText()));
         return lines;
     }
 
     /** Returns the most frequent word, or an empty list for empty input. Ties are broken alphabetically. */
     private static List<String> mostFrequent(List<String> words) {
-        String best = "";
-        int bestCount = 0;
+        String mostFrequentWord = "";
+        int highestCount = 0;
         for (String word : words) {
             int count = java.util.Collections.frequency(words, word);
-            if (count > bestCount || (count == bestCount && word.compareTo(best) < 0)) {
-                best = word;
-                bestCount = count;
+            if (count > highestCount || (count == highestCount && word.compareTo(mostFrequentWord) < 0)) {
+                mostFrequentWord = word;
+                highestCount = count;
             }
         }
-        return bestCount == 0 ? List.of() : List.of(best);
+        return highestCount == 0 ? List.of() : List.of(mostFrequentWord);
     }
 }

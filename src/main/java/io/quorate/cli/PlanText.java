@@ -13,8 +13,8 @@ final class PlanText {
     private PlanText() {}
 
     /** @param program the name under which the client was invoked */
-    static List<String> lines(Answer answer, Command command, Style style, String program) {
-        JsonNode plan = answer.value();
+    static List<String> lines(Answer response, Command command, Style style, String program) {
+        JsonNode plan = response.value();
         List<String> lines = new ArrayList<>();
         lines.add(style.paint(plan.path("Operation").asText(), Tone.BOLD));
         String stage = "";
@@ -24,7 +24,7 @@ final class PlanText {
                 lines.add("");
                 lines.add(stage);
             }
-            lines.add("  " + style.paint(PlainOutput.key(step.path("Key")), Tone.NOTE) + "  "
+            lines.add("  " + style.paint(PlainOutput.key(step.path("Key")), Tone.INFO) + "  "
                     + step.path("What").asText());
             for (JsonNode statement : step.path("Statements")) {
                 lines.add("      " + style.paint(statement.asText(), Tone.FAINT));
@@ -52,7 +52,7 @@ final class PlanText {
     }
 
     private static String rerunHint(JsonNode plan, Command command, String program) {
-        if (program.equals(LegacyCommandLine.NAME)) {
+        if (program.equals(LegacyCommandLine.PROGRAM_NAME)) {
             return "without -noop";
         }
         return command.kind() == Command.Kind.PLANNED

@@ -12,8 +12,7 @@ import java.util.List;
 /** Parses the arguments after {@code policy CLUSTER}, and prints a policy. */
 final class PolicyArguments {
 
-    private static final String EXPECTED =
-            "policy CLUSTER, policy CLUSTER set NAME=VALUE…, or policy CLUSTER unset NAME…";
+    private static final String USAGE = "policy CLUSTER, policy CLUSTER set NAME=VALUE…, or policy CLUSTER unset NAME…";
 
     private PolicyArguments() {}
 
@@ -26,26 +25,26 @@ final class PolicyArguments {
             return Call.read(path);
         }
         ObjectNode settings = JsonNodeFactory.instance.objectNode();
-        List<String> rest = arguments.subList(1, arguments.size());
+        List<String> settingArguments = arguments.subList(1, arguments.size());
         switch (arguments.get(0)) {
-            case "set" -> rest.forEach(argument -> set(settings, argument));
-            case "unset" -> rest.forEach(settings::putNull);
-            default -> throw new UsageError("policy: unknown action '" + arguments.get(0) + "'. Expected " + EXPECTED);
+            case "set" -> settingArguments.forEach(argument -> addSetting(settings, argument));
+            case "unset" -> settingArguments.forEach(settings::putNull);
+            default -> throw new UsageError("policy: unknown action '" + arguments.get(0) + "'. Expected " + USAGE);
         }
         if (settings.isEmpty()) {
-            throw new UsageError("policy: " + arguments.get(0) + " needs a setting. Expected " + EXPECTED);
+            throw new UsageError("policy: " + arguments.get(0) + " needs a setting. Expected " + USAGE);
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         body.set("settings", settings);
         return Call.patch(isDryRun ? path + "?dryRun=true" : path, body);
     }
 
-    private static void set(ObjectNode settings, String argument) {
-        int equals = argument.indexOf('=');
-        if (equals <= 0 || equals == argument.length() - 1) {
+    private static void addSetting(ObjectNode settings, String argument) {
+        int equalsIndex = argument.indexOf('=');
+        if (equalsIndex <= 0 || equalsIndex == argument.length() - 1) {
             throw new UsageError("policy: '" + argument + "' is not NAME=VALUE; to remove a setting, use unset NAME");
         }
-        settings.put(argument.substring(0, equals), argument.substring(equals + 1));
+        settings.put(argument.substring(0, equalsIndex), argument.substring(equalsIndex + 1));
     }
 
     /** One line per setting, with its name, value and origin. */

@@ -25,17 +25,17 @@ final class ReadinessText {
      * Whether every cluster in the response is ready to fail over, or is excluded because of a downtime. The result
      * determines the exit code, which monitoring systems check.
      */
-    static boolean isReady(JsonNode answer) {
-        String state = answer.path("summary").path("state").asText();
-        return answer.has("summary")
+    static boolean isReady(JsonNode response) {
+        String state = response.path("summary").path("state").asText();
+        return response.has("summary")
                 ? state.equals("ready") || state.equals("left_alone")
-                : answer.path("isReady").asBoolean();
+                : response.path("isReady").asBoolean();
     }
 
     /** One line per cluster, for scripts. */
-    static List<String> plain(JsonNode answer) {
+    static List<String> plainLines(JsonNode response) {
         List<String> lines = new ArrayList<>();
-        for (JsonNode cluster : summaries(answer)) {
+        for (JsonNode cluster : summaries(response)) {
             lines.add(
                     cluster.path("state").asText() + " " + cluster.path("alias").asText() + " "
                             + cluster.path("sentence").asText());
@@ -43,28 +43,28 @@ final class ReadinessText {
         if (lines.isEmpty()) {
             lines.add(NO_CLUSTERS);
         }
-        answer.path("idleEntries")
+        response.path("idleEntries")
                 .forEach(entry ->
                         lines.add("idle_entry " + entry.path("sentence").asText()));
         return lines;
     }
 
-    private static Iterable<JsonNode> summaries(JsonNode answer) {
-        return answer.has("summary") ? List.of(answer.path("summary")) : answer.path("clusters");
+    private static Iterable<JsonNode> summaries(JsonNode response) {
+        return response.has("summary") ? List.of(response.path("summary")) : response.path("clusters");
     }
 
-    List<String> lines(JsonNode answer) {
+    List<String> lines(JsonNode response) {
         List<String> lines = new ArrayList<>();
-        summaries(answer).forEach(cluster -> addCluster(lines, cluster));
+        summaries(response).forEach(cluster -> addCluster(lines, cluster));
         if (lines.isEmpty()) {
             lines.add(NO_CLUSTERS);
         }
-        answer.path("idleEntries")
+        response.path("idleEntries")
                 .forEach(entry -> lines.addAll(Paragraph.lines(
                         "unmatched filter ", entry.path("sentence").asText())));
-        addNodes(lines, answer.path("nodes"));
-        if (answer.has("summary")) {
-            addDetails(lines, answer);
+        addNodes(lines, response.path("nodes"));
+        if (response.has("summary")) {
+            addDetails(lines, response);
         }
         return lines;
     }
@@ -73,10 +73,10 @@ final class ReadinessText {
         if (!nodes.isObject()) {
             return;
         }
-        int survivable = nodes.path("survivableFailures").asInt();
+        int survivableFailures = nodes.path("survivableFailures").asInt();
         String resilience = nodes.path("canFailOver").asBoolean()
-                ? "the service survives " + (survivable == 0 ? "no" : survivable) + " more node "
-                        + (survivable > 1 ? "failures" : "failure")
+                ? "the service survives " + (survivableFailures == 0 ? "no" : survivableFailures) + " more node "
+                        + (survivableFailures > 1 ? "failures" : "failure")
                 : "no failover is possible";
         lines.addAll(Paragraph.lines(
                 "Quorate nodes: ",
@@ -92,9 +92,9 @@ final class ReadinessText {
 
     private void addCluster(List<String> lines, JsonNode cluster) {
         String state = cluster.path("state").asText();
-        String word = state.replace('_', ' ');
-        String shown = state.equals("not_ready") ? word.toUpperCase(Locale.ROOT) : word;
-        String prefix = shown + " ".repeat(Math.max(1, STATE_WIDTH - shown.length()));
+        String stateText = state.replace('_', ' ');
+        String stateLabel = state.equals("not_ready") ? stateText.toUpperCase(Locale.ROOT) : stateText;
+        String prefix = stateLabel + " ".repeat(Math.max(1, STATE_WIDTH - stateLabel.length()));
         Tone tone = switch (state) {
             case "ready" -> Tone.GOOD;
             case "not_ready" -> Tone.BAD;
@@ -102,37 +102,38 @@ final class ReadinessText {
             default -> Tone.FAINT;
         };
         String indent = " ".repeat(prefix.length());
-        lines.add(style.paint(shown, tone)
-                + prefix.substring(shown.length())
+        lines.add(style.paint(stateLabel, tone)
+                + prefix.substring(stateLabel.length())
                 + style.paint(cluster.path("alias").asText(), Tone.BOLD));
         lines.addAll(Paragraph.lines(indent, cluster.path("sentence").asText()));
         if (!cluster.path("remedy").isNull()) {
-            lines.addAll(Paragraph.lines(indent + REMEDY_LABEL, cluster.path("remedy").asText()));
+            lines.addAll(Paragraph.lines(
+                    indent + REMEDY_LABEL, cluster.path("remedy").asText()));
         }
         cluster.path("warnings")
                 .forEach(warning -> lines.addAll(Paragraph.lines(
                         indent + "warning: ", warning.path("sentence").asText())));
     }
 
-    private void addDetails(List<String> lines, JsonNode answer) {
+    private void addDetails(List<String> lines, JsonNode response) {
         RecoveryForecastText forecasts = new RecoveryForecastText(style);
         lines.addAll(Paragraph.lines(
-                "data at risk: ", answer.path("summary").path("risk").asText()));
-        JsonNode stall = answer.path("summary").path("stall");
+                "data at risk: ", response.path("summary").path("risk").asText()));
+        JsonNode stall = response.path("summary").path("stall");
         if (stall.isObject()) {
             lines.addAll(Paragraph.lines(
                     "unresponsive primary: ",
                     "replaced after " + stall.path("waitMilliseconds").asLong() / 1000.0 + " s at the earliest; "
                             + stall.path("reason").asText()));
         }
-        if (!answer.path("primary").isNull()) {
+        if (!response.path("primary").isNull()) {
             lines.add("");
-            lines.addAll(forecasts.lines(answer.path("primary")));
-            addSteps(lines, answer.path("primary").path("steps"));
+            lines.addAll(forecasts.lines(response.path("primary")));
+            addSteps(lines, response.path("primary").path("steps"));
         }
-        for (JsonNode source : answer.path("intermediates")) {
+        for (JsonNode intermediateSource : response.path("intermediates")) {
             lines.add("");
-            lines.addAll(forecasts.lines(source));
+            lines.addAll(forecasts.lines(intermediateSource));
         }
     }
 

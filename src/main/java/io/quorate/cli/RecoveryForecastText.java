@@ -25,18 +25,18 @@ final class RecoveryForecastText {
     List<String> lines(JsonNode forecast) {
         List<String> lines = new ArrayList<>();
         String server = forecast.path("instance").asText();
-        boolean isSupposed = forecast.path("isSupposed").asBoolean();
-        boolean isRepaired = forecast.path("isRepaired").asBoolean();
+        boolean isHypothetical = forecast.path("isSupposed").asBoolean();
+        boolean isRecovered = forecast.path("isRepaired").asBoolean();
         // An unreachable server without replicas is diagnosed as "no problem", which would be misleading here.
-        String diagnosed = forecast.path("code").asText();
-        String code = diagnosed.equals("no_problem") ? "unreachable" : diagnosed.replace('_', ' ');
+        String diagnosisCode = forecast.path("code").asText();
+        String diagnosis = diagnosisCode.equals("no_problem") ? "unreachable" : diagnosisCode.replace('_', ' ');
         JsonNode failedCheck = failedCheck(forecast);
-        String negation = isRepaired ? "" : failedCheck.path("result").asText().equals("fail") ? "NOT " : "not yet ";
-        String reason = isRepaired ? "" : ": " + failedCheck.path("seen").asText();
-        String headline = isSupposed
+        String negation = isRecovered ? "" : failedCheck.path("result").asText().equals("fail") ? "NOT " : "not yet ";
+        String reason = isRecovered ? "" : ": " + failedCheck.path("seen").asText();
+        String headline = isHypothetical
                 ? "If " + server + " died now, it would " + negation + "be recovered"
-                : server + " (" + code + ") is " + negation + "recovered";
-        Tone tone = isRepaired ? Tone.GOOD : Tone.BAD;
+                : server + " (" + diagnosis + ") is " + negation + "recovered";
+        Tone tone = isRecovered ? Tone.GOOD : Tone.BAD;
         Paragraph.lines("", headline + reason).forEach(line -> lines.add(style.paint(line, tone)));
         if (failedCheck.path("gate").asText().equals("kind")) {
             // No recovery exists for this kind of failure, so the remaining checks do not matter.
@@ -45,10 +45,10 @@ final class RecoveryForecastText {
         forecast.path("checks").forEach(check -> addCheck(lines, check));
         addCandidates(lines, forecast.path("candidates"));
         forecast.path("left")
-                .forEach(left -> lines.addAll(Paragraph.lines(
+                .forEach(leftBehindReplica -> lines.addAll(Paragraph.lines(
                         "  left behind  ",
-                        left.path("instance").asText() + ": "
-                                + left.path("reason").asText())));
+                        leftBehindReplica.path("instance").asText() + ": "
+                                + leftBehindReplica.path("reason").asText())));
         return lines;
     }
 
@@ -66,9 +66,9 @@ final class RecoveryForecastText {
 
     private void addCheck(List<String> lines, JsonNode check) {
         String result = check.path("result").asText();
-        String gate = check.path("gate").asText();
+        String checkName = check.path("gate").asText();
         String mark = mark(result);
-        String prefix = "  " + mark + "  " + gate + " ".repeat(Math.max(1, CHECK_NAME_WIDTH - gate.length()));
+        String prefix = "  " + mark + "  " + checkName + " ".repeat(Math.max(1, CHECK_NAME_WIDTH - checkName.length()));
         Tone tone = switch (result) {
             case "fail" -> Tone.BAD;
             case "unknown" -> Tone.WARNING;
@@ -76,17 +76,17 @@ final class RecoveryForecastText {
             default -> Tone.GOOD;
         };
         boolean hasPassed = result.equals("pass");
-        String setBy = check.path("setBy").asText("");
-        String key = hasPassed && !setBy.isEmpty() ? " (" + setBy + ")" : "";
-        for (String line : Paragraph.lines(prefix, check.path("seen").asText() + key)) {
+        String settingName = check.path("setBy").asText("");
+        String settingSuffix = hasPassed && !settingName.isEmpty() ? " (" + settingName + ")" : "";
+        for (String line : Paragraph.lines(prefix, check.path("seen").asText() + settingSuffix)) {
             lines.add(
                     line.startsWith(prefix)
                             ? "  " + style.paint(mark, tone) + line.substring(2 + mark.length())
                             : line);
         }
         String indent = " ".repeat(prefix.length());
-        if (!hasPassed && !setBy.isEmpty()) {
-            lines.addAll(Paragraph.lines(indent + "set by ", setBy));
+        if (!hasPassed && !settingName.isEmpty()) {
+            lines.addAll(Paragraph.lines(indent + "set by ", settingName));
         }
         if (!check.path("remedy").isNull()) {
             lines.addAll(

@@ -31,7 +31,7 @@ final class Runner {
     private static final Pattern PARTIAL_FAILURE = Pattern.compile("; [1-9]\\d* errors: \\[");
 
     /** Output formats whose line breaks must be preserved. */
-    private static final Set<String> PREFORMATTED = Set.of("document", "json", "json-line", "sql");
+    private static final Set<String> PREFORMATTED_FORMATS = Set.of("document", "json", "json-line", "sql");
 
     private final Terminal terminal;
     private final CommandTable table;
@@ -61,8 +61,9 @@ final class Runner {
                                 .orElse("")
                                 .equals("dumb"));
             default ->
-                throw new UsageError("--color "
-                        + commandArguments.get(Option.COLOR).orElse("") + ": expected " + Option.COLOR.value());
+                throw new UsageError(
+                        "--color " + commandArguments.get(Option.COLOR).orElse("") + ": expected "
+                                + Option.COLOR.valuePlaceholder());
         };
     }
 
@@ -74,7 +75,7 @@ final class Runner {
         return switch (command.name()) {
             case "help" ->
                 print(new HelpText(table, commandArguments.environment().program())
-                        .about(commandArguments.get(Option.TOPIC)));
+                        .helpFor(commandArguments.get(Option.TOPIC)));
             case "completion" ->
                 print(List.of(Completion.script(
                         commandArguments.get(Option.SHELL).orElse(""),
@@ -82,7 +83,7 @@ final class Runner {
                         commandArguments.environment().program())));
             case "which-api" ->
                 print(List.of(QuorateClient.await(client().endpoint()).toString()));
-            case "top" -> top();
+            case "top" -> runTop();
             default -> commandArguments.has(Option.WATCH) ? watch(command) : runOnce(command);
         };
     }
@@ -92,13 +93,13 @@ final class Runner {
      * print the result.
      */
     private void requireKnownOutput() {
-        if (!List.of("", "text", "table", "json").contains(output())) {
-            throw new UsageError("--output " + output() + ": expected " + Option.OUTPUT.value());
+        if (!List.of("", "text", "table", "json").contains(outputFormat())) {
+            throw new UsageError("--output " + outputFormat() + ": expected " + Option.OUTPUT.valuePlaceholder());
         }
     }
 
-    private int top() {
-        if (output().equals("json")) {
+    private int runTop() {
+        if (outputFormat().equals("json")) {
             throw new UsageError("top has no JSON output; use: "
                     + commandArguments.environment().program() + " api v2/fleet");
         }
@@ -106,8 +107,8 @@ final class Runner {
         Top top = new Top(ConnectionOptions.of(commandArguments), terminal.isUnicode());
         Optional<String> cluster = commandArguments.namedCluster();
         if (cluster.isPresent() && !top.open(cluster.get())) {
-            throw new CommandFailedException(
-                    "No cluster has the alias, ID or member '" + cluster.get() + "'; run top without an argument to list all clusters");
+            throw new CommandFailedException("No cluster has the alias, ID or member '" + cluster.get()
+                    + "'; run top without an argument to list all clusters");
         }
         if (commandArguments.has(Option.ONCE) || !terminal.isFullScreenCapable()) {
             return print(top.plainFrame());
@@ -132,22 +133,25 @@ final class Runner {
     private int runOnce(Command command) {
         QuorateClient client = client();
         try {
-            Answer answer = execute(command, client);
-            print(lines(command, answer));
-            if (!isLegacySyntax && PARTIAL_FAILURE.matcher(answer.message()).find()) {
-                terminal.err().println(TerminalText.line(answer.message()));
+            Answer response = execute(command, client);
+            print(lines(command, response));
+            if (!isLegacySyntax && PARTIAL_FAILURE.matcher(response.message()).find()) {
+                terminal.err().println(TerminalText.escapeSingleLine(response.message()));
             }
             if (command.format().equals("sql")) {
-                return printRemainingPages(command, client, answer);
+                return printRemainingPages(command, client, response);
             }
-            return command.format().equals("readiness") && !ReadinessText.isReady(answer.value()) ? 1 : 0;
+            return command.format().equals("readiness") && !ReadinessText.isReady(response.value()) ? 1 : 0;
         } catch (QuorateException.Refused refused) {
             String message = String.valueOf(refused.getMessage());
-            terminal.err().println(TerminalText.line(isLegacySyntax ? onOneLine(message) : message));
+            terminal.err().println(TerminalText.escapeSingleLine(isLegacySyntax ? onOneLine(message) : message));
             if (command.name().equals("api")) {
-                terminal.out().println(TerminalText.block(PlainOutput.singleLineJson(refused.document())));
+                terminal.out().println(TerminalText.escapeMultiLine(PlainOutput.singleLineJson(refused.document())));
             } else {
-                refused.details().flatMap(this::detail).map(TerminalText::block).ifPresent(terminal.out()::println);
+                refused.details()
+                        .flatMap(this::formatDetails)
+                        .map(TerminalText::escapeMultiLine)
+                        .ifPresent(terminal.out()::println);
             }
             return 1;
         }
@@ -157,12 +161,13 @@ final class Runner {
      * Formats the details of a refused request. With {@code -c} or {@code --output json} they are printed as JSON, for
      * scripts. Otherwise the user only gets the command that lists the steps of a failed recovery.
      */
-    private Optional<String> detail(JsonNode details) {
-        if (isLegacySyntax || output().equals("json")) {
+    private Optional<String> formatDetails(JsonNode details) {
+        if (isLegacySyntax || outputFormat().equals("json")) {
             return Optional.of(PlainOutput.singleLineJson(details));
         }
         return details.path("UID").isTextual()
-                ? Optional.of("To list the steps that ran: " + commandArguments.environment().program() + " recovery-steps "
+                ? Optional.of("To list the steps that ran: "
+                        + commandArguments.environment().program() + " recovery-steps "
                         + details.path("Id").asText())
                 : Optional.empty();
     }
@@ -171,18 +176,18 @@ final class Runner {
      * Fetches and prints the remaining pages of exported transactions. Returns the exit code, which is 1 if any
      * transaction could not be exported.
      */
-    private int printRemainingPages(Command command, QuorateClient client, Answer first) {
+    private int printRemainingPages(Command command, QuorateClient client, Answer firstPage) {
         boolean isComplete = true;
-        Answer page = first;
+        Answer page = firstPage;
         while (true) {
             for (JsonNode item : page.value().path("items")) {
                 isComplete &= item.path("trouble").isNull();
             }
-            String next = page.value().path("next").asText("");
-            if (next.isEmpty() || page.value().path("next").isNull()) {
+            String nextPageUrl = page.value().path("next").asText("");
+            if (nextPageUrl.isEmpty() || page.value().path("next").isNull()) {
                 return isComplete ? 0 : 1;
             }
-            page = QuorateClient.await(client.call(Call.read(next.substring(next.indexOf("/api/") + 5))));
+            page = QuorateClient.await(client.call(Call.read(nextPageUrl.substring(nextPageUrl.indexOf("/api/") + 5))));
             print(lines(command, page));
         }
     }
@@ -194,7 +199,8 @@ final class Runner {
 
     /** Repeats the command. A failure is displayed and does not end the loop. */
     private int watch(Command command) {
-        if (command.kind() != Command.Kind.READ || !commandArguments.changes().isEmpty()) {
+        if (command.kind() != Command.Kind.READ
+                || !commandArguments.remainingArguments().isEmpty()) {
             throw new UsageError("--watch: " + command.name() + " is not a read-only command");
         }
         Duration interval = interval("2");
@@ -204,7 +210,8 @@ final class Runner {
             try {
                 lines.addAll(lines(command, execute(command, client)));
             } catch (QuorateException failure) {
-                lines.add(style.paint(TerminalText.block(String.valueOf(failure.getMessage())), Style.Tone.BAD));
+                lines.add(style.paint(
+                        TerminalText.escapeMultiLine(String.valueOf(failure.getMessage())), Style.Tone.BAD));
             }
             if (terminal.isInteractive()) {
                 // Overwrite from the top and erase the rest, because clearing the screen first would flicker.
@@ -228,44 +235,46 @@ final class Runner {
         }
     }
 
-    private String output() {
+    private String outputFormat() {
         return commandArguments.get(Option.OUTPUT).orElse(isLegacySyntax ? "text" : "");
     }
 
-    private boolean isTree(Command command) {
-        return !isLegacySyntax && command.format().equals("tree") && !output().equals("text");
+    private boolean printsTree(Command command) {
+        return !isLegacySyntax
+                && command.format().equals("tree")
+                && !outputFormat().equals("text");
     }
 
-    private List<String> lines(Command command, Answer answer) {
-        String output = output();
-        if (output.equals("json")) {
-            return List.of(TerminalText.block(JsonTree.indented(answer.value())));
+    private List<String> lines(Command command, Answer response) {
+        String outputFormat = outputFormat();
+        if (outputFormat.equals("json")) {
+            return List.of(TerminalText.escapeMultiLine(JsonTree.indented(response.value())));
         }
-        if (isTree(command)) {
-            return new TopologyTree(ClusterTree.of(escaped(answer, "error").value()), style, terminal.isUnicode())
+        if (printsTree(command)) {
+            return new TopologyTree(ClusterTree.of(escaped(response, "error").value()), style, terminal.isUnicode())
                     .lines();
         }
         if (commandArguments.has(Option.DRY_RUN) && command.supportsDryRun()) {
             return PlanText.lines(
-                    escaped(answer, "Tree"),
+                    escaped(response, "Tree"),
                     command,
                     style,
                     commandArguments.environment().program());
         }
         String format = isLegacySyntax || command.format().equals("tree") ? command.legacyFormat() : command.format();
-        return switch (output) {
-            case "table" -> table(command, answer, format);
-            case "text" -> text(command, answer, format);
-            default -> terminal.isInteractive() ? table(command, answer, format) : text(command, answer, format);
+        return switch (outputFormat) {
+            case "table" -> table(command, response, format);
+            case "text" -> text(command, response, format);
+            default -> terminal.isInteractive() ? table(command, response, format) : text(command, response, format);
         };
     }
 
-    private static Answer escaped(Answer answer, String... multiLineFields) {
-        return new Answer(TerminalText.fields(answer.document(), Set.of(multiLineFields)));
+    private static Answer escaped(Answer response, String... multiLineFields) {
+        return new Answer(TerminalText.escapeJson(response.document(), Set.of(multiLineFields)));
     }
 
-    private List<String> table(Command command, Answer answer, String format) {
-        JsonNode value = escaped(answer).value();
+    private List<String> table(Command command, Answer response, String format) {
+        JsonNode value = escaped(response).value();
         if (format.equals("policy")) {
             return PolicyArguments.lines(value, style);
         }
@@ -277,49 +286,49 @@ final class Runner {
         }
         // Show a single server as a table only for a read-only command. Other commands also return the server,
         // but print only its name.
-        JsonNode shown = command.kind() == Command.Kind.READ && format.equals("key")
+        JsonNode rows = command.kind() == Command.Kind.READ && format.equals("key")
                 ? JsonNodeFactory.instance.arrayNode().add(value)
                 : value;
-        return Tables.of(shown, style).orElseGet(() -> text(command, answer, format));
+        return Tables.of(rows, style).orElseGet(() -> text(command, response, format));
     }
 
-    private List<String> text(Command command, Answer raw, String format) {
+    private List<String> text(Command command, Answer rawResponse, String format) {
         if (format.equals("sql") && !terminal.isInteractive()) {
             // Do not escape anything: the exported statements will be replayed, so they must stay exactly as they are.
-            return PlainOutput.lines(format, raw, "");
+            return PlainOutput.lines(format, rawResponse, "");
         }
-        if (PREFORMATTED.contains(format) || command.name().startsWith("topology")) {
-            return PlainOutput.lines(format, raw, "").stream()
-                    .map(TerminalText::block)
+        if (PREFORMATTED_FORMATS.contains(format) || command.name().startsWith("topology")) {
+            return PlainOutput.lines(format, rawResponse, "").stream()
+                    .map(TerminalText::escapeMultiLine)
                     .toList();
         }
-        Answer answer = escaped(raw);
+        Answer response = escaped(rawResponse);
         // The format "asked" prints the server that was given on the command line.
         if (format.equals("asked")) {
             return List.of(commandArguments.instance().map(Object::toString).orElse(""));
         }
         if (format.equals("readiness")) {
-            return ReadinessText.plain(answer.value());
+            return ReadinessText.plainLines(response.value());
         }
         if (format.equals("policy")) {
-            return PolicyArguments.lines(answer.value(), style);
+            return PolicyArguments.lines(response.value(), style);
         }
         if (format.equals("why")) {
-            return new WhyText(style).lines(answer.value());
+            return new RecoveryExplanationText(style).lines(response.value());
         }
         return PlainOutput.lines(
-                format, answer, commandArguments.get(Option.PATTERN).orElse(""));
+                format, response, commandArguments.get(Option.PATTERN).orElse(""));
     }
 
     private Answer execute(Command command, QuorateClient client) {
-        String path =
-                (isTree(command) ? new PathTemplate("v2/cluster/{cluster}") : command.path()).fill(commandArguments);
+        String path = (printsTree(command) ? new PathTemplate("v2/cluster/{cluster}") : command.path())
+                .fill(commandArguments);
         return switch (command.name()) {
             case "api" -> QuorateClient.await(client.call(rawApiCall()));
             case "raft-leader-hostname" -> leaderHostname(client);
             case "policy" ->
-                QuorateClient.await(client.call(
-                        PolicyArguments.call(path, commandArguments.changes(), commandArguments.has(Option.DRY_RUN))));
+                QuorateClient.await(client.call(PolicyArguments.call(
+                        path, commandArguments.remainingArguments(), commandArguments.has(Option.DRY_RUN))));
             default -> QuorateClient.await(client.call(call(command, path)));
         };
     }
@@ -338,10 +347,10 @@ final class Runner {
                 : plan.map(id -> "planId=" + ApiPath.query(id)).orElse("");
         String fullPath = query.isEmpty() ? path : path + (path.contains("?") ? "&" : "?") + query;
         return switch (command.kind()) {
-            case NOTE -> Call.note(fullPath);
+            case METADATA -> Call.note(fullPath);
             case OPERATION -> Call.unrepeatable(fullPath);
-            case PLANNED, SHOWN -> Call.operation(fullPath);
-            case READ, HERE -> Call.read(fullPath);
+            case PLANNED, PREVIEWABLE -> Call.operation(fullPath);
+            case READ, LOCAL -> Call.read(fullPath);
         };
     }
 
@@ -352,8 +361,8 @@ final class Runner {
     private Call rawApiCall() {
         String path =
                 commandArguments.get(Option.PATH).orElseThrow(() -> new UsageError("path must be provided (-P PATH)"));
-        String relative = path.startsWith("/") ? path.substring(1) : path;
-        return new Call("GET", relative, Call.Repeat.NEVER, Optional.empty(), Optional.empty());
+        String relativePath = path.startsWith("/") ? path.substring(1) : path;
+        return new Call("GET", relativePath, Call.Repeat.NEVER, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -368,7 +377,7 @@ final class Runner {
             return hostname(status, raftLeader);
         }
         ClientSettings settings = ConnectionOptions.of(commandArguments);
-        ClientSettings leader = new ClientSettings(
+        ClientSettings leaderSettings = new ClientSettings(
                 ClientSettings.of(uri).endpoints(),
                 settings.credentials(),
                 settings.tls(),
@@ -378,12 +387,14 @@ final class Runner {
                 settings.changeTimeout(),
                 settings.patience());
         return hostname(
-                QuorateClient.await(QuorateClient.forOneQuestion(leader).call(Call.read("status"))), raftLeader);
+                QuorateClient.await(QuorateClient.forOneQuestion(leaderSettings).call(Call.read("status"))),
+                raftLeader);
     }
 
     private static Answer hostname(Answer status, JsonNode leader) {
         if (leader.asText().isEmpty()) {
-            throw new CommandFailedException("Cannot determine the leader: the queried node does not know of any leader");
+            throw new CommandFailedException(
+                    "Cannot determine the leader: the queried node does not know of any leader");
         }
         return new Answer(status.value().path("Hostname"));
     }

@@ -51,8 +51,8 @@ final class SystemTerminal implements Terminal {
     }
 
     @Override
-    public boolean pause(Duration length) {
-        LockSupport.parkNanos(length.toNanos());
+    public boolean pause(Duration duration) {
+        LockSupport.parkNanos(duration.toNanos());
         return true;
     }
 }

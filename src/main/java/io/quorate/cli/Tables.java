@@ -12,10 +12,10 @@ import java.util.function.Function;
 final class Tables {
 
     /** @param tone selects a cell's colour from its text */
-    private record Column(String header, Function<JsonNode, String> cell, Function<String, Optional<Tone>> tone) {
+    private record Column(String header, Function<JsonNode, String> cellText, Function<String, Optional<Tone>> tone) {
 
-        static Column of(String header, Function<JsonNode, String> cell) {
-            return new Column(header, cell, text -> Optional.empty());
+        static Column of(String header, Function<JsonNode, String> cellText) {
+            return new Column(header, cellText, text -> Optional.empty());
         }
 
         static Column of(String header, String field) {
@@ -23,7 +23,7 @@ final class Tables {
         }
 
         Column withTone(Tone tone) {
-            return new Column(header, cell, text -> Optional.of(tone));
+            return new Column(header, cellText, text -> Optional.of(tone));
         }
     }
 
@@ -46,19 +46,19 @@ final class Tables {
                                             + json.path("DowntimeReason").asText()
                                     : "")
                     .withTone(Tone.WARNING),
-            Column.of("PROBLEMS", json -> joined(json.path("Problems"))).withTone(Tone.BAD));
+            Column.of("PROBLEMS", json -> joinWithCommas(json.path("Problems"))).withTone(Tone.BAD));
 
     private static final List<Column> CLUSTERS = List.of(
             Column.of("ALIAS", "ClusterAlias"),
             Column.of("CLUSTER", "ClusterName"),
             Column.of("SERVERS", "CountInstances"),
-            Column.of("RECOVERS", Tables::recovers));
+            Column.of("RECOVERS", Tables::automaticRecoveryScope));
 
     private static final List<Column> DIAGNOSES = List.of(
             Column.of("SERVER", json -> PlainOutput.key(json.path("AnalyzedInstanceKey"))),
             Column.of("CLUSTER", json -> firstNonEmpty(json.path("ClusterDetails"), "ClusterAlias", "ClusterName")),
             Column.of("DIAGNOSIS", "Analysis").withTone(Tone.BAD),
-            Column.of("WARNINGS", json -> joined(json.path("StructureAnalysis")))
+            Column.of("WARNINGS", json -> joinWithCommas(json.path("StructureAnalysis")))
                     .withTone(Tone.WARNING),
             Column.of("DESCRIPTION", "Description"));
 
@@ -138,7 +138,7 @@ final class Tables {
         for (JsonNode element : list) {
             List<String> row = new ArrayList<>();
             for (int i = 0; i < columns.size(); i++) {
-                row.add(columns.get(i).cell().apply(element));
+                row.add(columns.get(i).cellText().apply(element));
                 widths[i] = Math.max(widths[i], row.get(i).length());
             }
             rows.add(row);
@@ -182,7 +182,7 @@ final class Tables {
                 : json.path(field).asText();
     }
 
-    private static String joined(JsonNode list) {
+    private static String joinWithCommas(JsonNode list) {
         List<String> texts = new ArrayList<>();
         list.forEach(text -> texts.add(text.asText()));
         return String.join(", ", texts);
@@ -196,10 +196,13 @@ final class Tables {
         return lag.path("Valid").asBoolean() ? lag.path("Int64").asText() + " s" : "?";
     }
 
-    private static String recovers(JsonNode cluster) {
-        boolean primary = cluster.path("HasAutomatedMasterRecovery").asBoolean();
-        boolean sources = cluster.path("HasAutomatedIntermediateMasterRecovery").asBoolean();
-        return primary ? (sources ? "primary, intermediate" : "primary") : sources ? "intermediate" : "nothing";
+    private static String automaticRecoveryScope(JsonNode cluster) {
+        boolean recoversPrimary = cluster.path("HasAutomatedMasterRecovery").asBoolean();
+        boolean recoversIntermediates =
+                cluster.path("HasAutomatedIntermediateMasterRecovery").asBoolean();
+        return recoversPrimary
+                ? (recoversIntermediates ? "primary, intermediate" : "primary")
+                : recoversIntermediates ? "intermediate" : "nothing";
     }
 
     private static String recoveryState(JsonNode recovery) {

@@ -22,5 +22,5 @@ interface Terminal {
     boolean isUnicode();
 
     /** Waits, and returns false if the caller should stop repeating. */
-    boolean pause(Duration length);
+    boolean pause(Duration duration);
 }

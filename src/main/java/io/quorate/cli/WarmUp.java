@@ -19,18 +19,18 @@ import java.util.Map;
  */
 public final class WarmUp {
 
-    private static final String SERVERS = """
+    private static final String SERVERS_JSON = """
         [{"Key":{"Hostname":"db1","Port":3306},"MasterKey":{"Hostname":"","Port":0},"ServerUUID":"u","Version":"8.0",\
         "ReadOnly":false,"ReplicationLagSeconds":{"Int64":0,"Valid":false},"Problems":["errant_gtid"],"ReplicationDepth":0}]\
         """;
 
-    private static final String TREE = """
+    private static final String CLUSTER_TREE_JSON = """
         {"name":"db1:3306","alias":"shop","health":"healthy","diagnoses":[],"members":[\
         {"key":"db1:3306","isReachable":true,"isReadOnly":false},\
         {"key":"db2:3306","source":"db1:3306","isReachable":true,"lagSeconds":0,"problems":[],"isReplicating":true}]}\
         """;
 
-    private static final String ENVELOPE =
+    private static final String OK_RESPONSE_JSON =
             "{\"Code\":\"OK\",\"Message\":\"\",\"Details\":{\"Hostname\":\"db1\",\"Port\":3306}}";
 
     private WarmUp() {}
@@ -56,9 +56,9 @@ public final class WarmUp {
         }
     }
 
-    private static int runClient(boolean isInteractive, String... line) {
+    private static int runClient(boolean isInteractive, String... arguments) {
         Environment environment = new Environment(Map.of(), "quorate-client", "me");
-        return ClientMain.run(List.of(line), environment, new SilentTerminal(isInteractive));
+        return ClientMain.run(List.of(arguments), environment, new SilentTerminal(isInteractive));
     }
 
     private static void serve(ServerSocket server) {
@@ -66,17 +66,18 @@ public final class WarmUp {
             try (Socket socket = server.accept()) {
                 BufferedReader in =
                         new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
-                String first = String.valueOf(in.readLine());
-                String line = first;
+                String requestLine = String.valueOf(in.readLine());
+                String line = requestLine;
                 while (line != null && !line.isEmpty()) {
                     line = in.readLine();
                 }
-                String body =
-                        first.contains("all-instances") ? SERVERS : first.contains("v2/cluster") ? TREE : ENVELOPE;
+                String body = requestLine.contains("all-instances")
+                        ? SERVERS_JSON
+                        : requestLine.contains("v2/cluster") ? CLUSTER_TREE_JSON : OK_RESPONSE_JSON;
                 String headers =
                         "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: " + body.length();
                 socket.getOutputStream().write((headers + "\r\n\r\n" + body).getBytes(StandardCharsets.UTF_8));
-            } catch (IOException ended) {
+            } catch (IOException serverClosed) {
                 return;
             }
         }

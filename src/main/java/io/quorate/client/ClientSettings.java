@@ -48,11 +48,11 @@ public record ClientSettings(
         List<URI> addresses = new ArrayList<>();
         List<Credentials> credentials = new ArrayList<>();
         for (String text : endpoints) {
-            for (String one : text.strip().split("[ \t\r\n]+")) {
-                if (!one.isEmpty()) {
-                    addresses.add(Endpoints.parse(Endpoints.withoutPassword(one)));
-                    Endpoints.credentials(one)
-                            .filter(c -> credentials.isEmpty())
+            for (String address : text.strip().split("[ \t\r\n]+")) {
+                if (!address.isEmpty()) {
+                    addresses.add(Endpoints.parse(Endpoints.withoutPassword(address)));
+                    Endpoints.credentials(address)
+                            .filter(urlCredentials -> credentials.isEmpty())
                             .ifPresent(credentials::add);
                 }
             }
@@ -69,11 +69,11 @@ public record ClientSettings(
     }
 
     /** Adds credentials to the existing ones, for example a header for a proxy in addition to the node's password. */
-    public ClientSettings with(Credentials more) {
-        List<Credentials> all = new ArrayList<>(credentials);
-        all.add(more);
+    public ClientSettings with(Credentials additionalCredentials) {
+        List<Credentials> allCredentials = new ArrayList<>(credentials);
+        allCredentials.add(additionalCredentials);
         return new ClientSettings(
-                endpoints, all, tls, connectTimeout, leaderTimeout, readTimeout, changeTimeout, patience);
+                endpoints, allCredentials, tls, connectTimeout, leaderTimeout, readTimeout, changeTimeout, patience);
     }
 
     public ClientSettings withTls(SSLContext context) {
@@ -109,8 +109,8 @@ public record ClientSettings(
     }
 
     /** Sets the retry timeout, which is how long a call is retried; zero disables retries. */
-    public ClientSettings withPatience(Duration howLong) {
+    public ClientSettings withPatience(Duration retryTimeout) {
         return new ClientSettings(
-                endpoints, credentials, tls, connectTimeout, leaderTimeout, readTimeout, changeTimeout, howLong);
+                endpoints, credentials, tls, connectTimeout, leaderTimeout, readTimeout, changeTimeout, retryTimeout);
     }
 }

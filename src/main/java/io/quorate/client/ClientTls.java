@@ -36,45 +36,52 @@ public final class ClientTls {
     /**
      * Trusts only these certificates, and presents no client certificate.
      *
-     * @param trusted a PEM file with one or more certificates, or a key store
+     * @param trustFile a PEM file with one or more certificates, or a key store
      * @param password the key store's password; empty for PEM
      */
-    public static SSLContext trusting(Path trusted, String password) {
-        return context(Optional.of(trusted), password, Optional.empty(), Optional.empty());
+    public static SSLContext trusting(Path trustFile, String password) {
+        return context(Optional.of(trustFile), password, Optional.empty(), Optional.empty());
     }
 
     /**
      * Presents a client certificate to nodes that require one ({@code UseMutualTLS}).
      *
-     * @param trusted a PEM file or key store with the trusted certificates; empty for the JDK's trust store
+     * @param trustFile a PEM file or key store with the trusted certificates; empty for the JDK's trust store
      * @param password the key stores' password; empty for PEM
      * @param certificate a PEM file with the certificate and its intermediates, or a key store that also holds the key
      * @param key an unencrypted PKCS#8 key in PEM; empty if the certificate is in a key store
      */
     public static SSLContext context(
-            Optional<Path> trusted, String password, Optional<Path> certificate, Optional<Path> key) {
+            Optional<Path> trustFile, String password, Optional<Path> certificate, Optional<Path> key) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            char[] secret = password.toCharArray();
+            KeyManagerFactory keyManagerFactory =
+                    KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            TrustManagerFactory trustManagerFactory =
+                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            char[] passwordChars = password.toCharArray();
             if (certificate.isPresent()) {
-                keys.init(
-                        key.isPresent() ? pair(certificate.get(), key.get(), secret) : store(certificate.get(), secret),
-                        secret);
+                keyManagerFactory.init(
+                        key.isPresent()
+                                ? keyStoreFromPem(certificate.get(), key.get(), passwordChars)
+                                : loadKeyStore(certificate.get(), passwordChars),
+                        passwordChars);
             }
-            if (trusted.isPresent()) {
-                trust.init(isPem(trusted.get()) ? certificates(trusted.get()) : store(trusted.get(), secret));
+            if (trustFile.isPresent()) {
+                trustManagerFactory.init(
+                        isPem(trustFile.get())
+                                ? trustStoreFromPem(trustFile.get())
+                                : loadKeyStore(trustFile.get(), passwordChars));
             }
             context.init(
-                    certificate.isPresent() ? keys.getKeyManagers() : null,
-                    trusted.isPresent() ? trust.getTrustManagers() : null,
+                    certificate.isPresent() ? keyManagerFactory.getKeyManagers() : null,
+                    trustFile.isPresent() ? trustManagerFactory.getTrustManagers() : null,
                     null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException(
                     "TLS: "
-                            + Stream.of(trusted, certificate, key)
+                            + Stream.of(trustFile, certificate, key)
                                     .flatMap(Optional::stream)
                                     .map(Path::toString)
                                     .collect(Collectors.joining(", "))
@@ -87,47 +94,50 @@ public final class ClientTls {
     }
 
     private static boolean isPem(Path file) throws IOException {
-        byte[] beginning;
+        byte[] firstBytes;
         try (InputStream in = Files.newInputStream(file)) {
-            beginning = in.readNBytes(4096);
+            firstBytes = in.readNBytes(4096);
         }
-        return new String(beginning, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
+        return new String(firstBytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
     }
 
-    private static KeyStore store(Path file, char[] password) throws GeneralSecurityException, IOException {
+    private static KeyStore loadKeyStore(Path file, char[] password) throws GeneralSecurityException, IOException {
         return KeyStore.getInstance(file.toFile(), password);
     }
 
-    private static KeyStore empty() throws GeneralSecurityException, IOException {
+    private static KeyStore emptyKeyStore() throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         return store;
     }
 
-    private static KeyStore certificates(Path file) throws GeneralSecurityException, IOException {
-        KeyStore store = empty();
+    private static KeyStore trustStoreFromPem(Path file) throws GeneralSecurityException, IOException {
+        KeyStore store = emptyKeyStore();
         int number = 0;
-        for (Certificate certificate : chain(file)) {
+        for (Certificate certificate : readCertificates(file)) {
             store.setCertificateEntry(ENTRY_ALIAS + number++, certificate);
         }
         return store;
     }
 
-    private static List<Certificate> chain(Path file) throws GeneralSecurityException, IOException {
+    private static List<Certificate> readCertificates(Path file) throws GeneralSecurityException, IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return new ArrayList<>(CertificateFactory.getInstance("X.509").generateCertificates(in));
         }
     }
 
-    private static KeyStore pair(Path certificate, Path key, char[] password)
+    private static KeyStore keyStoreFromPem(Path certificate, Path key, char[] password)
             throws GeneralSecurityException, IOException {
-        KeyStore store = empty();
+        KeyStore store = emptyKeyStore();
         store.setKeyEntry(
-                ENTRY_ALIAS, privateKey(key), password, chain(certificate).toArray(new Certificate[0]));
+                ENTRY_ALIAS,
+                readPrivateKey(key),
+                password,
+                readCertificates(certificate).toArray(new Certificate[0]));
         return store;
     }
 
-    private static PrivateKey privateKey(Path file) throws GeneralSecurityException, IOException {
+    private static PrivateKey readPrivateKey(Path file) throws GeneralSecurityException, IOException {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         int begin = text.indexOf(KEY_BEGIN);
         int end = text.indexOf(KEY_END);
@@ -139,7 +149,7 @@ public final class ClientTls {
         for (String algorithm : List.of("RSA", "EC", "Ed25519")) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-            } catch (InvalidKeySpecException anotherAlgorithm) {
+            } catch (InvalidKeySpecException wrongAlgorithm) {
                 // Try the next algorithm.
             }
         }

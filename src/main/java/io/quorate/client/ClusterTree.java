@@ -116,11 +116,11 @@ public record ClusterTree(
                     channel.path("isDetached").asBoolean(),
                     channel.path("delaySeconds").asLong(),
                     Fields.texts(json.path("problems")),
-                    note(json.path("downtime")),
-                    note(json.path("maintenance")));
+                    ownerAndReason(json.path("downtime")),
+                    ownerAndReason(json.path("maintenance")));
         }
 
-        private static Optional<String> note(JsonNode json) {
+        private static Optional<String> ownerAndReason(JsonNode json) {
             return json.isObject()
                     ? Optional.of(json.path("owner").asText() + ": "
                             + json.path("reason").asText())

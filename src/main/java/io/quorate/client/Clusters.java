@@ -13,62 +13,67 @@ public final class Clusters {
     }
 
     public CompletableFuture<List<Cluster>> all() {
-        return client.call(Call.read("clusters-info")).thenApply(a -> Fields.list(a.value(), Cluster::of));
+        return client.call(Call.read("clusters-info")).thenApply(answer -> Fields.list(answer.value(), Cluster::of));
     }
 
-    public CompletableFuture<Cluster> one(String hint) {
-        return client.call(Call.read(ApiPath.of("cluster-info", hint))).thenApply(a -> Cluster.of(a.value()));
+    public CompletableFuture<Cluster> one(String clusterHint) {
+        return client.call(Call.read(ApiPath.of("cluster-info", clusterHint)))
+                .thenApply(answer -> Cluster.of(answer.value()));
     }
 
-    public CompletableFuture<List<Server>> servers(String hint) {
-        return client.call(Call.read(ApiPath.of("cluster", hint))).thenApply(a -> Fields.list(a.value(), Server::of));
+    public CompletableFuture<List<Server>> servers(String clusterHint) {
+        return client.call(Call.read(ApiPath.of("cluster", clusterHint)))
+                .thenApply(answer -> Fields.list(answer.value(), Server::of));
     }
 
-    public CompletableFuture<Server> primary(String hint) {
-        return client.call(Call.read(ApiPath.of("master", hint))).thenApply(a -> Server.of(a.value()));
+    public CompletableFuture<Server> primary(String clusterHint) {
+        return client.call(Call.read(ApiPath.of("master", clusterHint))).thenApply(answer -> Server.of(answer.value()));
     }
 
     /** The writable primary of each cluster. */
     public CompletableFuture<List<Server>> primaries() {
-        return client.call(Call.read("masters")).thenApply(a -> Fields.list(a.value(), Server::of));
+        return client.call(Call.read("masters")).thenApply(answer -> Fields.list(answer.value(), Server::of));
     }
 
     /** The topology as text, as orchestrator-client prints it. */
-    public CompletableFuture<String> topology(String hint) {
-        return client.call(Call.read(ApiPath.of("topology", hint)))
-                .thenApply(a -> a.value().asText());
+    public CompletableFuture<String> topology(String clusterHint) {
+        return client.call(Call.read(ApiPath.of("topology", clusterHint)))
+                .thenApply(answer -> answer.value().asText());
     }
 
     /** The topology with its diagnoses and their reasons. */
-    public CompletableFuture<ClusterTree> tree(String hint) {
-        return client.call(Call.read(ApiPath.of("v2/cluster", hint))).thenApply(a -> ClusterTree.of(a.value()));
+    public CompletableFuture<ClusterTree> tree(String clusterHint) {
+        return client.call(Call.read(ApiPath.of("v2/cluster", clusterHint)))
+                .thenApply(answer -> ClusterTree.of(answer.value()));
     }
 
     /** The diagnoses of all clusters. */
     public CompletableFuture<List<Diagnosis>> diagnoses() {
-        return client.call(Call.read("replication-analysis")).thenApply(a -> Fields.list(a.value(), Diagnosis::of));
+        return client.call(Call.read("replication-analysis"))
+                .thenApply(answer -> Fields.list(answer.value(), Diagnosis::of));
     }
 
     public CompletableFuture<List<Diagnosis>> diagnoses(String clusterName) {
         return client.call(Call.read(ApiPath.of("replication-analysis", clusterName)))
-                .thenApply(a -> Fields.list(a.value(), Diagnosis::of));
+                .thenApply(answer -> Fields.list(answer.value(), Diagnosis::of));
     }
 
     /** Whether each cluster would survive the failure of its primary, worst first. */
     public CompletableFuture<List<Readiness>> readiness() {
         return client.call(Call.read("v2/readiness"))
-                .thenApply(a -> Fields.list(a.value().path("clusters"), Readiness::of));
+                .thenApply(answer -> Fields.list(answer.value().path("clusters"), Readiness::of));
     }
 
     /** The readiness of one cluster, with the expected outcome of a failure of each of its sources. */
-    public CompletableFuture<Readiness> readiness(String hint) {
-        return client.call(Call.read(ApiPath.of("v2/clusters", hint, "readiness")))
-                .thenApply(a -> Readiness.of(a.value()));
+    public CompletableFuture<Readiness> readiness(String clusterHint) {
+        return client.call(Call.read(ApiPath.of("v2/clusters", clusterHint, "readiness")))
+                .thenApply(answer -> Readiness.of(answer.value()));
     }
 
     /** Explains why the cluster is, or is not, being recovered. */
-    public CompletableFuture<Why> why(String hint) {
-        return client.call(Call.read(ApiPath.of("v2/clusters", hint, "why"))).thenApply(a -> Why.of(a.value()));
+    public CompletableFuture<Why> why(String clusterHint) {
+        return client.call(Call.read(ApiPath.of("v2/clusters", clusterHint, "why")))
+                .thenApply(answer -> Why.of(answer.value()));
     }
 
     /** Sets the cluster's alias manually. */
@@ -76,7 +81,7 @@ public final class Clusters {
         return client.call(Call.note(ApiPath.of("set-cluster-alias", clusterName) + "?alias=" + ApiPath.query(alias)));
     }
 
-    public CompletableFuture<Answer> forget(String hint) {
-        return client.call(Call.note(ApiPath.of("forget-cluster", hint)));
+    public CompletableFuture<Answer> forget(String clusterHint) {
+        return client.call(Call.note(ApiPath.of("forget-cluster", clusterHint)));
     }
 }

@@ -12,20 +12,20 @@ import java.util.Base64;
 public record Credentials(String header, String value) {
 
     public Credentials {
-        if (header.isBlank() || hasControl(header) || hasControl(value)) {
+        if (header.isBlank() || hasControlCharacter(header) || hasControlCharacter(value)) {
             throw new IllegalArgumentException("credentials: '" + header
                     + "' is not a valid header name, or its value contains an invalid character");
         }
     }
 
-    private static boolean hasControl(String text) {
+    private static boolean hasControlCharacter(String text) {
         return text.chars().anyMatch(c -> c < ' ' || c == 0x7f);
     }
 
     /** User and password; for {@code AuthenticationMethod} {@code basic} and {@code multi}. */
     public static Credentials basic(String user, String password) {
-        byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-        return new Credentials("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
+        byte[] userAndPassword = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+        return new Credentials("Authorization", "Basic " + Base64.getEncoder().encodeToString(userAndPassword));
     }
 
     /** An access token, {@code public:secret}; for {@code AuthenticationMethod} {@code token}. */

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 public final class Endpoints {
 
     /** The conventional scheme for HTTP over a Unix socket. The authority is the percent-encoded socket path. */
-    private static final String UNIX = "http+unix://";
+    private static final String UNIX_SCHEME = "http+unix://";
 
     private Endpoints() {}
 
@@ -23,36 +23,36 @@ public final class Endpoints {
      */
     static URI parse(String text) {
         if (text.startsWith("unix:/")) {
-            String place = text.substring("unix:".length());
-            int colon = place.indexOf(":/");
-            String path = colon < 0 ? place : place.substring(0, colon);
-            String prefix = colon < 0 ? "" : place.substring(colon + 1);
-            return URI.create(UNIX + ApiPath.query(path) + prefix + "/api");
+            String socketAndPrefix = text.substring("unix:".length());
+            int colon = socketAndPrefix.indexOf(":/");
+            String path = colon < 0 ? socketAndPrefix : socketAndPrefix.substring(0, colon);
+            String prefix = colon < 0 ? "" : socketAndPrefix.substring(colon + 1);
+            return URI.create(UNIX_SCHEME + ApiPath.query(path) + prefix + "/api");
         }
-        String whole = text.contains("://") ? text : "http://" + text;
-        while (whole.endsWith("/")) {
-            whole = whole.substring(0, whole.length() - 1);
+        String url = text.contains("://") ? text : "http://" + text;
+        while (url.endsWith("/")) {
+            url = url.substring(0, url.length() - 1);
         }
         URI uri;
         try {
-            uri = URI.create(whole.endsWith("/api") ? whole : whole + "/api");
+            uri = URI.create(url.endsWith("/api") ? url : url + "/api");
         } catch (IllegalArgumentException notAnAddress) {
-            throw new IllegalArgumentException(problem(text), notAnAddress);
+            throw new IllegalArgumentException(invalidAddressMessage(text), notAnAddress);
         }
         if (uri.getHost() == null || !isHttp(uri) || uri.getRawQuery() != null) {
-            throw new IllegalArgumentException(problem(text));
+            throw new IllegalArgumentException(invalidAddressMessage(text));
         }
         return uri;
     }
 
     /** The Unix socket that the address names; empty when it names a host. */
-    static Optional<Path> socket(URI uri) {
-        return uri.toString().startsWith(UNIX)
+    static Optional<Path> unixSocketPath(URI uri) {
+        return uri.toString().startsWith(UNIX_SCHEME)
                 ? Optional.of(Path.of(URLDecoder.decode(uri.getRawAuthority(), StandardCharsets.UTF_8)))
                 : Optional.empty();
     }
 
-    private static String problem(String text) {
+    private static String invalidAddressMessage(String text) {
         return "'" + withoutPassword(text) + "' is not the address of a node; expected http://HOST:PORT or https://…";
     }
 
@@ -63,28 +63,31 @@ public final class Endpoints {
 
     /** Removes the user and password from {@code http://user:password@host}, for use in messages. */
     public static String withoutPassword(String address) {
-        int scheme = address.indexOf("://");
-        int at = address.lastIndexOf('@');
-        return at < 0 ? address : address.substring(0, scheme < 0 ? 0 : scheme + 3) + address.substring(at + 1);
+        int schemeEnd = address.indexOf("://");
+        int atSignIndex = address.lastIndexOf('@');
+        return atSignIndex < 0
+                ? address
+                : address.substring(0, schemeEnd < 0 ? 0 : schemeEnd + 3) + address.substring(atSignIndex + 1);
     }
 
     /** Extracts the percent-encoded user and password from {@code http://user:password@host}. */
     public static Optional<Credentials> credentials(String address) {
-        int scheme = address.indexOf("://");
-        int from = scheme < 0 ? 0 : scheme + 3;
-        int at = address.lastIndexOf('@');
-        if (at < from) {
+        int schemeEnd = address.indexOf("://");
+        int userInfoStart = schemeEnd < 0 ? 0 : schemeEnd + 3;
+        int atSignIndex = address.lastIndexOf('@');
+        if (atSignIndex < userInfoStart) {
             return Optional.empty();
         }
-        String pair = URLDecoder.decode(address.substring(from, at).replace("+", "%2B"), StandardCharsets.UTF_8);
-        int colon = pair.indexOf(':');
+        String userAndPassword = URLDecoder.decode(
+                address.substring(userInfoStart, atSignIndex).replace("+", "%2B"), StandardCharsets.UTF_8);
+        int colon = userAndPassword.indexOf(':');
         return Optional.of(
                 colon < 0
-                        ? Credentials.basic(pair, "")
-                        : Credentials.basic(pair.substring(0, colon), pair.substring(colon + 1)));
+                        ? Credentials.basic(userAndPassword, "")
+                        : Credentials.basic(userAndPassword.substring(0, colon), userAndPassword.substring(colon + 1)));
     }
 
-    static String shown(List<URI> endpoints) {
+    static String describe(List<URI> endpoints) {
         return endpoints.stream().map(uri -> withoutPassword(uri.toString())).collect(Collectors.joining(" "));
     }
 }

@@ -16,9 +16,9 @@ final class Fields {
     private Fields() {}
 
     /** Maps the elements of an array. JSON {@code null} counts as an empty array. */
-    static <T> List<T> list(JsonNode array, Function<JsonNode, T> element) {
+    static <T> List<T> list(JsonNode array, Function<JsonNode, T> mapper) {
         List<T> list = new ArrayList<>();
-        array.forEach(node -> list.add(element.apply(node)));
+        array.forEach(node -> list.add(mapper.apply(node)));
         return list;
     }
 
@@ -51,7 +51,7 @@ final class Fields {
     }
 
     /** Reads a nullable number in Go's encoding: {@code {"Int64":3,"Valid":true}}. */
-    static Optional<Long> nullable(JsonNode node) {
+    static Optional<Long> nullableLong(JsonNode node) {
         return node.path("Valid").asBoolean() ? Optional.of(node.path("Int64").asLong()) : Optional.empty();
     }
 

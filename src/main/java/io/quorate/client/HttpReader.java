@@ -28,19 +28,19 @@ final class HttpReader {
         this.deadline = deadline;
     }
 
-    Exchange.Reply reply() throws IOException {
-        int status = status(line());
+    Exchange.Reply readReply() throws IOException {
+        int status = parseStatus(readLine());
         Optional<String> requestId = Optional.empty();
         boolean isChunked = false;
         long length = -1;
-        for (String line = line(); !line.isEmpty(); line = line()) {
+        for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             int colon = line.indexOf(':');
             if (colon <= 0) {
                 continue;
             }
             String value = line.substring(colon + 1).strip();
             switch (line.substring(0, colon).toLowerCase(Locale.ROOT)) {
-                case "content-length" -> length = number(value, 10);
+                case "content-length" -> length = parseNumber(value, 10);
                 case "transfer-encoding" ->
                     isChunked = value.toLowerCase(Locale.ROOT).endsWith("chunked");
                 case "x-request-id" -> requestId = Optional.of(value);
@@ -50,19 +50,19 @@ final class HttpReader {
             }
         }
         if (status == 100) {
-            return reply();
+            return readReply();
         }
-        return new Exchange.Reply(status, requestId, body(isChunked, length));
+        return new Exchange.Reply(status, requestId, readBody(isChunked, length));
     }
 
-    private static int status(String line) throws IOException {
+    private static int parseStatus(String line) throws IOException {
         if (!line.startsWith("HTTP/1.") || line.length() < 12) {
             throw new IOException("not an HTTP response");
         }
-        return Math.toIntExact(number(line.substring(9, 12), 10));
+        return Math.toIntExact(parseNumber(line.substring(9, 12), 10));
     }
 
-    private static long number(String text, int radix) throws IOException {
+    private static long parseNumber(String text, int radix) throws IOException {
         try {
             return Long.parseLong(text, radix);
         } catch (NumberFormatException e) {
@@ -70,12 +70,12 @@ final class HttpReader {
         }
     }
 
-    private String body(boolean isChunked, long length) throws IOException {
+    private String readBody(boolean isChunked, long length) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream(length > 0 ? (int) Math.min(length, 1 << 20) : 4096);
         if (isChunked) {
-            for (long size = chunk(); size > 0; size = chunk()) {
+            for (long size = readChunkSize(); size > 0; size = readChunkSize()) {
                 copy(size, body);
-                line();
+                readLine();
             }
         } else if (length >= 0) {
             copy(length, body);
@@ -85,35 +85,35 @@ final class HttpReader {
         return body.toString(StandardCharsets.UTF_8);
     }
 
-    private long chunk() throws IOException {
-        String line = line();
+    private long readChunkSize() throws IOException {
+        String line = readLine();
         int extension = line.indexOf(';');
-        return number((extension < 0 ? line : line.substring(0, extension)).strip(), 16);
+        return parseNumber((extension < 0 ? line : line.substring(0, extension)).strip(), 16);
     }
 
-    private void copy(long count, ByteArrayOutputStream to) throws IOException {
+    private void copy(long count, ByteArrayOutputStream output) throws IOException {
         byte[] buffer = new byte[16 * 1024];
-        long left = count;
-        while (left > 0) {
+        long remainingBytes = count;
+        while (remainingBytes > 0) {
             deadline.check();
-            int read = in.read(buffer, 0, (int) Math.min(buffer.length, left));
-            if (read < 0) {
+            int bytesRead = in.read(buffer, 0, (int) Math.min(buffer.length, remainingBytes));
+            if (bytesRead < 0) {
                 throw new EOFException("the response was truncated");
             }
-            to.write(buffer, 0, read);
-            left -= read;
+            output.write(buffer, 0, bytesRead);
+            remainingBytes -= bytesRead;
         }
     }
 
-    private void copyAll(ByteArrayOutputStream to) throws IOException {
+    private void copyAll(ByteArrayOutputStream output) throws IOException {
         byte[] buffer = new byte[16 * 1024];
-        for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+        for (int bytesRead = in.read(buffer); bytesRead >= 0; bytesRead = in.read(buffer)) {
             deadline.check();
-            to.write(buffer, 0, read);
+            output.write(buffer, 0, bytesRead);
         }
     }
 
-    private String line() throws IOException {
+    private String readLine() throws IOException {
         deadline.check();
         ByteArrayOutputStream line = new ByteArrayOutputStream(64);
         for (int c = in.read(); c != '\n'; c = in.read()) {

@@ -34,7 +34,7 @@ public final class JsonTree {
             if (parser.nextToken() == null) {
                 throw new IOException("the JSON text is empty");
             }
-            JsonNode tree = node(parser);
+            JsonNode tree = readNode(parser);
             if (parser.nextToken() != null) {
                 throw new IOException("the text contains more than one JSON value");
             }
@@ -42,21 +42,21 @@ public final class JsonTree {
         }
     }
 
-    private static JsonNode node(JsonParser parser) throws IOException {
-        JsonNodeFactory nodes = JsonNodeFactory.instance;
+    private static JsonNode readNode(JsonParser parser) throws IOException {
+        JsonNodeFactory nodeFactory = JsonNodeFactory.instance;
         return switch (parser.currentToken()) {
-            case START_OBJECT -> object(parser);
-            case START_ARRAY -> array(parser);
-            case VALUE_STRING -> nodes.textNode(parser.getText());
-            case VALUE_NUMBER_INT -> integer(parser);
-            case VALUE_NUMBER_FLOAT -> nodes.numberNode(parser.getDoubleValue());
-            case VALUE_TRUE -> nodes.booleanNode(true);
-            case VALUE_FALSE -> nodes.booleanNode(false);
-            default -> nodes.nullNode();
+            case START_OBJECT -> readObject(parser);
+            case START_ARRAY -> readArray(parser);
+            case VALUE_STRING -> nodeFactory.textNode(parser.getText());
+            case VALUE_NUMBER_INT -> readInteger(parser);
+            case VALUE_NUMBER_FLOAT -> nodeFactory.numberNode(parser.getDoubleValue());
+            case VALUE_TRUE -> nodeFactory.booleanNode(true);
+            case VALUE_FALSE -> nodeFactory.booleanNode(false);
+            default -> nodeFactory.nullNode();
         };
     }
 
-    private static JsonNode integer(JsonParser parser) throws IOException {
+    private static JsonNode readInteger(JsonParser parser) throws IOException {
         return switch (parser.getNumberType()) {
             case INT -> JsonNodeFactory.instance.numberNode(parser.getIntValue());
             case LONG -> JsonNodeFactory.instance.numberNode(parser.getLongValue());
@@ -64,35 +64,35 @@ public final class JsonTree {
         };
     }
 
-    private static ObjectNode object(JsonParser parser) throws IOException {
+    private static ObjectNode readObject(JsonParser parser) throws IOException {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         while (parser.nextToken() != com.fasterxml.jackson.core.JsonToken.END_OBJECT) {
             String name = parser.currentName();
             parser.nextToken();
-            object.set(name, node(parser));
+            object.set(name, readNode(parser));
         }
         return object;
     }
 
-    private static ArrayNode array(JsonParser parser) throws IOException {
+    private static ArrayNode readArray(JsonParser parser) throws IOException {
         ArrayNode array = JsonNodeFactory.instance.arrayNode();
         while (parser.nextToken() != com.fasterxml.jackson.core.JsonToken.END_ARRAY) {
-            array.add(node(parser));
+            array.add(readNode(parser));
         }
         return array;
     }
 
     /** Writes compact JSON on one line. */
     public static String text(JsonNode tree) {
-        return written(tree, false);
+        return toJsonText(tree, false);
     }
 
     /** Writes readable JSON, indented by two spaces, with one value per line. */
     public static String indented(JsonNode tree) {
-        return written(tree, true);
+        return toJsonText(tree, true);
     }
 
-    private static String written(JsonNode tree, boolean isIndented) {
+    private static String toJsonText(JsonNode tree, boolean isIndented) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(text)) {
             if (isIndented) {

@@ -12,13 +12,13 @@ import java.util.concurrent.CompletionException;
 /**
  * Chooses the endpoint for requests. With several endpoints, sends {@code leader-check} to all in parallel. If none is
  * the leader, uses {@code routed-leader-check} to find one that can reach the leader. The result is cached until
- * {@link #forget}. A single endpoint is used without a check.
+ * {@link #invalidate}. A single endpoint is used without a check.
  */
 final class LeaderFinder {
 
     private final Exchange exchange;
     private final ClientSettings settings;
-    private Optional<CompletableFuture<URI>> found = Optional.empty();
+    private Optional<CompletableFuture<URI>> cachedSearch = Optional.empty();
 
     LeaderFinder(Exchange exchange, ClientSettings settings) {
         this.exchange = exchange;
@@ -30,28 +30,29 @@ final class LeaderFinder {
         if (settings.endpoints().size() == 1) {
             return CompletableFuture.completedFuture(settings.endpoints().get(0));
         }
-        CompletableFuture<URI> known =
-                found.filter(search -> !search.isCompletedExceptionally()).orElseGet(this::search);
-        found = Optional.of(known);
-        return known.copy();
+        CompletableFuture<URI> currentSearch = cachedSearch
+                .filter(search -> !search.isCompletedExceptionally())
+                .orElseGet(this::search);
+        cachedSearch = Optional.of(currentSearch);
+        return currentSearch.copy();
     }
 
     /** Discards the cached endpoint after a failure, so that the next call searches again. */
-    synchronized void forget() {
-        found = Optional.empty();
+    synchronized void invalidate() {
+        cachedSearch = Optional.empty();
     }
 
     private CompletableFuture<URI> search() {
         List<String> failures = Collections.synchronizedList(new ArrayList<>());
-        return firstWith200("/leader-check", new ArrayList<>())
-                .exceptionallyCompose(none -> firstWith200("/routed-leader-check", failures))
+        return firstEndpointReturningOk("/leader-check", new ArrayList<>())
+                .exceptionallyCompose(failure -> firstEndpointReturningOk("/routed-leader-check", failures))
                 .exceptionallyCompose(
-                        none -> CompletableFuture.failedFuture(new QuorateException.NoLeader("no leader among "
-                                + Endpoints.shown(settings.endpoints()) + ": " + String.join("; ", failures))));
+                        failure -> CompletableFuture.failedFuture(new QuorateException.NoLeader("no leader among "
+                                + Endpoints.describe(settings.endpoints()) + ": " + String.join("; ", failures))));
     }
 
-    private CompletableFuture<URI> firstWith200(String path, List<String> failures) {
-        CompletableFuture<URI> first = new CompletableFuture<>();
+    private CompletableFuture<URI> firstEndpointReturningOk(String path, List<String> failures) {
+        CompletableFuture<URI> firstSuccess = new CompletableFuture<>();
         List<CompletableFuture<Void>> requests = new ArrayList<>();
         for (URI endpoint : settings.endpoints()) {
             String address = Endpoints.withoutPassword(endpoint.toString());
@@ -59,16 +60,18 @@ final class LeaderFinder {
                 if (failure != null) {
                     failures.add(address + " " + describeFailure(failure));
                 } else if (reply.status() == 200) {
-                    first.complete(endpoint);
+                    firstSuccess.complete(endpoint);
                 } else {
                     failures.add(address + " " + describeReply(reply));
                 }
                 return null;
             }));
         }
-        CompletableFuture<URI> none = CompletableFuture.allOf(requests.toArray(new CompletableFuture<?>[0]))
-                .thenCompose(all -> first.isDone() ? first : CompletableFuture.failedFuture(new IOException("no endpoint returned 200")));
-        return first.applyToEither(none, endpoint -> endpoint);
+        CompletableFuture<URI> afterAllReplies = CompletableFuture.allOf(requests.toArray(new CompletableFuture<?>[0]))
+                .thenCompose(ignored -> firstSuccess.isDone()
+                        ? firstSuccess
+                        : CompletableFuture.failedFuture(new IOException("no endpoint returned 200")));
+        return firstSuccess.applyToEither(afterAllReplies, endpoint -> endpoint);
     }
 
     private CompletableFuture<Exchange.Reply> get(URI endpoint, String path) {

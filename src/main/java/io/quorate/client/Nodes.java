@@ -14,16 +14,16 @@ public final class Nodes {
     }
 
     public CompletableFuture<NodeHealth> health() {
-        return client.call(Call.read("health")).thenApply(a -> NodeHealth.of(a.value()));
+        return client.call(Call.read("health")).thenApply(answer -> NodeHealth.of(answer.value()));
     }
 
     /** The Raft leader's address; empty while no leader is known. */
     public CompletableFuture<Optional<String>> leader() {
-        return client.call(Call.read("raft-leader")).thenApply(a -> Fields.text(a.value()));
+        return client.call(Call.read("raft-leader")).thenApply(answer -> Fields.text(answer.value()));
     }
 
     /** The addresses of all members. */
     public CompletableFuture<List<String>> members() {
-        return client.call(Call.read("raft-peers")).thenApply(a -> Fields.texts(a.value()));
+        return client.call(Call.read("raft-peers")).thenApply(answer -> Fields.texts(answer.value()));
     }
 }

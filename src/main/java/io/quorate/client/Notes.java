@@ -17,12 +17,12 @@ public final class Notes {
     }
 
     /** Suppresses automatic recovery of the server for the given time. A second downtime replaces the first. */
-    public CompletableFuture<Answer> beginDowntime(ServerKey key, String owner, String reason, Duration length) {
-        return note(ApiPath.of("begin-downtime", key, owner, reason, Math.max(1, length.toSeconds()) + "s"));
+    public CompletableFuture<Answer> beginDowntime(ServerKey key, String owner, String reason, Duration duration) {
+        return sendChange(ApiPath.of("begin-downtime", key, owner, reason, Math.max(1, duration.toSeconds()) + "s"));
     }
 
     public CompletableFuture<Answer> endDowntime(ServerKey key) {
-        return note(ApiPath.of("end-downtime", key));
+        return sendChange(ApiPath.of("end-downtime", key));
     }
 
     /**
@@ -32,28 +32,28 @@ public final class Notes {
      * @param cluster the cluster's name or alias
      */
     public CompletableFuture<Answer> beginClusterDowntime(
-            String cluster, String owner, String reason, Duration length) {
-        return note(
-                ApiPath.of("begin-cluster-downtime", cluster, owner, reason, Math.max(1, length.toSeconds()) + "s"));
+            String cluster, String owner, String reason, Duration duration) {
+        return sendChange(
+                ApiPath.of("begin-cluster-downtime", cluster, owner, reason, Math.max(1, duration.toSeconds()) + "s"));
     }
 
     /** Ends the cluster's downtime. Downtimes of individual servers are unaffected. */
     public CompletableFuture<Answer> endClusterDowntime(String cluster) {
-        return note(ApiPath.of("end-cluster-downtime", cluster));
+        return sendChange(ApiPath.of("end-cluster-downtime", cluster));
     }
 
     /** Keeps others from operating on the server. Refused if the server is already in maintenance. */
     public CompletableFuture<Answer> beginMaintenance(ServerKey key, String owner, String reason) {
-        return note(ApiPath.of("begin-maintenance", key, owner, reason));
+        return sendChange(ApiPath.of("begin-maintenance", key, owner, reason));
     }
 
     public CompletableFuture<Answer> endMaintenance(ServerKey key) {
-        return note(ApiPath.of("end-maintenance", key));
+        return sendChange(ApiPath.of("end-maintenance", key));
     }
 
     /** The server's tags, each as {@code name=value}. */
     public CompletableFuture<List<String>> tags(ServerKey key) {
-        return client.call(Call.read(ApiPath.of("tags", key))).thenApply(a -> Fields.texts(a.value()));
+        return client.call(Call.read(ApiPath.of("tags", key))).thenApply(answer -> Fields.texts(answer.value()));
     }
 
     /**
@@ -62,7 +62,7 @@ public final class Notes {
      * @param tag {@code name} or {@code name=value}
      */
     public CompletableFuture<Answer> tag(ServerKey key, String tag) {
-        return note(ApiPath.of("tag", key) + "?tag=" + ApiPath.query(tag));
+        return sendChange(ApiPath.of("tag", key) + "?tag=" + ApiPath.query(tag));
     }
 
     /**
@@ -71,7 +71,7 @@ public final class Notes {
      * @param tag {@code name}, or {@code name=value} to remove the tag only if it has that value
      */
     public CompletableFuture<Answer> untag(ServerKey key, String tag) {
-        return note(ApiPath.of("untag", key) + "?tag=" + ApiPath.query(tag));
+        return sendChange(ApiPath.of("untag", key) + "?tag=" + ApiPath.query(tag));
     }
 
     /**
@@ -80,7 +80,8 @@ public final class Notes {
      * @param tags comma-separated tags, all of which must match; {@code ~name} matches servers without that tag
      */
     public CompletableFuture<List<ServerKey>> tagged(String tags) {
-        return client.call(Call.read("tagged?tag=" + ApiPath.query(tags))).thenApply(a -> Fields.keys(a.value()));
+        return client.call(Call.read("tagged?tag=" + ApiPath.query(tags)))
+                .thenApply(answer -> Fields.keys(answer.value()));
     }
 
     /**
@@ -89,10 +90,10 @@ public final class Notes {
      * @param rule {@code prefer}, {@code neutral}, {@code prefer_not} or {@code must_not}
      */
     public CompletableFuture<Answer> registerCandidate(ServerKey key, String rule) {
-        return note(ApiPath.of("register-candidate", key, rule));
+        return sendChange(ApiPath.of("register-candidate", key, rule));
     }
 
-    private CompletableFuture<Answer> note(String path) {
+    private CompletableFuture<Answer> sendChange(String path) {
         return client.call(Call.note(path));
     }
 }

@@ -16,13 +16,13 @@ public final class Operations {
     }
 
     /** Moves a replica below another server, using any available positioning method. */
-    public CompletableFuture<Answer> relocate(ServerKey replica, ServerKey below) {
-        return run(ApiPath.of("relocate", replica, below));
+    public CompletableFuture<Answer> relocate(ServerKey replica, ServerKey newSource) {
+        return run(ApiPath.of("relocate", replica, newSource));
     }
 
     /** Moves all replicas of one server below another server. */
-    public CompletableFuture<Answer> relocateReplicas(ServerKey of, ServerKey below) {
-        return run(ApiPath.of("relocate-replicas", of, below));
+    public CompletableFuture<Answer> relocateReplicas(ServerKey oldSource, ServerKey newSource) {
+        return run(ApiPath.of("relocate-replicas", oldSource, newSource));
     }
 
     public CompletableFuture<Answer> startReplica(ServerKey key) {

@@ -30,9 +30,9 @@ sealed interface Outcome {
     /**
      * The request failed, or its outcome is unknown.
      *
-     * @param isRepeatable whether a retry is safe and may succeed
+     * @param isRetryable whether a retry is safe and may succeed
      */
-    record Failed(QuorateException why, boolean isRepeatable) implements Outcome {}
+    record Failed(QuorateException exception, boolean isRetryable) implements Outcome {}
 
     /** Classifies a response of any status. */
     static Outcome of(Call call, URI endpoint, Exchange.Reply reply) {
@@ -45,7 +45,7 @@ sealed interface Outcome {
         try {
             document = JsonTree.parse(reply.body());
         } catch (IOException notJson) {
-            return ofText(call, endpoint, reply);
+            return ofNonJsonReply(call, endpoint, reply);
         }
         boolean isSuccess =
                 Answer.isEnvelope(document) ? document.path("Code").asText().equals("OK") : reply.status() < 400;
@@ -58,7 +58,7 @@ sealed interface Outcome {
             return new Failed(new NoLeader(message), true);
         }
         if (call.repeat() != Call.Repeat.READ && reply.requestId().isPresent()) {
-            return unknown(call, message, Optional.empty());
+            return unknownOutcome(call, message, Optional.empty());
         }
         if (document.has("type")
                 ? document.path("type").asText().equals(UNKNOWN_PROBLEM)
@@ -85,7 +85,7 @@ sealed interface Outcome {
     /**
      * Classifies a non-JSON response, which comes from a proxy or another service. Nodes send only 404 as plain text.
      */
-    private static Outcome ofText(Call call, URI endpoint, Exchange.Reply reply) {
+    private static Outcome ofNonJsonReply(Call call, URI endpoint, Exchange.Reply reply) {
         String description = displayAddress(endpoint) + " answers " + reply.status();
         return switch (reply.status()) {
             case 404 -> new Failed(new Unexpected(description + ": unknown API path " + call.path(), 404), false);
@@ -93,12 +93,14 @@ sealed interface Outcome {
             case 502, 504 -> ofLostConnection(call, description, Optional.empty());
             default ->
                 new Failed(
-                        new Unexpected(description + " with a body that is not JSON: " + beginning(reply.body()), reply.status()),
+                        new Unexpected(
+                                description + " with a body that is not JSON: " + firstLineExcerpt(reply.body()),
+                                reply.status()),
                         false);
         };
     }
 
-    private static String beginning(String text) {
+    private static String firstLineExcerpt(String text) {
         String line = text.strip().lines().findFirst().orElse("(empty body)");
         return line.length() > 80 ? line.substring(0, 80) + " …" : line;
     }
@@ -123,10 +125,10 @@ sealed interface Outcome {
     private static Outcome ofLostConnection(Call call, String description, Optional<Throwable> cause) {
         return call.repeat() == Call.Repeat.READ
                 ? new Failed(new NoLeader(description), true)
-                : unknown(call, description, cause);
+                : unknownOutcome(call, description, cause);
     }
 
-    private static Outcome unknown(Call call, String description, Optional<Throwable> cause) {
+    private static Outcome unknownOutcome(Call call, String description, Optional<Throwable> cause) {
         String id = call.id().orElse("");
         String message = description.startsWith(NOT_KNOWN) ? description : NOT_KNOWN + ": " + description;
         OutcomeUnknown error = cause.map(failure -> new OutcomeUnknown(message, id, failure))

@@ -19,7 +19,7 @@ public final class Policies {
     }
 
     public CompletableFuture<List<PolicySetting>> of(String clusterHint) {
-        return settings(Call.read(path(clusterHint)));
+        return requestSettings(Call.read(path(clusterHint)));
     }
 
     /**
@@ -44,11 +44,11 @@ public final class Policies {
     private CompletableFuture<List<PolicySetting>> change(String clusterHint, ObjectNode settings) {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         body.set("settings", settings);
-        return settings(Call.patch(path(clusterHint), body));
+        return requestSettings(Call.patch(path(clusterHint), body));
     }
 
-    private CompletableFuture<List<PolicySetting>> settings(Call call) {
-        return client.call(call).thenApply(a -> Fields.list(a.value().path("settings"), PolicySetting::of));
+    private CompletableFuture<List<PolicySetting>> requestSettings(Call call) {
+        return client.call(call).thenApply(answer -> Fields.list(answer.value().path("settings"), PolicySetting::of));
     }
 
     private static String path(String clusterHint) {

@@ -24,12 +24,12 @@ public final class QuorateClient {
 
     private final ClientSettings settings;
     private final Exchange exchange;
-    private final LeaderFinder finder;
+    private final LeaderFinder leaderFinder;
 
     private QuorateClient(ClientSettings settings, Exchange exchange) {
         this.settings = settings;
         this.exchange = exchange;
-        this.finder = new LeaderFinder(exchange, settings);
+        this.leaderFinder = new LeaderFinder(exchange, settings);
     }
 
     /**
@@ -37,9 +37,9 @@ public final class QuorateClient {
      * socket endpoint each request opens its own connection instead.
      */
     public static QuorateClient of(ClientSettings settings) {
-        boolean isLocal = settings.endpoints().stream()
-                .anyMatch(endpoint -> Endpoints.socket(endpoint).isPresent());
-        return isLocal ? forOneQuestion(settings) : new QuorateClient(settings, new JdkExchange(settings));
+        boolean usesUnixSocket = settings.endpoints().stream()
+                .anyMatch(endpoint -> Endpoints.unixSocketPath(endpoint).isPresent());
+        return usesUnixSocket ? forOneQuestion(settings) : new QuorateClient(settings, new JdkExchange(settings));
     }
 
     /**
@@ -84,27 +84,28 @@ public final class QuorateClient {
 
     /** The endpoint that currently receives requests, ending in {@code /api}. */
     public CompletableFuture<URI> endpoint() {
-        return finder.find();
+        return leaderFinder.find();
     }
 
     /** Sends any API request. The typed methods are built on this one. */
     public CompletableFuture<Answer> call(Call call) {
         return attempt(call, System.nanoTime() + settings.patience().toNanos(), FIRST_PAUSE_MILLIS)
-                .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(cause(thrown)));
+                .exceptionallyCompose(thrown -> CompletableFuture.failedFuture(unwrap(thrown)));
     }
 
     private CompletableFuture<Answer> attempt(Call call, long deadline, long pauseMillis) {
-        return finder.find()
+        return leaderFinder
+                .find()
                 .thenCompose(endpoint -> send(call, endpoint))
-                .exceptionally(thrown -> new Outcome.Failed(noLeader(thrown), true))
+                .exceptionally(thrown -> new Outcome.Failed(asQuorateException(thrown), true))
                 .thenCompose(outcome -> completeOrRetry(outcome, call, deadline, pauseMillis));
     }
 
-    private static QuorateException noLeader(Throwable thrown) {
-        if (cause(thrown) instanceof QuorateException known) {
-            return known;
+    private static QuorateException asQuorateException(Throwable thrown) {
+        if (unwrap(thrown) instanceof QuorateException quorateException) {
+            return quorateException;
         }
-        throw new CompletionException(cause(thrown));
+        throw new CompletionException(unwrap(thrown));
     }
 
     private CompletableFuture<Outcome> send(Call call, URI endpoint) {
@@ -119,8 +120,9 @@ public final class QuorateClient {
                 call.body(),
                 call.repeat() == Call.Repeat.READ ? settings.readTimeout() : settings.changeTimeout());
         return exchange.send(request)
-                .handle((reply, thrown) ->
-                        thrown == null ? Outcome.of(call, endpoint, reply) : Outcome.of(call, endpoint, cause(thrown)));
+                .handle((reply, thrown) -> thrown == null
+                        ? Outcome.of(call, endpoint, reply)
+                        : Outcome.of(call, endpoint, unwrap(thrown)));
     }
 
     private CompletableFuture<Answer> completeOrRetry(Outcome outcome, Call call, long deadline, long pauseMillis) {
@@ -128,19 +130,20 @@ public final class QuorateClient {
             return CompletableFuture.completedFuture(done.answer());
         }
         Outcome.Failed failed = (Outcome.Failed) outcome;
-        if (failed.isRepeatable()) {
-            finder.forget();
+        if (failed.isRetryable()) {
+            leaderFinder.invalidate();
         }
         long pause = TimeUnit.MILLISECONDS.toNanos(pauseMillis);
-        if (!failed.isRepeatable() || System.nanoTime() + pause - deadline >= 0) {
-            return CompletableFuture.failedFuture(failed.why());
+        if (!failed.isRetryable() || System.nanoTime() + pause - deadline >= 0) {
+            return CompletableFuture.failedFuture(failed.exception());
         }
-        Executor later = CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS);
+        Executor delayedExecutor = CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS);
         long nextPause = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);
-        return CompletableFuture.runAsync(() -> {}, later).thenCompose(done -> attempt(call, deadline, nextPause));
+        return CompletableFuture.runAsync(() -> {}, delayedExecutor)
+                .thenCompose(done -> attempt(call, deadline, nextPause));
     }
 
-    private static Throwable cause(Throwable thrown) {
+    private static Throwable unwrap(Throwable thrown) {
         Throwable failure = thrown;
         while (failure instanceof CompletionException && failure.getCause() != null) {
             failure = failure.getCause();
@@ -153,8 +156,8 @@ public final class QuorateClient {
         try {
             return future.join();
         } catch (CompletionException e) {
-            if (cause(e) instanceof QuorateException known) {
-                throw known;
+            if (unwrap(e) instanceof QuorateException quorateException) {
+                throw quorateException;
             }
             throw e;
         }

@@ -58,7 +58,7 @@ public record Server(
                 json.path("ReadOnly").asBoolean(),
                 json.path("ReplicationIOThreadState").asInt(-1) == 1
                         && json.path("ReplicationSQLThreadState").asInt(-1) == 1,
-                Fields.nullable(json.path("ReplicationLagSeconds")),
+                Fields.nullableLong(json.path("ReplicationLagSeconds")),
                 Fields.text(json.path("GtidErrant")),
                 json.path("DataCenter").asText(),
                 json.path("ReplicationDepth").asInt(),

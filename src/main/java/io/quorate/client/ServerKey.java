@@ -14,25 +14,26 @@ public record ServerKey(String host, int port) implements Comparable<ServerKey> 
 
     /** {@code host:port} or {@code host}; IPv6 as {@code [v6]:port}, {@code [v6]} or {@code v6}. */
     public static ServerKey parse(String text, int defaultPort) {
-        String whole = text.strip();
-        int bracket = whole.indexOf(']');
-        if (whole.startsWith("[") && bracket > 0) {
-            String rest = whole.substring(bracket + 1);
+        String address = text.strip();
+        int bracket = address.indexOf(']');
+        if (address.startsWith("[") && bracket > 0) {
+            String afterBracket = address.substring(bracket + 1);
             return new ServerKey(
-                    whole.substring(1, bracket), rest.startsWith(":") ? parsePort(text, rest.substring(1)) : defaultPort);
+                    address.substring(1, bracket),
+                    afterBracket.startsWith(":") ? parsePort(text, afterBracket.substring(1)) : defaultPort);
         }
-        int first = whole.indexOf(':');
-        if (first < 0 || first != whole.lastIndexOf(':')) {
-            return new ServerKey(whole, defaultPort);
+        int firstColon = address.indexOf(':');
+        if (firstColon < 0 || firstColon != address.lastIndexOf(':')) {
+            return new ServerKey(address, defaultPort);
         }
-        return new ServerKey(whole.substring(0, first), parsePort(text, whole.substring(first + 1)));
+        return new ServerKey(address.substring(0, firstColon), parsePort(text, address.substring(firstColon + 1)));
     }
 
     public static ServerKey parse(String text) {
         return parse(text, DEFAULT_PORT);
     }
 
-    private static int parsePort(String whole, String text) {
+    private static int parsePort(String address, String text) {
         try {
             int port = Integer.parseInt(text);
             if (port > 0 && port < 65_536) {
@@ -42,7 +43,7 @@ public record ServerKey(String host, int port) implements Comparable<ServerKey> 
             // Reported below, together with the whole input.
         }
         throw new IllegalArgumentException(
-                "Invalid port in '" + whole + "': '" + text + "' is not a number between 1 and 65535");
+                "Invalid port in '" + address + "': '" + text + "' is not a number between 1 and 65535");
     }
 
     /** Reads a server key. Returns empty for a key with an empty host name, which the API uses to mean no server. */
@@ -55,8 +56,8 @@ public record ServerKey(String host, int port) implements Comparable<ServerKey> 
 
     @Override
     public int compareTo(ServerKey other) {
-        int hosts = host.compareTo(other.host);
-        return hosts != 0 ? hosts : Integer.compare(port, other.port);
+        int hostOrder = host.compareTo(other.host);
+        return hostOrder != 0 ? hostOrder : Integer.compare(port, other.port);
     }
 
     /** {@code host:port}, as the nodes write it. */

@@ -13,38 +13,38 @@ public final class Servers {
     }
 
     public CompletableFuture<Server> one(ServerKey key) {
-        return client.call(Call.read(ApiPath.of("instance", key))).thenApply(a -> Server.of(a.value()));
+        return client.call(Call.read(ApiPath.of("instance", key))).thenApply(answer -> Server.of(answer.value()));
     }
 
     public CompletableFuture<List<Server>> all() {
-        return list("all-instances");
+        return fetchServers("all-instances");
     }
 
     public CompletableFuture<List<Server>> replicasOf(ServerKey source) {
-        return list(ApiPath.of("instance-replicas", source));
+        return fetchServers(ApiPath.of("instance-replicas", source));
     }
 
     /** Finds servers by a part of their name, version or cluster, or by their exact server ID. */
     public CompletableFuture<List<Server>> search(String text) {
-        return list("search?s=" + ApiPath.query(text));
+        return fetchServers("search?s=" + ApiPath.query(text));
     }
 
     public CompletableFuture<List<Server>> downtimed() {
-        return list("downtimed");
+        return fetchServers("downtimed");
     }
 
     /** The servers that have a problem. */
     public CompletableFuture<List<Server>> withProblems() {
-        return list("problems");
+        return fetchServers("problems");
     }
 
-    private CompletableFuture<List<Server>> list(String path) {
-        return client.call(Call.read(path)).thenApply(a -> Fields.list(a.value(), Server::of));
+    private CompletableFuture<List<Server>> fetchServers(String path) {
+        return client.call(Call.read(path)).thenApply(answer -> Fields.list(answer.value(), Server::of));
     }
 
     /** Probes the server now and discovers the rest of its topology. Fails if the server is unreachable. */
     public CompletableFuture<Server> discover(ServerKey key) {
-        return client.call(Call.note(ApiPath.of("discover", key))).thenApply(a -> Server.of(a.value()));
+        return client.call(Call.note(ApiPath.of("discover", key))).thenApply(answer -> Server.of(answer.value()));
     }
 
     /** Probes the server again. */

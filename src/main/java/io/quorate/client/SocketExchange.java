@@ -47,75 +47,81 @@ final class SocketExchange implements Exchange {
     }
 
     private Reply exchange(Request request) throws IOException {
-        Optional<Path> unixSocket = Endpoints.socket(request.uri());
+        Optional<Path> unixSocket = Endpoints.unixSocketPath(request.uri());
         if (unixSocket.isPresent()) {
-            return UnixConnection.exchange(unixSocket.get(), head(request), request.timeout());
+            return UnixConnection.exchange(unixSocket.get(), formatRequest(request), request.timeout());
         }
-        try (Socket socket = connected(request.uri())) {
+        try (Socket socket = connect(request.uri())) {
             long deadline = System.nanoTime() + request.timeout().toNanos();
             socket.setSoTimeout(Math.toIntExact(Math.max(1, request.timeout().toMillis())));
-            socket.getOutputStream().write(head(request).getBytes(StandardCharsets.UTF_8));
+            socket.getOutputStream().write(formatRequest(request).getBytes(StandardCharsets.UTF_8));
             HttpReader reader = new HttpReader(new BufferedInputStream(socket.getInputStream(), 32 * 1024), () -> {
                 if (System.nanoTime() - deadline > 0) {
                     throw new SocketTimeoutException("timed out waiting for the response");
                 }
             });
-            return reader.reply();
+            return reader.readReply();
         }
     }
 
-    private static String head(Request request) {
+    private static String formatRequest(Request request) {
         URI uri = request.uri();
         String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
-        StringBuilder head = new StringBuilder(256);
-        head.append(request.method())
+        StringBuilder requestText = new StringBuilder(256);
+        requestText
+                .append(request.method())
                 .append(' ')
                 .append(uri.getRawPath())
                 .append(query)
                 .append(" HTTP/1.1\r\nHost: ");
-        head.append(uri.getHost() == null ? "localhost" : uri.getHost());
+        requestText.append(uri.getHost() == null ? "localhost" : uri.getHost());
         if (uri.getPort() >= 0) {
-            head.append(':').append(uri.getPort());
+            requestText.append(':').append(uri.getPort());
         }
-        head.append("\r\nConnection: close\r\n");
+        requestText.append("\r\nConnection: close\r\n");
         for (Credentials header : request.headers()) {
-            head.append(header.header()).append(": ").append(header.value()).append("\r\n");
+            requestText
+                    .append(header.header())
+                    .append(": ")
+                    .append(header.value())
+                    .append("\r\n");
         }
         String body = request.body().orElse("");
         if (!request.method().equals("GET")) {
-            head.append("Content-Length: ")
+            requestText
+                    .append("Content-Length: ")
                     .append(body.getBytes(StandardCharsets.UTF_8).length)
                     .append("\r\n");
         }
-        return head.append("\r\n").append(body).toString();
+        return requestText.append("\r\n").append(body).toString();
     }
 
-    private Socket connected(URI uri) throws NotSent {
+    private Socket connect(URI uri) throws NotSent {
         boolean isTls = uri.getScheme().toLowerCase(Locale.ROOT).equals("https");
         String host = uri.getHost().startsWith("[")
                 ? uri.getHost().substring(1, uri.getHost().length() - 1)
                 : uri.getHost();
         int port = uri.getPort() >= 0 ? uri.getPort() : isTls ? 443 : 80;
-        Socket plain = new Socket();
+        Socket plainSocket = new Socket();
         try {
             int timeout = Math.toIntExact(Math.max(1, settings.connectTimeout().toMillis()));
-            plain.setTcpNoDelay(true);
-            plain.connect(new InetSocketAddress(host, port), timeout);
+            plainSocket.setTcpNoDelay(true);
+            plainSocket.connect(new InetSocketAddress(host, port), timeout);
             if (!isTls) {
-                return plain;
+                return plainSocket;
             }
-            plain.setSoTimeout(timeout);
-            return encrypted(plain, host, port);
+            plainSocket.setSoTimeout(timeout);
+            return startTls(plainSocket, host, port);
         } catch (IOException e) {
-            close(plain);
-            boolean isUnknownName = e instanceof java.net.UnknownHostException;
+            close(plainSocket);
+            boolean isUnknownHost = e instanceof java.net.UnknownHostException;
             throw new NotSent(
-                    isUnknownName ? "the name of the host cannot be resolved" : TransportFailure.sentence(e), e);
+                    isUnknownHost ? "the name of the host cannot be resolved" : TransportFailure.sentence(e), e);
         }
     }
 
-    private Socket encrypted(Socket plain, String host, int port) throws IOException {
-        SSLSocket socket = (SSLSocket) context().getSocketFactory().createSocket(plain, host, port, true);
+    private Socket startTls(Socket plainSocket, String host, int port) throws IOException {
+        SSLSocket socket = (SSLSocket) sslContext().getSocketFactory().createSocket(plainSocket, host, port, true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         socket.setSSLParameters(parameters);
@@ -123,7 +129,7 @@ final class SocketExchange implements Exchange {
         return socket;
     }
 
-    private SSLContext context() throws IOException {
+    private SSLContext sslContext() throws IOException {
         if (settings.tls().isPresent()) {
             return settings.tls().get();
         }

@@ -24,9 +24,9 @@ public final class TransportFailure {
         if (failure.getMessage() != null && !failure.getMessage().isBlank()) {
             return failure.getMessage();
         }
-        boolean isUnknownName = failure.getCause() instanceof UnresolvedAddressException
+        boolean isUnknownHost = failure.getCause() instanceof UnresolvedAddressException
                 || (failure.getCause() != null && failure.getCause().getCause() instanceof UnresolvedAddressException);
-        if (isUnknownName) {
+        if (isUnknownHost) {
             return "the name of the host cannot be resolved";
         }
         return failure instanceof ConnectException

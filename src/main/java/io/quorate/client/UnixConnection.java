@@ -21,7 +21,7 @@ final class UnixConnection {
 
     /** @param request the complete HTTP request, including its body */
     static Exchange.Reply exchange(Path socket, String request, Duration timeout) throws IOException {
-        try (SocketChannel channel = connected(socket)) {
+        try (SocketChannel channel = connect(socket)) {
             // A blocking channel has no read timeout, so the channel is closed to wake the reader.
             CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .execute(() -> close(channel));
@@ -30,7 +30,7 @@ final class UnixConnection {
                 channel.write(bytes);
             }
             return new HttpReader(new BufferedInputStream(Channels.newInputStream(channel), 32 * 1024), () -> {})
-                    .reply();
+                    .readReply();
         } catch (AsynchronousCloseException closed) {
             SocketTimeoutException timedOut = new SocketTimeoutException("timed out waiting for the response");
             timedOut.initCause(closed);
@@ -38,7 +38,7 @@ final class UnixConnection {
         }
     }
 
-    private static SocketChannel connected(Path socket) throws Exchange.NotSent {
+    private static SocketChannel connect(Path socket) throws Exchange.NotSent {
         try {
             return SocketChannel.open(UnixDomainSocketAddress.of(socket));
         } catch (IOException e) {

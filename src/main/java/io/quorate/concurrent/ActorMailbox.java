@@ -26,8 +26,8 @@ public final class ActorMailbox implements Mailbox {
     private long childCount;
 
     private ActorMailbox(Function<Behavior<Runnable>, ActorRef<Runnable>> spawn) {
-        this.actor = spawn.apply(Behaviors.supervise(
-                        Behaviors.<Runnable>setup(own -> Behaviors.withTimers(all -> receive(own, all))))
+        this.actor = spawn.apply(Behaviors.supervise(Behaviors.<Runnable>setup(
+                        actorContext -> Behaviors.withTimers(timerScheduler -> receive(actorContext, timerScheduler))))
                 .onFailure(SupervisorStrategy.resume()));
     }
 

@@ -12,14 +12,14 @@ public final class ActorScheduler implements Scheduler {
     private final ActorContext<?> parent;
     private final ActorSystem<?> system;
     private final DispatcherSelector dispatcher;
-    private final Executor deferred;
+    private final Executor deferredExecutor;
 
     /** @param dispatcher runs the mailboxes and the deferred tasks */
     public ActorScheduler(ActorContext<?> parent, DispatcherSelector dispatcher) {
         this.parent = parent;
         this.system = parent.getSystem();
         this.dispatcher = dispatcher;
-        this.deferred = new YieldingExecutor(system.dispatchers().lookup(dispatcher));
+        this.deferredExecutor = new YieldingExecutor(system.dispatchers().lookup(dispatcher));
     }
 
     @Override
@@ -34,6 +34,6 @@ public final class ActorScheduler implements Scheduler {
 
     @Override
     public void executeDeferred(Runnable task) {
-        deferred.execute(task);
+        deferredExecutor.execute(task);
     }
 }

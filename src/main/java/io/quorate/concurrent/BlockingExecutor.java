@@ -24,22 +24,23 @@ public final class BlockingExecutor extends ExecutorServiceConfigurator {
 
     private static final int FIRST_RELEASE_WITHOUT_PINNING = 24;
     private static final int DEFAULT_THREADS = 64;
-    private static final Optional<MethodHandle> PER_TASK = virtualThreadPerTask();
+    private static final Optional<MethodHandle> VIRTUAL_THREAD_EXECUTOR_FACTORY = findVirtualThreadExecutorFactory();
 
-    private final int threads;
+    private final int maxThreads;
     private final boolean allowsVirtualThreads;
 
     public BlockingExecutor(Config config, DispatcherPrerequisites prerequisites) {
         super(config, prerequisites);
-        threads = config.hasPath("threads") ? config.getInt("threads") : DEFAULT_THREADS;
+        maxThreads = config.hasPath("threads") ? config.getInt("threads") : DEFAULT_THREADS;
         allowsVirtualThreads = !config.hasPath("virtual-threads") || config.getBoolean("virtual-threads");
     }
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-        return () -> PER_TASK.filter(handle -> allowsVirtualThreads)
+        return () -> VIRTUAL_THREAD_EXECUTOR_FACTORY
+                .filter(handle -> allowsVirtualThreads)
                 .map(BlockingExecutor::invoke)
-                .orElseGet(() -> new ElasticPool(threads, threadFactory));
+                .orElseGet(() -> new ElasticPool(maxThreads, threadFactory));
     }
 
     private static ExecutorService invoke(MethodHandle handle) {
@@ -51,7 +52,7 @@ public final class BlockingExecutor extends ExecutorServiceConfigurator {
     }
 
     /** Looks the method up by name, because it does not exist at source level 17. */
-    private static Optional<MethodHandle> virtualThreadPerTask() {
+    private static Optional<MethodHandle> findVirtualThreadExecutorFactory() {
         if (Runtime.version().feature() < FIRST_RELEASE_WITHOUT_PINNING) {
             return Optional.empty();
         }

@@ -21,13 +21,13 @@ public final class Deadline {
     }
 
     /** Never negative. */
-    public Duration left() {
-        Duration left = limit.minus(elapsed());
-        return left.isNegative() ? Duration.ZERO : left;
+    public Duration remaining() {
+        Duration remaining = limit.minus(elapsed());
+        return remaining.isNegative() ? Duration.ZERO : remaining;
     }
 
-    public boolean isOver() {
-        return left().isZero();
+    public boolean isExpired() {
+        return remaining().isZero();
     }
 
     public Duration limit() {

@@ -13,53 +13,53 @@ import org.jspecify.annotations.Nullable;
  * a new thread for each task until it is full, even if tasks arrive one at a time.
  */
 final class ElasticPool extends ThreadPoolExecutor {
-    private final int limit;
-    private final Queue<Runnable> waiting = new ArrayDeque<>();
-    private int running;
+    private final int maxThreads;
+    private final Queue<Runnable> queuedTasks = new ArrayDeque<>();
+    private int busyThreads;
 
-    ElasticPool(int limit, ThreadFactory threads) {
-        super(0, Integer.MAX_VALUE, 20, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
-        this.limit = limit;
+    ElasticPool(int maxThreads, ThreadFactory threadFactory) {
+        super(0, Integer.MAX_VALUE, 20, TimeUnit.SECONDS, new SynchronousQueue<>(), threadFactory);
+        this.maxThreads = maxThreads;
     }
 
     @Override
     public void execute(Runnable task) {
-        synchronized (waiting) {
-            if (running >= limit && !isShutdown()) {
-                waiting.add(task);
+        synchronized (queuedTasks) {
+            if (busyThreads >= maxThreads && !isShutdown()) {
+                queuedTasks.add(task);
                 return;
             }
-            running++;
+            busyThreads++;
         }
         try {
             super.execute(() -> drain(task));
-        } catch (RuntimeException | OutOfMemoryError noThread) {
-            synchronized (waiting) {
-                running--;
+        } catch (RuntimeException | OutOfMemoryError startFailure) {
+            synchronized (queuedTasks) {
+                busyThreads--;
             }
-            throw noThread;
+            throw startFailure;
         }
     }
 
-    private void drain(Runnable first) {
-        Thread self = Thread.currentThread();
-        for (Runnable task = first; task != null; task = next()) {
+    private void drain(Runnable firstTask) {
+        Thread currentThread = Thread.currentThread();
+        for (Runnable task = firstTask; task != null; task = nextTask()) {
             try {
                 task.run();
             } catch (Throwable failure) {
-                self.getUncaughtExceptionHandler().uncaughtException(self, failure);
+                currentThread.getUncaughtExceptionHandler().uncaughtException(currentThread, failure);
             }
             // Clear any interrupt that was meant for the finished task.
             Thread.interrupted();
         }
     }
 
-    private @Nullable Runnable next() {
-        synchronized (waiting) {
-            if (waiting.isEmpty()) {
-                running--;
+    private @Nullable Runnable nextTask() {
+        synchronized (queuedTasks) {
+            if (queuedTasks.isEmpty()) {
+                busyThreads--;
             }
-            return waiting.poll();
+            return queuedTasks.poll();
         }
     }
 }

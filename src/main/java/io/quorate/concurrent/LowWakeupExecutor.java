@@ -24,9 +24,9 @@ public final class LowWakeupExecutor extends ExecutorServiceConfigurator {
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-        ThreadFactory named = threadFactory instanceof MonitorableThreadFactory akkaFactory
+        ThreadFactory namedFactory = threadFactory instanceof MonitorableThreadFactory akkaFactory
                 ? akkaFactory.withName(akkaFactory.name() + "-" + id)
                 : threadFactory;
-        return () -> new LowWakeupPool(threads, named);
+        return () -> new LowWakeupPool(threads, namedFactory);
     }
 }

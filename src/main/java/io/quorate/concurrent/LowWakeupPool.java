@@ -45,11 +45,11 @@ final class LowWakeupPool extends AbstractExecutorService {
     /** Guarded by this. */
     private final List<Worker> workers = new ArrayList<>();
 
-    private volatile int started;
+    private volatile int startedWorkerCount;
     private volatile boolean isShuttingDown;
 
     /** The number of blocked workers. The pool may exceed its thread limit by this number. */
-    private final AtomicInteger blocked = new AtomicInteger();
+    private final AtomicInteger blockedWorkerCount = new AtomicInteger();
 
     LowWakeupPool(int maxThreads, ThreadFactory threadFactory) {
         this.maxThreads = maxThreads;
@@ -87,7 +87,7 @@ final class LowWakeupPool extends AbstractExecutorService {
                     isWakeupPending.set(false);
                 }
             }
-            if (hasWoken || tasks.isEmpty() || (idleWorkers.isEmpty() && !mayStart())) {
+            if (hasWoken || tasks.isEmpty() || (idleWorkers.isEmpty() && !canStartWorker())) {
                 // If no worker was woken, all are busy and will poll the queue after their current task.
                 return;
             }
@@ -100,31 +100,31 @@ final class LowWakeupPool extends AbstractExecutorService {
             idleWorker.unpark();
             return true;
         }
-        return mayStart() && startWorker();
+        return canStartWorker() && startWorker();
     }
 
-    private boolean mayStart() {
-        return started < maxThreads + blocked.get() && !isShuttingDown;
+    private boolean canStartWorker() {
+        return startedWorkerCount < maxThreads + blockedWorkerCount.get() && !isShuttingDown;
     }
 
     private synchronized boolean startWorker() {
-        if (!mayStart()) {
+        if (!canStartWorker()) {
             return false;
         }
         Worker worker = new Worker();
         worker.thread.start();
         workers.add(worker);
-        started = workers.size();
+        startedWorkerCount = workers.size();
         return true;
     }
 
-    private <T> T block(Function0<T> wait) {
-        blocked.incrementAndGet();
+    private <T> T runBlocking(Function0<T> blockingCall) {
+        blockedWorkerCount.incrementAndGet();
         try {
             wake();
-            return wait.apply();
+            return blockingCall.apply();
         } finally {
-            blocked.decrementAndGet();
+            blockedWorkerCount.decrementAndGet();
         }
     }
 
@@ -148,8 +148,8 @@ final class LowWakeupPool extends AbstractExecutorService {
         }
 
         @Override
-        public <T> T blockOn(Function0<T> wait, CanAwait permission) {
-            return block(wait);
+        public <T> T blockOn(Function0<T> blockingCall, CanAwait permission) {
+            return runBlocking(blockingCall);
         }
 
         private void work() {
@@ -223,15 +223,15 @@ final class LowWakeupPool extends AbstractExecutorService {
     @Override
     public List<Runnable> shutdownNow() {
         isShuttingDown = true;
-        List<Runnable> notRun = new ArrayList<>();
+        List<Runnable> pendingTasks = new ArrayList<>();
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-            notRun.add(task);
+            pendingTasks.add(task);
         }
         shutdown();
         synchronized (this) {
             workers.forEach(worker -> worker.thread.interrupt());
         }
-        return notRun;
+        return pendingTasks;
     }
 
     @Override
@@ -247,11 +247,11 @@ final class LowWakeupPool extends AbstractExecutorService {
     @Override
     public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
         long deadline = System.nanoTime() + unit.toNanos(timeout);
-        List<Worker> all;
+        List<Worker> allWorkers;
         synchronized (this) {
-            all = List.copyOf(workers);
+            allWorkers = List.copyOf(workers);
         }
-        for (Worker worker : all) {
+        for (Worker worker : allWorkers) {
             TimeUnit.NANOSECONDS.timedJoin(worker.thread, Math.max(1, deadline - System.nanoTime()));
         }
         return isTerminated();

@@ -23,7 +23,7 @@ public final class PeriodicTask {
     }
 
     /** A scheduler on its own daemon thread, for work that blocks. */
-    public static ScheduledExecutorService onOwnThread(String name) {
+    public static ScheduledExecutorService newDaemonScheduler(String name) {
         return Executors.newSingleThreadScheduledExecutor(work -> {
             Thread thread = new Thread(work, name);
             thread.setDaemon(true);

@@ -22,11 +22,11 @@ public final class ProcessStarter {
     private static final ProcessStarter CURRENT_PROCESS = new ProcessStarter(new File("/proc/self/task"));
     private static final long POLL_MILLIS = 2;
 
-    private final File threads;
+    private final File threadsDirectory;
 
-    /** @param threads a directory in the format of Linux's {@code /proc/PID/task}; nothing is checked if it is missing */
-    ProcessStarter(File threads) {
-        this.threads = threads;
+    /** @param threadsDirectory a directory in the format of Linux's {@code /proc/PID/task}; nothing is checked if it is missing */
+    ProcessStarter(File threadsDirectory) {
+        this.threadsDirectory = threadsDirectory;
     }
 
     /** @throws IOException also if a page fault lasts longer than {@code timeout} */
@@ -41,17 +41,17 @@ public final class ProcessStarter {
      */
     void awaitPageFaults(Duration timeout) throws IOException {
         long start = System.nanoTime();
-        File[] all = threads.listFiles();
-        List<File> blocked = new ArrayList<>(all == null ? List.of() : List.of(all));
+        File[] allThreads = threadsDirectory.listFiles();
+        List<File> blockedThreads = new ArrayList<>(allThreads == null ? List.of() : List.of(allThreads));
         while (true) {
-            blocked.removeIf(thread -> !isInPageFault(thread));
-            if (blocked.isEmpty()) {
+            blockedThreads.removeIf(thread -> !isInPageFault(thread));
+            if (blockedThreads.isEmpty()) {
                 return;
             }
             if (System.nanoTime() - start >= timeout.toNanos()) {
-                throw new IOException(
-                        "cannot start a process while thread " + blocked.get(0).getName()
-                                + " waits for a disk; check the node's disks for a hang or a frozen file system");
+                throw new IOException("cannot start a process while thread "
+                        + blockedThreads.get(0).getName()
+                        + " waits for a disk; check the node's disks for a hang or a frozen file system");
             }
             try {
                 Thread.sleep(POLL_MILLIS);

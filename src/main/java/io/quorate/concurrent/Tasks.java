@@ -32,7 +32,7 @@ public interface Tasks extends InstantSource, Executor {
 
     RandomGenerator random();
 
-    void sleep(Duration length);
+    void sleep(Duration duration);
 
     /** Runs the task on a thread of its own, where it may block. */
     @Override
@@ -73,28 +73,29 @@ public interface Tasks extends InstantSource, Executor {
      * Applies the function to at most {@code maxAtOnce} items at a time, starting them in order. If the function
      * throws, the exception is rethrown after the other threads have finished.
      */
-    default <T, R> List<R> inParallel(Collection<T> items, int maxAtOnce, Function<T, R> work) {
-        List<T> all = List.copyOf(items);
-        AtomicReferenceArray<R> results = new AtomicReferenceArray<>(all.size());
-        AtomicInteger next = new AtomicInteger();
+    default <T, R> List<R> inParallel(Collection<T> items, int maxConcurrency, Function<T, R> work) {
+        List<T> itemList = List.copyOf(items);
+        AtomicReferenceArray<R> results = new AtomicReferenceArray<>(itemList.size());
+        AtomicInteger nextIndex = new AtomicInteger();
         Runnable worker = () -> {
-            for (int i = next.getAndIncrement(); i < all.size(); i = next.getAndIncrement()) {
-                results.set(i, work.apply(all.get(i)));
+            for (int i = nextIndex.getAndIncrement(); i < itemList.size(); i = nextIndex.getAndIncrement()) {
+                results.set(i, work.apply(itemList.get(i)));
             }
         };
-        List<CompletableFuture<Void>> others = new ArrayList<>();
-        for (int i = 1; i < Math.min(maxAtOnce, all.size()); i++) {
-            others.add(CompletableFuture.runAsync(worker, this));
+        List<CompletableFuture<Void>> otherWorkers = new ArrayList<>();
+        for (int i = 1; i < Math.min(maxConcurrency, itemList.size()); i++) {
+            otherWorkers.add(CompletableFuture.runAsync(worker, this));
         }
-        CompletableFuture<Void> ended = CompletableFuture.allOf(others.toArray(CompletableFuture[]::new));
+        CompletableFuture<Void> otherWorkersDone =
+                CompletableFuture.allOf(otherWorkers.toArray(CompletableFuture[]::new));
         try {
             worker.run();
         } catch (RuntimeException e) {
-            waitFor(ended, NO_LIMIT);
+            waitFor(otherWorkersDone, NO_LIMIT);
             throw e;
         }
-        await(ended);
-        return IntStream.range(0, all.size()).mapToObj(results::get).toList();
+        await(otherWorkersDone);
+        return IntStream.range(0, itemList.size()).mapToObj(results::get).toList();
     }
 
     /** A time limit that starts now. */
@@ -102,9 +103,9 @@ public interface Tasks extends InstantSource, Executor {
         return new Deadline(this::nanoTime, limit);
     }
 
-    private static <T> T result(CompletionStage<T> completed) {
+    private static <T> T result(CompletionStage<T> completedStage) {
         try {
-            return completed.toCompletableFuture().join();
+            return completedStage.toCompletableFuture().join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof RuntimeException cause) {
                 throw cause;

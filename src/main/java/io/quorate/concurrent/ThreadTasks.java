@@ -18,15 +18,15 @@ public final class ThreadTasks implements Tasks {
 
     private static final RandomGenerator RANDOM = new SecureRandom();
 
-    private final Executor threads;
+    private final Executor executor;
     private final InstantSource clock;
 
     /**
-     * @param threads runs the tasks; if tasks wait for other tasks that they start, it must run each task at once
+     * @param executor runs the tasks; if tasks wait for other tasks that they start, it must run each task at once
      *     instead of queueing it, or they can deadlock
      */
-    public ThreadTasks(Executor threads, InstantSource clock) {
-        this.threads = threads;
+    public ThreadTasks(Executor executor, InstantSource clock) {
+        this.executor = executor;
         this.clock = clock;
     }
 
@@ -46,18 +46,18 @@ public final class ThreadTasks implements Tasks {
     }
 
     @Override
-    public void sleep(Duration length) {
-        waitFor(new CompletableFuture<>(), length);
+    public void sleep(Duration duration) {
+        waitFor(new CompletableFuture<>(), duration);
     }
 
     @Override
     public void execute(Runnable task) {
-        threads.execute(task);
+        executor.execute(task);
     }
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, threads)
+        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, executor)
                 .execute(task);
     }
 
@@ -67,9 +67,9 @@ public final class ThreadTasks implements Tasks {
         try {
             future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             return true;
-        } catch (ExecutionException | CancellationException failed) {
+        } catch (ExecutionException | CancellationException completedExceptionally) {
             return true;
-        } catch (TimeoutException late) {
+        } catch (TimeoutException timeout) {
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -23,43 +23,45 @@ final class AddressChecks {
 
     private AddressChecks() {}
 
-    static void check(Configuration c, Checks checks) {
-        if (c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
-            requireListenAddress(ProcessKeys.LISTEN_ADDRESS, c, checks);
+    static void check(Configuration config, Checks checks) {
+        if (config.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
+            requireListenAddress(ProcessKeys.LISTEN_ADDRESS, config, checks);
         }
-        if (c.get(AgentKeys.SERVE_AGENTS_HTTP)) {
-            requireListenAddress(AgentKeys.AGENTS_SERVER_PORT, c, checks);
+        if (config.get(AgentKeys.SERVE_AGENTS_HTTP)) {
+            requireListenAddress(AgentKeys.AGENTS_SERVER_PORT, config, checks);
         }
         for (Key<String> key : List.of(RaftKeys.RAFT_BIND, RaftKeys.RAFT_ADVERTISE)) {
-            if (!c.get(key).isEmpty() && NodeAddress.parse(c.get(key), 0).isEmpty()) {
-                checks.error(key, key + " is \"" + c.get(key) + "\"; expected host or host:port", RaftKeys.RAFT_BIND);
+            if (!config.get(key).isEmpty()
+                    && NodeAddress.parse(config.get(key), 0).isEmpty()) {
+                checks.error(
+                        key, key + " is \"" + config.get(key) + "\"; expected host or host:port", RaftKeys.RAFT_BIND);
             }
-            requireUsable(key, NodeAddress.parse(c.get(key), 0), c, checks);
+            requireValidUriHost(key, NodeAddress.parse(config.get(key), 0), config, checks);
         }
-        for (String node : c.get(RaftKeys.RAFT_NODES)) {
+        for (String node : config.get(RaftKeys.RAFT_NODES)) {
             if (NodeAddress.ofEntry(node, 0).isEmpty()) {
                 checks.error(
                         RaftKeys.RAFT_NODES,
                         "RaftNodes has \"" + node
                                 + "\"; expected host or host:port, prefixed with id@ if NodeId is set");
             }
-            requireUsable(RaftKeys.RAFT_NODES, NodeAddress.ofEntry(node, 0), c, checks);
+            requireValidUriHost(RaftKeys.RAFT_NODES, NodeAddress.ofEntry(node, 0), config, checks);
         }
-        String bindAddress = c.get(TopologyKeys.MYSQL_TOPOLOGY_BIND_ADDRESS);
+        String bindAddress = config.get(TopologyKeys.MYSQL_TOPOLOGY_BIND_ADDRESS);
         if (!bindAddress.isEmpty() && !HostPattern.isAddress(bindAddress)) {
             checks.error(
                     TopologyKeys.MYSQL_TOPOLOGY_BIND_ADDRESS,
                     "MySQLTopologyBindAddress is \"" + bindAddress
                             + "\"; expected an IP address of this host, without a port");
         }
-        for (String seed : c.get(DiscoveryKeys.DISCOVERY_SEEDS)) {
-            if (InstanceKey.parse(seed).filter(AddressChecks::canBeReached).isEmpty()) {
+        for (String seed : config.get(DiscoveryKeys.DISCOVERY_SEEDS)) {
+            if (InstanceKey.parse(seed).filter(AddressChecks::isValidSeed).isEmpty()) {
                 checks.error(
                         DiscoveryKeys.DISCOVERY_SEEDS,
                         "DiscoverySeeds has \"" + seed + "\"; expected host or host:port");
             }
         }
-        for (String member : c.get(RaftKeys.RAFT_JOIN)) {
+        for (String member : config.get(RaftKeys.RAFT_JOIN)) {
             boolean hasScheme = member.contains("://");
             if (httpAddress(hasScheme ? member : "http://" + member)
                     .filter(uri -> hasScheme || uri.getPort() > 0)
@@ -70,16 +72,16 @@ final class AddressChecks {
                                 + " \"http://node1.example.com:3000\"");
             }
         }
-        if (!c.get(ProcessKeys.STATUS_ENDPOINT).startsWith("/")) {
+        if (!config.get(ProcessKeys.STATUS_ENDPOINT).startsWith("/")) {
             checks.error(
                     ProcessKeys.STATUS_ENDPOINT,
-                    "StatusEndpoint is \"" + c.get(ProcessKeys.STATUS_ENDPOINT)
+                    "StatusEndpoint is \"" + config.get(ProcessKeys.STATUS_ENDPOINT)
                             + "\"; expected a path that begins with /");
         }
-        if (!c.get(RaftKeys.HTTP_ADVERTISE).isEmpty() && !isBaseAddress(c.get(RaftKeys.HTTP_ADVERTISE))) {
+        if (!config.get(RaftKeys.HTTP_ADVERTISE).isEmpty() && !isBaseAddress(config.get(RaftKeys.HTTP_ADVERTISE))) {
             checks.error(
                     RaftKeys.HTTP_ADVERTISE,
-                    "HTTPAdvertise is \"" + c.get(RaftKeys.HTTP_ADVERTISE)
+                    "HTTPAdvertise is \"" + config.get(RaftKeys.HTTP_ADVERTISE)
                             + "\"; expected scheme://host:port without a path, such as"
                             + " \"http://node1.example.com:3000\"");
         }
@@ -89,8 +91,11 @@ final class AddressChecks {
      * Rejects a Raft address whose host is not valid in a URI. Nodes address each other by URI, and not every valid DNS
      * name is a valid URI host.
      */
-    private static void requireUsable(Key<?> key, Optional<NodeAddress> given, Configuration c, Checks checks) {
-        given.filter(address -> c.get(RaftKeys.RAFT_ENABLED) && !address.isWildcard() && !isHostOfUri(address))
+    private static void requireValidUriHost(
+            Key<?> key, Optional<NodeAddress> parsedAddress, Configuration config, Checks checks) {
+        parsedAddress
+                .filter(address ->
+                        config.get(RaftKeys.RAFT_ENABLED) && !address.isWildcard() && !isValidUriHost(address))
                 .ifPresent(address -> checks.error(
                         key,
                         key + " has the host \"" + address.host()
@@ -98,7 +103,7 @@ final class AddressChecks {
                                 + " name of letters, digits, dots and hyphens whose last part begins with a letter"));
     }
 
-    private static boolean isHostOfUri(NodeAddress address) {
+    private static boolean isValidUriHost(NodeAddress address) {
         try {
             return new URI("akka://" + address).getHost() != null;
         } catch (URISyntaxException e) {
@@ -106,16 +111,17 @@ final class AddressChecks {
         }
     }
 
-    private static void requireListenAddress(Key<String> key, Configuration c, Checks checks) {
-        Matcher address = HOST_PORT.matcher(c.get(key));
+    private static void requireListenAddress(Key<String> key, Configuration config, Checks checks) {
+        Matcher address = HOST_PORT.matcher(config.get(key));
         if (!address.matches() || !isPort(address.group(1))) {
             checks.error(
                     key,
-                    key + " is \"" + c.get(key) + "\"; expected [host]:port, such as \":3000\" or \"127.0.0.1:3000\"");
+                    key + " is \"" + config.get(key)
+                            + "\"; expected [host]:port, such as \":3000\" or \"127.0.0.1:3000\"");
         }
     }
 
-    private static boolean canBeReached(InstanceKey key) {
+    private static boolean isValidSeed(InstanceKey key) {
         boolean hasColon = key.host().indexOf(':') >= 0;
         return key.isValid() && key.port() <= HIGHEST_PORT && (!hasColon || HostPattern.isAddress(key.host()));
     }
@@ -135,9 +141,10 @@ final class AddressChecks {
         try {
             URI uri = new URI(text);
             boolean isHttp = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-            boolean hasMore = uri.getRawQuery() != null || uri.getRawFragment() != null;
+            boolean hasQueryOrFragment = uri.getRawQuery() != null || uri.getRawFragment() != null;
             return Optional.of(uri)
-                    .filter(given -> isHttp && !hasMore && uri.getHost() != null && uri.getPort() <= HIGHEST_PORT);
+                    .filter(parsedUri ->
+                            isHttp && !hasQueryOrFragment && uri.getHost() != null && uri.getPort() <= HIGHEST_PORT);
         } catch (URISyntaxException e) {
             return Optional.empty();
         }

@@ -25,19 +25,21 @@ public final class CheckConfig {
     /** Checks the files together, each overriding the ones before. Without files, checks the default locations. */
     public static Report run(List<Path> files, ConfigEnvironment environment) {
         ConfigurationLoader loader = new ConfigurationLoader(environment);
-        LoadResult loaded = files.isEmpty() ? loader.loadDefaultFiles() : loader.load(files);
-        List<Finding> findings = new ArrayList<>(loaded.findings());
-        loaded.configuration().map(SecurityChecks::of).ifPresent(findings::addAll);
-        loaded.configuration()
-                .map(c -> UsabilityChecks.of(c, environment.workingDirectory()))
+        LoadResult initialResult = files.isEmpty() ? loader.loadDefaultFiles() : loader.load(files);
+        List<Finding> findings = new ArrayList<>(initialResult.findings());
+        initialResult.configuration().map(SecurityChecks::of).ifPresent(findings::addAll);
+        initialResult
+                .configuration()
+                .map(config -> UsabilityChecks.of(config, environment.workingDirectory()))
                 .ifPresent(findings::addAll);
-        loaded.configuration()
-                .map(c -> TlsFileChecks.of(c, environment.workingDirectory(), file -> Optional.empty()))
+        initialResult
+                .configuration()
+                .map(config -> TlsFileChecks.of(config, environment.workingDirectory(), file -> Optional.empty()))
                 .ifPresent(findings::addAll);
         LoadResult result = new LoadResult(
-                loaded.configuration().filter(c -> findings.stream().noneMatch(Finding::isError)),
+                initialResult.configuration().filter(config -> findings.stream().noneMatch(Finding::isError)),
                 findings,
-                loaded.files());
+                initialResult.files());
         String lines = result.findings().stream()
                 .map(finding -> finding + System.lineSeparator())
                 .collect(Collectors.joining());
@@ -47,15 +49,15 @@ public final class CheckConfig {
     }
 
     private static String summary(LoadResult result) {
-        String names = result.files().isEmpty()
+        String fileNames = result.files().isEmpty()
                 ? "no configuration file found, using defaults"
                 : result.files().stream().map(Path::toString).collect(Collectors.joining(", "));
         int errors = result.errors().size();
         int warnings = result.warnings().size();
-        return names + ": " + counted(errors, "error") + ", " + counted(warnings, "warning");
+        return fileNames + ": " + pluralize(errors, "error") + ", " + pluralize(warnings, "warning");
     }
 
-    private static String counted(int number, String noun) {
+    private static String pluralize(int number, String noun) {
         return (number == 0 ? "no" : number) + " " + noun + (number == 1 ? "" : "s");
     }
 }

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 /** Runs the validation rules that go beyond the type of a single value. Each violation is a separate finding. */
 final class Checks {
 
-    private static final List<BiConsumer<Configuration, Checks>> ALL = List.of(
+    private static final List<BiConsumer<Configuration, Checks>> CHECK_GROUPS = List.of(
             DatabaseChecks::check,
             TimeChecks::check,
             RecoveryChecks::check,
@@ -31,38 +31,38 @@ final class Checks {
 
     static void check(Configuration configuration, Findings findings) {
         Checks checks = new Checks(configuration, findings);
-        ALL.forEach(group -> group.accept(configuration, checks));
+        CHECK_GROUPS.forEach(group -> group.accept(configuration, checks));
     }
 
     /**
      * Reports an error, unless one of the keys already has an error.
      *
      * @param key the key to change
-     * @param others further keys that the message concerns
+     * @param relatedKeys further keys that the message concerns
      */
-    void error(Key<?> key, String message, Key<?>... others) {
-        if (hasNoEarlierError(key, others)) {
-            findings.error(locationOf(key, others), key.name(), message);
+    void error(Key<?> key, String message, Key<?>... relatedKeys) {
+        if (hasNoEarlierError(key, relatedKeys)) {
+            findings.error(locationOf(key, relatedKeys), key.name(), message);
         }
     }
 
     /** Reports a warning, unless one of the keys already has an error. */
-    void warn(Key<?> key, String message, Key<?>... others) {
-        if (hasNoEarlierError(key, others)) {
-            findings.warning(locationOf(key, others), key.name(), message);
+    void warn(Key<?> key, String message, Key<?>... relatedKeys) {
+        if (hasNoEarlierError(key, relatedKeys)) {
+            findings.warning(locationOf(key, relatedKeys), key.name(), message);
         }
     }
 
-    private boolean hasNoEarlierError(Key<?> key, Key<?>... others) {
+    private boolean hasNoEarlierError(Key<?> key, Key<?>... relatedKeys) {
         return !findings.hasError(key.name())
-                && Arrays.stream(others).map(Key::name).noneMatch(findings::hasError);
+                && Arrays.stream(relatedKeys).map(Key::name).noneMatch(findings::hasError);
     }
 
     /** The key's location or, if it has its default value, the location of the first other key that is set. */
-    private Optional<ConfigLocation> locationOf(Key<?> key, Key<?>... others) {
+    private Optional<ConfigLocation> locationOf(Key<?> key, Key<?>... relatedKeys) {
         return configuration
                 .location(key)
-                .or(() -> Arrays.stream(others)
+                .or(() -> Arrays.stream(relatedKeys)
                         .map(configuration::location)
                         .flatMap(Optional::stream)
                         .findFirst());

@@ -43,11 +43,11 @@ final class ConfigMerger {
     /** The merged result of all files added so far. */
     Configuration merged() {
         Configuration defaults = Configuration.defaults();
-        return (isHam4db ? defaults.with(ProcessKeys.API_DIALECT, "ham4db") : defaults).withGiven(values, locations);
+        return (isHam4db ? defaults.with(ProcessKeys.API_DIALECT, "ham4db") : defaults).withExplicit(values, locations);
     }
 
     /** A value from a file, with the key or alias under which the file gives it. */
-    private record Given(Key<?> key, Object value, ConfigLocation location) {
+    private record ConfiguredValue(Key<?> key, Object value, ConfigLocation location) {
 
         /** Whether this is the zero value that orchestrator and ham4db treat as unset. */
         boolean isUnset() {
@@ -56,28 +56,29 @@ final class ConfigMerger {
     }
 
     void add(SourceFile file) {
-        Map<String, List<Given>> byTarget = new LinkedHashMap<>();
-        for (SourceFile.Entry entry : lastOfEach(file)) {
-            known(entry)
+        Map<String, List<ConfiguredValue>> valuesByCanonicalKey = new LinkedHashMap<>();
+        for (SourceFile.Entry entry : lastEntryPerKey(file)) {
+            lookUpKey(entry)
                     .filter(key -> !(key.status() instanceof Status.NoEffect))
                     .ifPresent(key -> read(key, entry)
-                            .ifPresent(given -> byTarget.computeIfAbsent(
-                                            key.target().orElse(key.name()), target -> new ArrayList<>())
-                                    .add(given)));
+                            .ifPresent(configuredValue -> valuesByCanonicalKey
+                                    .computeIfAbsent(
+                                            key.aliasTarget().orElse(key.name()), canonicalKey -> new ArrayList<>())
+                                    .add(configuredValue)));
         }
-        byTarget.forEach(this::combine);
+        valuesByCanonicalKey.forEach(this::resolveAliases);
     }
 
     /** If a file has the same key twice, the last value is used, as in orchestrator and ham4db. */
-    private List<SourceFile.Entry> lastOfEach(SourceFile file) {
-        Map<String, SourceFile.Entry> last = new LinkedHashMap<>();
+    private List<SourceFile.Entry> lastEntryPerKey(SourceFile file) {
+        Map<String, SourceFile.Entry> lastEntries = new LinkedHashMap<>();
         for (SourceFile.Entry entry : file.entries()) {
             if (isComment(entry.name())) {
                 continue;
             }
             String name =
                     Catalogue.findIgnoringCase(entry.name()).map(Key::name).orElse(entry.name());
-            SourceFile.Entry earlier = last.put(name, entry);
+            SourceFile.Entry earlier = lastEntries.put(name, entry);
             if (earlier != null) {
                 findings.warning(
                         Optional.of(earlier.location()),
@@ -85,7 +86,7 @@ final class ConfigMerger {
                         name + " is given again at line " + entry.location().line() + "; the last value is used");
             }
         }
-        return List.copyOf(last.values());
+        return List.copyOf(lastEntries.values());
     }
 
     /** Keys with these prefixes are a common way to write comments in plain JSON. */
@@ -93,21 +94,21 @@ final class ConfigMerger {
         return name.startsWith("_") || name.startsWith("//") || name.startsWith("#");
     }
 
-    private Optional<Key<?>> known(SourceFile.Entry entry) {
+    private Optional<Key<?>> lookUpKey(SourceFile.Entry entry) {
         String name = entry.name();
         Optional<ConfigLocation> location = Optional.of(entry.location());
-        Optional<Key<?>> known = Catalogue.findIgnoringCase(name);
-        if (known.isEmpty()) {
+        Optional<Key<?>> knownKey = Catalogue.findIgnoringCase(name);
+        if (knownKey.isEmpty()) {
             findings.warning(
                     location,
                     name,
                     "unknown key " + name
                             + nearestKey(name)
-                                    .map(near -> "; did you mean " + near + "?")
+                                    .map(suggestion -> "; did you mean " + suggestion + "?")
                                     .orElse("; it has no effect"));
-            return known;
+            return knownKey;
         }
-        Key<?> key = known.get();
+        Key<?> key = knownKey.get();
         isHam4db |= key.origin() == Origin.HAM4DB
                 || String.valueOf(entry.location().file().getFileName()).startsWith("ham4db");
         if (!key.name().equals(name) && !(key.status() instanceof Status.NoEffect)) {
@@ -116,42 +117,45 @@ final class ConfigMerger {
         if (key.status() instanceof Status.NoEffect noEffect) {
             findings.note(location, key.name(), key.name() + " has no effect. " + noEffect.reason());
         }
-        key.target().ifPresent(target -> findings.note(location, target, key.name() + " is an alias of " + target));
-        return known;
+        key.aliasTarget()
+                .ifPresent(canonicalKey ->
+                        findings.note(location, canonicalKey, key.name() + " is an alias of " + canonicalKey));
+        return knownKey;
     }
 
-    private Optional<Given> read(Key<?> key, SourceFile.Entry entry) {
+    private Optional<ConfiguredValue> read(Key<?> key, SourceFile.Entry entry) {
         JsonNode node = entry.value();
         if (!node.isNull()) {
-            return reader.read(key, entry).map(value -> new Given(key, value, entry.location()));
+            return reader.read(key, entry).map(value -> new ConfiguredValue(key, value, entry.location()));
         }
         if (key.type().isList()) {
-            return Optional.of(new Given(key, List.of(), entry.location()));
+            return Optional.of(new ConfiguredValue(key, List.of(), entry.location()));
         }
         return key.type() == KeyType.MAPPING
-                ? Optional.of(new Given(key, Map.of(), entry.location()))
+                ? Optional.of(new ConfiguredValue(key, Map.of(), entry.location()))
                 : Optional.empty();
     }
 
-    private void combine(String target, List<Given> names) {
-        List<Given> significant = significant(names);
-        if (significant.isEmpty()) {
+    private void resolveAliases(String canonicalKey, List<ConfiguredValue> configuredValues) {
+        List<ConfiguredValue> significantValues = significantValues(configuredValues);
+        if (significantValues.isEmpty()) {
             return;
         }
-        Given first = significant.get(0);
-        boolean agree = significant.stream().allMatch(given -> given.value().equals(first.value()));
-        if (agree) {
-            seconds(first).ifPresent(value -> put(target, value, first.location()));
-        } else if (significant.stream()
-                .allMatch(given ->
-                        given.key().type() == KeyType.FLAG && given.key().origin() == Origin.OPENARK)) {
+        ConfiguredValue first = significantValues.get(0);
+        boolean valuesAgree = significantValues.stream()
+                .allMatch(configuredValue -> configuredValue.value().equals(first.value()));
+        if (valuesAgree) {
+            convertMinutesToSeconds(first).ifPresent(value -> put(canonicalKey, value, first.location()));
+        } else if (significantValues.stream()
+                .allMatch(configuredValue -> configuredValue.key().type() == KeyType.FLAG
+                        && configuredValue.key().origin() == Origin.OPENARK)) {
             findings.warning(
                     Optional.of(first.location()),
-                    target,
-                    contradiction(significant) + ". Using true, as orchestrator does");
-            put(target, true, first.location());
+                    canonicalKey,
+                    conflictMessage(significantValues) + ". Using true, as orchestrator does");
+            put(canonicalKey, true, first.location());
         } else {
-            findings.error(Optional.of(first.location()), target, contradiction(significant));
+            findings.error(Optional.of(first.location()), canonicalKey, conflictMessage(significantValues));
         }
     }
 
@@ -160,51 +164,54 @@ final class ConfigMerger {
      * value is dropped. {@code RecoveryPeriodBlockMinutes} is dropped if {@code RecoveryPeriodBlockSeconds} is also
      * set.
      */
-    private static List<Given> significant(List<Given> names) {
-        List<Given> significant = names.stream()
-                .filter(given -> given.key().target().isEmpty() || !given.isUnset())
+    private static List<ConfiguredValue> significantValues(List<ConfiguredValue> configuredValues) {
+        List<ConfiguredValue> significantValues = configuredValues.stream()
+                .filter(configuredValue -> configuredValue.key().aliasTarget().isEmpty() || !configuredValue.isUnset())
                 .toList();
-        boolean hasAlias =
-                significant.stream().anyMatch(given -> given.key().target().isPresent());
-        if (hasAlias && significant.size() > 1) {
-            significant = significant.stream().filter(given -> !given.isUnset()).toList();
+        boolean hasAlias = significantValues.stream()
+                .anyMatch(configuredValue -> configuredValue.key().aliasTarget().isPresent());
+        if (hasAlias && significantValues.size() > 1) {
+            significantValues = significantValues.stream()
+                    .filter(configuredValue -> !configuredValue.isUnset())
+                    .toList();
         }
-        return significant.size() > 1
-                ? significant.stream()
-                        .filter(given -> !given.key().name().equals(BLOCK_MINUTES))
+        return significantValues.size() > 1
+                ? significantValues.stream()
+                        .filter(configuredValue -> !configuredValue.key().name().equals(BLOCK_MINUTES))
                         .toList()
-                : significant;
+                : significantValues;
     }
 
-    private static String contradiction(List<Given> names) {
-        String listed = names.stream()
-                .map(given -> given.key().name() + " (line " + given.location().line() + ") is "
-                        + (given.key().isSecret() ? "a secret value" : quoted(given.value())))
+    private static String conflictMessage(List<ConfiguredValue> configuredValues) {
+        String descriptions = configuredValues.stream()
+                .map(configuredValue -> configuredValue.key().name() + " (line "
+                        + configuredValue.location().line() + ") is "
+                        + (configuredValue.key().isSecret() ? "a secret value" : quoted(configuredValue.value())))
                 .collect(Collectors.joining(", "));
-        return listed + ": these are aliases of the same key; keep only one";
+        return descriptions + ": these are aliases of the same key; keep only one";
     }
 
     private static String quoted(Object value) {
         return value instanceof String ? '"' + value.toString() + '"' : value.toString();
     }
 
-    private Optional<Object> seconds(Given given) {
-        if (!given.key().name().equals(BLOCK_MINUTES)) {
-            return Optional.of(given.value());
+    private Optional<Object> convertMinutesToSeconds(ConfiguredValue configuredValue) {
+        if (!configuredValue.key().name().equals(BLOCK_MINUTES)) {
+            return Optional.of(configuredValue.value());
         }
-        long seconds = (long) (Integer) given.value() * SECONDS_PER_MINUTE;
+        long seconds = (long) (Integer) configuredValue.value() * SECONDS_PER_MINUTE;
         if (Math.abs(seconds) > Integer.MAX_VALUE) {
             findings.error(
-                    Optional.of(given.location()),
+                    Optional.of(configuredValue.location()),
                     BLOCK_MINUTES,
-                    BLOCK_MINUTES + " is " + given.value() + ": too large");
+                    BLOCK_MINUTES + " is " + configuredValue.value() + ": too large");
             return Optional.empty();
         }
         return Optional.of((int) seconds);
     }
 
     private void put(String name, Object value, ConfigLocation location) {
-        values.merge(name, value, ConfigMerger::combined);
+        values.merge(name, value, ConfigMerger::mergeValues);
         locations.put(name, location);
     }
 
@@ -213,11 +220,11 @@ final class ConfigMerger {
      * replaced by the later value. An empty later object clears the earlier object, because merging it would have no
      * effect.
      */
-    private static Object combined(Object earlier, Object later) {
+    private static Object mergeValues(Object earlier, Object later) {
         if (earlier instanceof Map<?, ?> first && later instanceof Map<?, ?> second && !second.isEmpty()) {
-            Map<Object, Object> both = new LinkedHashMap<>(first);
-            both.putAll(second);
-            return Collections.unmodifiableMap(both);
+            Map<Object, Object> mergedMap = new LinkedHashMap<>(first);
+            mergedMap.putAll(second);
+            return Collections.unmodifiableMap(mergedMap);
         }
         return later;
     }

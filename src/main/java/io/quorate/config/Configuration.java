@@ -37,24 +37,24 @@ public final class Configuration implements Values {
 
     /** Returns a copy with one value changed. The result of {@code isExplicitlySet} for the key stays the same. */
     public <T> Configuration with(Key<T> key, T value) {
-        Map<String, Object> changed = new LinkedHashMap<>(values);
-        changed.put(key.name(), value);
-        return new Configuration(changed, locations, secretVariables);
+        Map<String, Object> newValues = new LinkedHashMap<>(values);
+        newValues.put(key.name(), value);
+        return new Configuration(newValues, locations, secretVariables);
     }
 
     /** Returns a copy with these values, which are treated as explicitly set in a file. */
-    Configuration withGiven(Map<String, Object> added, Map<String, ConfigLocation> addedLocations) {
+    Configuration withExplicit(Map<String, Object> addedValues, Map<String, ConfigLocation> addedLocations) {
 
-        Map<String, Object> changed = new LinkedHashMap<>(values);
-        changed.putAll(added);
-        Map<String, ConfigLocation> given = new TreeMap<>(locations);
-        given.putAll(addedLocations);
-        return new Configuration(changed, given, secretVariables);
+        Map<String, Object> newValues = new LinkedHashMap<>(values);
+        newValues.putAll(addedValues);
+        Map<String, ConfigLocation> mergedLocations = new TreeMap<>(locations);
+        mergedLocations.putAll(addedLocations);
+        return new Configuration(newValues, mergedLocations, secretVariables);
     }
 
     /** Returns a copy with one value, which is treated as explicitly set in a file. */
-    <T> Configuration withGiven(Key<T> key, T value, ConfigLocation location) {
-        return withGiven(Map.of(key.name(), value), Map.of(key.name(), location));
+    <T> Configuration withExplicit(Key<T> key, T value, ConfigLocation location) {
+        return withExplicit(Map.of(key.name(), value), Map.of(key.name(), location));
     }
 
     Configuration withSecretVariables(Set<String> names) {
@@ -88,7 +88,7 @@ public final class Configuration implements Values {
     }
 
     /** Whether a file sets this key or an alias of it, even to the default value. */
-    public boolean isGiven(Key<?> key) {
+    public boolean isExplicitlySet(Key<?> key) {
         return locations.containsKey(key.name());
     }
 
@@ -98,13 +98,13 @@ public final class Configuration implements Values {
     }
 
     /** The names of the keys given in files, in alphabetical order. */
-    public Set<String> given() {
+    public Set<String> explicitKeyNames() {
         return locations.keySet();
     }
 
     /** Lists only key names, since values may be secret. */
     @Override
     public String toString() {
-        return "Configuration" + given();
+        return "Configuration" + explicitKeyNames();
     }
 }

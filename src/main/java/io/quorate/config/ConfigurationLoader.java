@@ -41,7 +41,7 @@ public final class ConfigurationLoader {
         return Stream.of("orchestrator.conf.json", "quorate.conf.json")
                 .flatMap(name ->
                         Stream.of(environment.systemDirectory().resolve(name), Path.of("conf", name), Path.of(name)))
-                .filter(file -> Files.exists(resolved(file)))
+                .filter(file -> Files.exists(resolvePath(file)))
                 .toList();
     }
 
@@ -54,25 +54,25 @@ public final class ConfigurationLoader {
      * Reads the files together with overlays, which are the extra files that reload requests have named. The files override
      * {@code earlierOverlays}, and {@code newOverlays} override the files.
      */
-    LoadResult load(List<SourceFile> below, List<Path> files, List<SourceFile> above) {
+    LoadResult load(List<SourceFile> earlierOverlays, List<Path> files, List<SourceFile> newOverlays) {
         Findings findings = new Findings(files);
         ValueReader reader = new ValueReader(new Substitution(environment), findings);
         ConfigMerger merger = new ConfigMerger(reader, findings);
-        below.forEach(merger::add);
-        boolean complete = true;
+        earlierOverlays.forEach(merger::add);
+        boolean allFilesComplete = true;
         for (Path file : files) {
-            SourceFile source = JsonSource.read(file, resolved(file), findings);
+            SourceFile source = JsonSource.read(file, resolvePath(file), findings);
             merger.add(source);
-            complete &= source.isComplete();
+            allFilesComplete &= source.isComplete();
         }
-        above.forEach(merger::add);
-        Configuration given = merger.merged();
-        warnOfUnsupported(given, findings);
-        Configuration withCredentials = new CredentialsStep(environment, reader, findings).apply(given);
-        Configuration configuration = NodeNames.resolveList(
+        newOverlays.forEach(merger::add);
+        Configuration mergedConfig = merger.merged();
+        warnAboutUnsupportedKeys(mergedConfig, findings);
+        Configuration withCredentials = new CredentialsStep(environment, reader, findings).apply(mergedConfig);
+        Configuration configuration = NodeNames.resolveNodeList(
                         Normalization.normalize(withCredentials, findings), environment, findings)
                 .withSecretVariables(reader.secretVariables());
-        if (complete) {
+        if (allFilesComplete) {
             // The checks would report false conflicts if part of a file could not be read.
             Checks.check(configuration, findings);
         }
@@ -80,16 +80,17 @@ public final class ConfigurationLoader {
                 findings.hasErrors() ? Optional.empty() : Optional.of(configuration), findings.sorted(), files);
     }
 
-    Path resolved(Path file) {
+    Path resolvePath(Path file) {
         return environment.workingDirectory().resolve(file);
     }
 
-    private static void warnOfUnsupported(Configuration given, Findings findings) {
-        for (String name : given.given()) {
+    private static void warnAboutUnsupportedKeys(Configuration mergedConfig, Findings findings) {
+        for (String name : mergedConfig.explicitKeyNames()) {
             Key<?> key = Catalogue.get(name);
             if (key.status() instanceof Status.Unsupported feature
-                    && !given.get(key).equals(key.defaultValue())) {
-                findings.warning(given.location(key), name, name + " is unsupported and ignored. " + feature.reason());
+                    && !mergedConfig.get(key).equals(key.defaultValue())) {
+                findings.warning(
+                        mergedConfig.location(key), name, name + " is unsupported and ignored. " + feature.reason());
             }
         }
     }

@@ -17,19 +17,20 @@ public final class CredentialSets {
      *
      * @throws IllegalArgumentException with a message for the operator if a file has become unusable
      */
-    public static Map<String, Account> accounts(Configuration c) {
+    public static Map<String, Account> accounts(Configuration config) {
         Map<String, Account> accounts = new TreeMap<>();
-        c.get(TopologyKeys.CREDENTIAL_SETS).forEach((name, file) -> accounts.put(name, account(c, name, file)));
+        config.get(TopologyKeys.CREDENTIAL_SETS)
+                .forEach((name, file) -> accounts.put(name, account(config, name, file)));
         return accounts;
     }
 
-    private static Account account(Configuration c, String name, String file) {
+    private static Account account(Configuration config, String name, String file) {
         try {
-            CredentialsFile.Credentials read = CredentialsFile.read(Path.of(file));
+            CredentialsFile.Credentials credentials = CredentialsFile.read(Path.of(file));
             return new Account(
-                    read.user().orElseGet(() -> c.get(TopologyKeys.MYSQL_TOPOLOGY_USER)),
-                    read.password().orElseGet(() -> c.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)));
-        } catch (CredentialsFile.Unusable e) {
+                    credentials.user().orElseGet(() -> config.get(TopologyKeys.MYSQL_TOPOLOGY_USER)),
+                    credentials.password().orElseGet(() -> config.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)));
+        } catch (CredentialsFile.UnusableFileException e) {
             throw new IllegalArgumentException(
                     "CredentialSets: the file " + file + " of \"" + name + "\" cannot be used: " + e.getMessage(), e);
         }

@@ -28,30 +28,30 @@ final class CredentialsFile {
     record Credentials(Optional<String> user, Optional<Secret> password, List<String> warnings) {}
 
     /** The file cannot be used. The message never quotes the file's contents. */
-    static final class Unusable extends Exception {
+    static final class UnusableFileException extends Exception {
         private static final long serialVersionUID = 1;
 
-        Unusable(String message) {
+        UnusableFileException(String message) {
             super(message);
         }
     }
 
     private CredentialsFile() {}
 
-    static Credentials read(Path file) throws Unusable {
+    static Credentials read(Path file) throws UnusableFileException {
         return parse(lines(file));
     }
 
-    private static List<String> lines(Path file) throws Unusable {
+    private static List<String> lines(Path file) throws UnusableFileException {
         try {
             return FileErrors.readText(file).lines().toList();
         } catch (IOException e) {
-            throw new Unusable(FileErrors.reason(e));
+            throw new UnusableFileException(FileErrors.reason(e));
         }
     }
 
-    private static Credentials parse(List<String> lines) throws Unusable {
-        Map<String, String> found = new HashMap<>();
+    private static Credentials parse(List<String> lines) throws UnusableFileException {
+        Map<String, String> options = new HashMap<>();
         List<String> warnings = new ArrayList<>();
         String section = "";
         for (int i = 0; i < lines.size(); i++) {
@@ -59,51 +59,54 @@ final class CredentialsFile {
             if (line.startsWith("[") && line.indexOf(']') > 0) {
                 section = line.substring(1, line.indexOf(']')).strip().toLowerCase(Locale.ROOT);
             } else if (section.equals("client") && !line.isEmpty() && !line.startsWith("#") && !line.startsWith(";")) {
-                readOption(line, i + 1, found, warnings);
+                readOption(line, i + 1, options, warnings);
             }
         }
-        if (found.isEmpty()) {
-            throw new Unusable("no user or password in section [client]");
+        if (options.isEmpty()) {
+            throw new UnusableFileException("no user or password in section [client]");
         }
         return new Credentials(
-                Optional.ofNullable(found.get("user")),
-                Optional.ofNullable(found.get("password")).map(Secret::of),
+                Optional.ofNullable(options.get("user")),
+                Optional.ofNullable(options.get("password")).map(Secret::of),
                 warnings);
     }
 
-    private static void readOption(String line, int number, Map<String, String> found, List<String> warnings)
-            throws Unusable {
-        int equals = line.indexOf('=');
-        String name = (equals < 0 ? line : line.substring(0, equals)).strip().toLowerCase(Locale.ROOT);
+    private static void readOption(String line, int lineNumber, Map<String, String> options, List<String> warnings)
+            throws UnusableFileException {
+        int equalsIndex = line.indexOf('=');
+        String name = (equalsIndex < 0 ? line : line.substring(0, equalsIndex))
+                .strip()
+                .toLowerCase(Locale.ROOT);
         if (!name.equals("user") && !name.equals("password")) {
             return;
         }
-        if (equals < 0) {
-            throw new Unusable("line " + number + ": " + name + " has no value; expected = after it");
+        if (equalsIndex < 0) {
+            throw new UnusableFileException("line " + lineNumber + ": " + name + " has no value; expected = after it");
         }
-        String value = line.substring(equals + 1).strip();
+        String value = line.substring(equalsIndex + 1).strip();
         if (value.startsWith(";") || value.startsWith("#")) {
-            warnings.add("line " + number + ": the " + name
+            warnings.add("line " + lineNumber + ": the " + name
                     + " is empty, because a leading ; or # starts a comment; put the value in double quotes");
         }
-        found.put(name, isQuoted(value) ? unquoted(value, name, number) : plain(value, name, number));
+        options.put(
+                name, isQuoted(value) ? parseQuoted(value, name, lineNumber) : parseUnquoted(value, name, lineNumber));
     }
 
     private static boolean isQuoted(String value) {
         return value.startsWith("\"") || value.startsWith("'");
     }
 
-    private static String plain(String value, String name, int number) throws Unusable {
+    private static String parseUnquoted(String value, String name, int lineNumber) throws UnusableFileException {
         String withoutComment = value.replaceFirst("(^|\\s+)[#;].*", "");
         if (withoutComment.matches(".*[#;\"\\\\].*")) {
-            throw new Unusable("line " + number + ": a " + name
+            throw new UnusableFileException("line " + lineNumber + ": a " + name
                     + " that contains #, ;, \" or \\ must be in double quotes;"
                     + " inside the quotes, escape \" and \\ with a backslash");
         }
         return withoutComment;
     }
 
-    private static String unquoted(String value, String name, int number) throws Unusable {
+    private static String parseQuoted(String value, String name, int lineNumber) throws UnusableFileException {
         char quote = value.charAt(0);
         StringBuilder text = new StringBuilder();
         for (int i = 1; i < value.length(); i++) {
@@ -113,15 +116,15 @@ final class CredentialsFile {
             }
             if (c == '\\' && i + 1 < value.length()) {
                 i++;
-                text.append(escaped(value.charAt(i)));
+                text.append(unescape(value.charAt(i)));
             } else {
                 text.append(c);
             }
         }
-        throw new Unusable("line " + number + ": the closing quote of " + name + " is missing");
+        throw new UnusableFileException("line " + lineNumber + ": the closing quote of " + name + " is missing");
     }
 
-    private static String escaped(char c) {
+    private static String unescape(char c) {
         return switch (c) {
             case 'n' -> "\n";
             case 't' -> "\t";

@@ -24,14 +24,14 @@ final class CredentialsStep {
         this.findings = findings;
     }
 
-    Configuration apply(Configuration given) {
-        Configuration backend = apply(
-                given,
+    Configuration apply(Configuration config) {
+        Configuration withBackendCredentials = apply(
+                config,
                 BackendKeys.MYSQL_ORCHESTRATOR_CREDENTIALS_CONFIG_FILE,
                 BackendKeys.MYSQL_ORCHESTRATOR_USER,
                 BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD);
-        return sets(apply(
-                backend,
+        return resolveCredentialSets(apply(
+                withBackendCredentials,
                 TopologyKeys.MYSQL_TOPOLOGY_CREDENTIALS_CONFIG_FILE,
                 TopologyKeys.MYSQL_TOPOLOGY_USER,
                 TopologyKeys.MYSQL_TOPOLOGY_PASSWORD));
@@ -41,68 +41,71 @@ final class CredentialsStep {
      * Processes {@code CredentialSets}: resolves each file's path against the working directory, and reads the file
      * once so that errors are reported early.
      */
-    private Configuration sets(Configuration given) {
+    private Configuration resolveCredentialSets(Configuration config) {
         Map<String, String> files = new LinkedHashMap<>();
-        given.get(TopologyKeys.CREDENTIAL_SETS).forEach((name, text) -> {
+        config.get(TopologyKeys.CREDENTIAL_SETS).forEach((name, text) -> {
             try {
                 Path file = environment.workingDirectory().resolve(Path.of(text));
-                read(file, TopologyKeys.CREDENTIAL_SETS, given);
+                read(file, TopologyKeys.CREDENTIAL_SETS, config);
                 files.put(name, file.toString());
-            } catch (CredentialsFile.Unusable | InvalidPathException e) {
+            } catch (CredentialsFile.UnusableFileException | InvalidPathException e) {
                 findings.error(
-                        given.location(TopologyKeys.CREDENTIAL_SETS),
+                        config.location(TopologyKeys.CREDENTIAL_SETS),
                         TopologyKeys.CREDENTIAL_SETS.name(),
                         TopologyKeys.CREDENTIAL_SETS + ": the file " + text + " of \"" + name + "\" cannot be used: "
                                 + reason(e));
             }
         });
-        return files.isEmpty() ? given : given.with(TopologyKeys.CREDENTIAL_SETS, Collections.unmodifiableMap(files));
+        return files.isEmpty() ? config : config.with(TopologyKeys.CREDENTIAL_SETS, Collections.unmodifiableMap(files));
     }
 
-    private CredentialsFile.Credentials read(Path file, Key<?> key, Configuration given)
-            throws CredentialsFile.Unusable {
+    private CredentialsFile.Credentials read(Path file, Key<?> key, Configuration config)
+            throws CredentialsFile.UnusableFileException {
         CredentialsFile.Credentials credentials = CredentialsFile.read(file);
-        credentials.warnings().forEach(text -> findings.warning(given.location(key), key.name(), file + ", " + text));
+        credentials.warnings().forEach(text -> findings.warning(config.location(key), key.name(), file + ", " + text));
         return credentials;
     }
 
     private static String reason(Exception e) {
-        return e instanceof CredentialsFile.Unusable ? String.valueOf(e.getMessage()) : "invalid file name";
+        return e instanceof CredentialsFile.UnusableFileException
+                ? String.valueOf(e.getMessage())
+                : "invalid file name";
     }
 
-    private Configuration apply(Configuration given, Key<String> key, Key<String> userKey, Key<Secret> passwordKey) {
-        Optional<String> file = given.optionalText(key);
+    private Configuration apply(Configuration config, Key<String> key, Key<String> userKey, Key<Secret> passwordKey) {
+        Optional<String> file = config.optionalText(key);
         if (file.isEmpty()) {
-            return given;
+            return config;
         }
-        ConfigLocation location = given.location(key).orElseThrow();
+        ConfigLocation location = config.location(key).orElseThrow();
         try {
             CredentialsFile.Credentials credentials =
-                    read(environment.workingDirectory().resolve(file.get()), key, given);
+                    read(environment.workingDirectory().resolve(file.get()), key, config);
             Configuration withUser = credentials
                     .user()
-                    .map(user -> given.withGiven(userKey, user, location))
-                    .orElse(given);
+                    .map(user -> config.withExplicit(userKey, user, location))
+                    .orElse(config);
             return credentials
                     .password()
                     .map(password -> withPassword(withUser, passwordKey, password, location))
                     .orElse(withUser);
-        } catch (CredentialsFile.Unusable | InvalidPathException e) {
+        } catch (CredentialsFile.UnusableFileException | InvalidPathException e) {
             findings.error(
                     Optional.of(location),
                     key.name(),
                     key + ": the file " + file.get() + " cannot be used: " + reason(e));
-            return given;
+            return config;
         }
     }
 
-    private Configuration withPassword(Configuration given, Key<Secret> key, Secret password, ConfigLocation location) {
+    private Configuration withPassword(
+            Configuration config, Key<Secret> key, Secret password, ConfigLocation location) {
         Substitution.Outcome outcome = reader.substitute(key, password.reveal());
-        outcome.errorWithoutText()
+        outcome.redactedError()
                 .ifPresent(reason -> findings.error(
                         Optional.of(location), key.name(), key + ", from the credentials file: " + reason));
         outcome.warning()
                 .ifPresent(warning -> findings.warning(Optional.of(location), key.name(), key + ": " + warning));
-        return given.withGiven(key, Secret.of(outcome.text()), location);
+        return config.withExplicit(key, Secret.of(outcome.text()), location);
     }
 }

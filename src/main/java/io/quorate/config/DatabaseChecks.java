@@ -10,10 +10,10 @@ final class DatabaseChecks {
 
     private DatabaseChecks() {}
 
-    static void check(Configuration c, Checks checks) {
-        switch (c.get(BackendKeys.BACKEND_DB)) {
+    static void check(Configuration config, Checks checks) {
+        switch (config.get(BackendKeys.BACKEND_DB)) {
             case "sqlite" -> {
-                if (c.get(BackendKeys.SQLITE3_DATA_FILE).isEmpty()) {
+                if (config.get(BackendKeys.SQLITE3_DATA_FILE).isEmpty()) {
                     checks.error(
                             BackendKeys.SQLITE3_DATA_FILE,
                             "SQLite3DataFile is not set; BackendDB \"sqlite\" needs the name of a file, such as"
@@ -25,31 +25,35 @@ final class DatabaseChecks {
             default ->
                 checks.error(
                         BackendKeys.BACKEND_DB,
-                        "BackendDB is \"" + c.get(BackendKeys.BACKEND_DB)
+                        "BackendDB is \"" + config.get(BackendKeys.BACKEND_DB)
                                 + "\"; expected \"sqlite\" (an embedded database)" + " or \"mysql\"");
         }
-        if (WriteProbeTable.parse(c.get(TopologyKeys.WRITE_PROBE_TABLE)).isEmpty()) {
+        if (WriteProbeTable.parse(config.get(TopologyKeys.WRITE_PROBE_TABLE)).isEmpty()) {
             checks.error(
                     TopologyKeys.WRITE_PROBE_TABLE,
-                    "WriteProbeTable is \"" + c.get(TopologyKeys.WRITE_PROBE_TABLE)
+                    "WriteProbeTable is \"" + config.get(TopologyKeys.WRITE_PROBE_TABLE)
                             + "\"; expected schema.table using only letters, digits, _ and $, such as"
                             + " \"quorate.write_probe\"");
         }
         requireBoth(
-                TopologyKeys.MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE, TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE, c, checks);
+                TopologyKeys.MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE,
+                TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE,
+                config,
+                checks);
         requireBoth(
                 BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE,
                 BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE,
-                c,
+                config,
                 checks);
     }
 
-    private static void requireBoth(Key<String> key, Key<String> certificate, Configuration c, Checks checks) {
-        if (c.get(key).isEmpty() != c.get(certificate).isEmpty()) {
+    private static void requireBoth(
+            Key<String> privateKey, Key<String> certificate, Configuration config, Checks checks) {
+        if (config.get(privateKey).isEmpty() != config.get(certificate).isEmpty()) {
             checks.error(
-                    c.get(key).isEmpty() ? key : certificate,
-                    "only one of " + key + " and " + certificate + " is set; a client certificate needs both",
-                    key,
+                    config.get(privateKey).isEmpty() ? privateKey : certificate,
+                    "only one of " + privateKey + " and " + certificate + " is set; a client certificate needs both",
+                    privateKey,
                     certificate);
         }
     }

@@ -27,11 +27,11 @@ public record Finding(Severity severity, Optional<ConfigLocation> location, Opti
     /** One line, plus two lines that show the position of a syntax error. */
     @Override
     public String toString() {
-        String word = switch (severity) {
+        String severityLabel = switch (severity) {
             case ERROR -> "error: ";
             case WARNING -> "warning: ";
             case NOTE -> "note: ";
         };
-        return location.map(at -> at + ": ").orElse("") + word + message;
+        return location.map(position -> position + ": ").orElse("") + severityLabel + message;
     }
 }

@@ -35,7 +35,7 @@ final class Findings {
     }
 
     /** An error that makes the rest of a file unreadable. */
-    void brokenFile(ConfigLocation location, String message) {
+    void fileError(ConfigLocation location, String message) {
         add(Severity.ERROR, Optional.of(location), Optional.empty(), message);
     }
 

@@ -29,17 +29,17 @@ final class HookChecks {
     private static final List<String> PLACEHOLDERS = Arrays.stream(Placeholder.values())
             .flatMap(placeholder -> placeholder.names().stream())
             .toList();
-    private static final Pattern BRACES = Pattern.compile("(?<!\\$)\\{([A-Za-z_]+)}");
+    private static final Pattern WORD_IN_BRACES = Pattern.compile("(?<!\\$)\\{([A-Za-z_]+)}");
     private static final String LIST_WITHOUT_PLACEHOLDERS = "PostTakeMasterProcesses";
     private static final int MAX_EDIT_DISTANCE = 2;
 
     private HookChecks() {}
 
-    static void check(Configuration c, Checks checks) {
+    static void check(Configuration config, Checks checks) {
         for (HookPoint point : HookPoint.values()) {
-            check(point, c.hooks(point), new Reporter(checks, Catalogue.get(point.key()), ""));
+            check(point, config.hooks(point), new Reporter(checks, Catalogue.get(point.key()), ""));
         }
-        c.hookSets().forEach((name, set) -> {
+        config.hookSets().forEach((name, set) -> {
             Reporter reporter = new Reporter(checks, HookKeys.HOOK_SETS, "HookSets, in \"" + name + "\": ");
             set.forEach((point, definitions) -> check(point, definitions, reporter));
         });
@@ -68,7 +68,7 @@ final class HookChecks {
                     : check(point, i + 1, (HookDefinition.Webhook) definitions.get(i), reporter);
         }
         if (isValid) {
-            findings(point, definitions).forEach(reporter::warn);
+            settingsWarnings(point, definitions).forEach(reporter::warn);
         }
     }
 
@@ -76,18 +76,18 @@ final class HookChecks {
      * Returns the warnings that {@code HookSettings} has about the list. The configured shell is not checked, because
      * the host that runs the hooks may have other shells than this host. No certificates are read.
      */
-    private static List<String> findings(HookPoint point, List<HookDefinition> definitions) {
-        List<HookDefinition> plain =
+    private static List<String> settingsWarnings(HookPoint point, List<HookDefinition> definitions) {
+        List<HookDefinition> definitionsWithoutCaFiles =
                 definitions.stream().map(HookChecks::withoutCaFile).toList();
         HookSettings settings = HookSettings.ofDefinitions(
-                Map.of(point, plain),
+                Map.of(point, definitionsWithoutCaFiles),
                 "sh",
                 Duration.ofSeconds(1),
                 new HookSettings.ConfiguredSecrets(Set.of(), List.of()),
                 file -> {
                     throw new IllegalStateException("Internal error: the hook check must not read the CA file " + file);
                 });
-        return settings.findings().stream()
+        return settings.warnings().stream()
                 .filter(finding -> finding.startsWith(point.key()))
                 .toList();
     }
@@ -105,10 +105,10 @@ final class HookChecks {
             reporter.warn(key + " hook " + position
                     + ": its headers are sent without encryption; use https:// if any header is secret");
         }
-        Optional<Path> missing = webhook.caFile().filter(file -> !Files.isReadable(file));
-        missing.ifPresent(
+        Optional<Path> unreadableCaFile = webhook.caFile().filter(file -> !Files.isReadable(file));
+        unreadableCaFile.ifPresent(
                 file -> reporter.error(key + " hook " + position + ": the \"caFile\" " + file + " cannot be read"));
-        return missing.isEmpty();
+        return unreadableCaFile.isEmpty();
     }
 
     private static boolean check(HookPoint point, String command, Reporter reporter) {
@@ -118,17 +118,17 @@ final class HookChecks {
             return false;
         }
         boolean isValid = true;
-        for (MatchResult found : BRACES.matcher(command).results().toList()) {
-            String word = found.group(1);
-            boolean known = PLACEHOLDERS.contains(word);
-            if (known && key.equals(LIST_WITHOUT_PLACEHOLDERS)) {
+        for (MatchResult match : WORD_IN_BRACES.matcher(command).results().toList()) {
+            String word = match.group(1);
+            boolean isKnownPlaceholder = PLACEHOLDERS.contains(word);
+            if (isKnownPlaceholder && key.equals(LIST_WITHOUT_PLACEHOLDERS)) {
                 reporter.warn(key + " has no placeholders, so {" + word
                         + "} is not expanded; use $1 (promoted) and $2 (demoted)");
             }
             Optional<String> suggestion =
-                    known ? Optional.empty() : Suggestion.nearest(word, PLACEHOLDERS, MAX_EDIT_DISTANCE);
-            suggestion.ifPresent(near ->
-                    reporter.error(key + " has the unknown placeholder {" + word + "}; did you mean {" + near + "}?"));
+                    isKnownPlaceholder ? Optional.empty() : Suggestion.nearest(word, PLACEHOLDERS, MAX_EDIT_DISTANCE);
+            suggestion.ifPresent(similarName -> reporter.error(
+                    key + " has the unknown placeholder {" + word + "}; did you mean {" + similarName + "}?"));
             isValid &= suggestion.isEmpty();
         }
         return isValid;

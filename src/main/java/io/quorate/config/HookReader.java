@@ -93,7 +93,7 @@ final class HookReader {
 
         Optional<HookDefinition> read() {
             if (node.isTextual()) {
-                return substituted("command", node.textValue(), Rule.SHELL).map(HookDefinition::text);
+                return substitute("command", node.textValue(), Rule.SHELL).map(HookDefinition::text);
             }
             if (!node.isObject()) {
                 error("must be a string or an object");
@@ -107,12 +107,12 @@ final class HookReader {
             checkFields(isCommand ? COMMAND_FIELDS : WEBHOOK_FIELDS);
             HookOptions options = options();
             Optional<? extends HookDefinition> definition = isCommand ? command(options) : webhook(options);
-            return hasError ? Optional.empty() : definition.map(read -> read);
+            return hasError ? Optional.empty() : definition.map(hook -> hook);
         }
 
         private Optional<HookDefinition.Command> command(HookOptions options) {
             boolean receivesEvent =
-                    word("input", "event", "none").orElse("event").equals("event");
+                    readChoice("input", "event", "none").orElse("event").equals("event");
             return text("command", Rule.SHELL).map(text -> new HookDefinition.Command(text, options, receivesEvent));
         }
 
@@ -128,7 +128,7 @@ final class HookReader {
             return new HookOptions(
                     text("name", Rule.STRICT),
                     number("timeoutSeconds", 0.001, MAX_TIMEOUT_SECONDS).map(Element::duration),
-                    word("onFailure", words()).flatMap(OnFailure::ofConfigName),
+                    readChoice("onFailure", onFailureChoices()).flatMap(OnFailure::ofConfigName),
                     integer("attempts", HookOptions.MAX_ATTEMPTS).orElse(HookOptions.DEFAULTS.attempts()),
                     number("retryAfterSeconds", 0, (double) HookOptions.MAX_RETRY_DELAY.toSeconds())
                             .map(Element::duration)
@@ -136,7 +136,7 @@ final class HookReader {
                     flag("async"));
         }
 
-        private static String[] words() {
+        private static String[] onFailureChoices() {
             return Arrays.stream(OnFailure.values()).map(OnFailure::configName).toArray(String[]::new);
         }
 
@@ -148,8 +148,8 @@ final class HookReader {
             node.fieldNames().forEachRemaining(name -> {
                 if (!COMMON_FIELDS.contains(name) && !specificFields.contains(name)) {
                     String suggestion = Suggestion.nearest(name, FIELDS, 2)
-                            .filter(near -> !near.equals(name))
-                            .map(near -> "; did you mean \"" + near + "\"?")
+                            .filter(similarName -> !similarName.equals(name))
+                            .map(similarName -> "; did you mean \"" + similarName + "\"?")
                             .orElse("");
                     error("has the unknown field \"" + name + "\"" + suggestion);
                 }
@@ -158,19 +158,19 @@ final class HookReader {
 
         private Map<String, Secret> headers() {
             Map<String, Secret> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-            JsonNode given = node.path("headers");
-            if (!given.isMissingNode() && !given.isObject()) {
+            JsonNode headersNode = node.path("headers");
+            if (!headersNode.isMissingNode() && !headersNode.isObject()) {
                 error("has \"headers\" that are not an object of strings");
                 return headers;
             }
-            for (Map.Entry<String, JsonNode> header : given.properties()) {
+            for (Map.Entry<String, JsonNode> header : headersNode.properties()) {
                 if (!HEADER_NAME.matcher(header.getKey()).matches()
                         || RESERVED_HEADERS.contains(header.getKey().toLowerCase(Locale.ROOT))) {
                     error("has the header \"" + header.getKey() + "\", which cannot be set");
                 } else if (!header.getValue().isTextual()) {
                     error("has the header \"" + header.getKey() + "\" without a string value");
                 } else {
-                    substituted("headers", header.getValue().textValue(), Rule.STRICT)
+                    substitute("headers", header.getValue().textValue(), Rule.STRICT)
                             .filter(value -> isHeaderValue(header.getKey(), value))
                             .ifPresent(value -> headers.put(header.getKey(), Secret.of(value)));
                 }
@@ -179,11 +179,11 @@ final class HookReader {
         }
 
         private boolean isHeaderValue(String name, String value) {
-            boolean isPlain = value.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 127 && c <= 255));
-            if (!isPlain) {
+            boolean isValid = value.chars().allMatch(c -> c == '\t' || (c >= ' ' && c != 127 && c <= 255));
+            if (!isValid) {
                 error("has the header \"" + name + "\" with a line break or another character that HTTP forbids");
             }
-            return isPlain;
+            return isValid;
         }
 
         /** The error does not quote the URL, which may contain a secret. */
@@ -202,69 +202,71 @@ final class HookReader {
         }
 
         private Optional<String> text(String field, Rule rule) {
-            JsonNode given = node.path(field);
-            if (given.isMissingNode()) {
+            JsonNode value = node.path(field);
+            if (value.isMissingNode()) {
                 return Optional.empty();
             }
-            if (!given.isTextual() || given.textValue().isBlank()) {
+            if (!value.isTextual() || value.textValue().isBlank()) {
                 error("has a \"" + field + "\" that is empty or not a string");
                 return Optional.empty();
             }
-            return substituted(field, given.textValue(), rule);
+            return substitute(field, value.textValue(), rule);
         }
 
-        private Optional<String> substituted(String field, String written, Rule rule) {
-            Substitution.Outcome outcome = substitution.apply(written, rule);
+        private Optional<String> substitute(String field, String rawText, Rule rule) {
+            Substitution.Outcome outcome = substitution.apply(rawText, rule);
             if (rule == Rule.STRICT) {
                 secretVariables.accept(outcome.variables());
             }
-            Optional<String> error = rule == Rule.STRICT ? outcome.errorWithoutText() : outcome.error();
+            Optional<String> error = rule == Rule.STRICT ? outcome.redactedError() : outcome.error();
             error.ifPresent(reason -> error("\"" + field + "\": " + reason));
             return error.isPresent() ? Optional.empty() : Optional.of(outcome.text());
         }
 
-        private Optional<String> word(String field, String... words) {
-            Optional<String> given = text(field, Rule.STRICT);
-            if (given.isPresent() && !List.of(words).contains(given.get())) {
-                error("has \"" + field + "\" set to \"" + given.get() + "\"; expected one of "
-                        + Arrays.stream(words).map(w -> '"' + w + '"').collect(Collectors.joining(", ")));
+        private Optional<String> readChoice(String field, String... choices) {
+            Optional<String> value = text(field, Rule.STRICT);
+            if (value.isPresent() && !List.of(choices).contains(value.get())) {
+                error("has \"" + field + "\" set to \"" + value.get() + "\"; expected one of "
+                        + Arrays.stream(choices)
+                                .map(choice -> '"' + choice + '"')
+                                .collect(Collectors.joining(", ")));
                 return Optional.empty();
             }
-            return given;
+            return value;
         }
 
         private Optional<Double> number(String field, double min, double max) {
-            JsonNode given = node.path(field);
-            if (given.isMissingNode()) {
+            JsonNode value = node.path(field);
+            if (value.isMissingNode()) {
                 return Optional.empty();
             }
-            if (!given.isNumber() || given.doubleValue() < min || given.doubleValue() > max) {
+            if (!value.isNumber() || value.doubleValue() < min || value.doubleValue() > max) {
                 error("has \"%s\" set to %s; expected a number from %s to %s"
-                        .formatted(field, given, plain(min), plain(max)));
+                        .formatted(field, value, formatNumber(min), formatNumber(max)));
                 return Optional.empty();
             }
-            return Optional.of(given.doubleValue());
+            return Optional.of(value.doubleValue());
         }
 
-        private static String plain(double number) {
+        private static String formatNumber(double number) {
             return number == Math.rint(number) ? String.valueOf((long) number) : String.valueOf(number);
         }
 
         private Optional<Integer> integer(String field, int max) {
-            Optional<Double> given = number(field, 1, max);
-            if (given.isPresent() && given.get() != Math.rint(given.get())) {
-                error("has \"" + field + "\" set to " + given.get() + "; expected a whole number");
+            Optional<Double> value = number(field, 1, max);
+            if (value.isPresent() && value.get() != Math.rint(value.get())) {
+                error("has \"" + field + "\" set to " + value.get() + "; expected a whole number");
                 return Optional.empty();
             }
-            return given.map(Double::intValue);
+            return value.map(Double::intValue);
         }
 
         private boolean flag(String field) {
-            JsonNode given = node.path(field);
-            if (!given.isMissingNode() && !given.isBoolean()) {
-                error("has \"" + field + "\" set to " + given + "; expected true or false");
+            JsonNode value = node.path(field);
+            if (!value.isMissingNode() && !value.isBoolean()) {
+                error("has \"" + field + "\" set to " + value + "; expected true or false");
             }
-            return given.asBoolean(false);
+            return value.asBoolean(false);
         }
 
         private void error(String message) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /** Reads named sets of hook lists, each list in the same syntax as a top-level list. Reports every error. */
 final class HookSetsReader {
 
-    private static final List<String> LISTS =
+    private static final List<String> HOOK_LIST_NAMES =
             Arrays.stream(HookPoint.values()).map(HookPoint::key).toList();
     private static final int MAX_EDIT_DISTANCE = 4;
 
@@ -38,36 +38,37 @@ final class HookSetsReader {
 
     /** Empty if an error was reported. */
     Optional<Map<String, Map<HookPoint, List<HookDefinition>>>> read(JsonNode sets) {
-        Map<String, Map<HookPoint, List<HookDefinition>>> all = new LinkedHashMap<>();
+        Map<String, Map<HookPoint, List<HookDefinition>>> hookSets = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> set : sets.properties()) {
             if (set.getValue().isObject() && !set.getKey().isBlank()) {
-                all.put(set.getKey(), set(set.getKey(), set.getValue()));
+                hookSets.put(set.getKey(), readSet(set.getKey(), set.getValue()));
             } else {
-                error("the hook set \"" + set.getKey() + "\" must have a non-blank name and be an object of hook lists");
+                error("the hook set \"" + set.getKey()
+                        + "\" must have a non-blank name and be an object of hook lists");
             }
         }
-        return hasError ? Optional.empty() : Optional.of(Collections.unmodifiableMap(all));
+        return hasError ? Optional.empty() : Optional.of(Collections.unmodifiableMap(hookSets));
     }
 
-    private Map<HookPoint, List<HookDefinition>> set(String name, JsonNode set) {
-        Map<HookPoint, List<HookDefinition>> read = new EnumMap<>(HookPoint.class);
+    private Map<HookPoint, List<HookDefinition>> readSet(String name, JsonNode set) {
+        Map<HookPoint, List<HookDefinition>> hookLists = new EnumMap<>(HookPoint.class);
         for (Map.Entry<String, JsonNode> list : set.properties()) {
-            String where = "in \"" + name + "\", " + list.getKey() + " ";
+            String messagePrefix = "in \"" + name + "\", " + list.getKey() + " ";
             Optional<HookPoint> point = HookPoint.ofKey(list.getKey());
             if (point.isEmpty()) {
-                error(where + "is not a known hook list"
-                        + Suggestion.nearest(list.getKey(), LISTS, MAX_EDIT_DISTANCE)
-                                .map(near -> "; did you mean " + near + "?")
+                error(messagePrefix + "is not a known hook list"
+                        + Suggestion.nearest(list.getKey(), HOOK_LIST_NAMES, MAX_EDIT_DISTANCE)
+                                .map(similarName -> "; did you mean " + similarName + "?")
                                 .orElse(""));
             } else if (!list.getValue().isArray()) {
-                error(where + "is not a list");
+                error(messagePrefix + "is not a list");
             } else {
                 listReader
-                        .apply(list.getValue(), message -> error(where + message))
-                        .ifPresent(definitions -> read.put(point.get(), definitions));
+                        .apply(list.getValue(), message -> error(messagePrefix + message))
+                        .ifPresent(definitions -> hookLists.put(point.get(), definitions));
             }
         }
-        return Collections.unmodifiableMap(read);
+        return Collections.unmodifiableMap(hookLists);
     }
 
     private void error(String message) {

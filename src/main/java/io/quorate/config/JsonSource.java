@@ -40,51 +40,51 @@ final class JsonSource {
     }
 
     /** Reads the file, and adds I/O and syntax errors to the findings. */
-    static SourceFile read(Path file, Path resolved, Findings findings) {
-        return new JsonSource(file, findings).read(resolved);
+    static SourceFile read(Path file, Path resolvedPath, Findings findings) {
+        return new JsonSource(file, findings).read(resolvedPath);
     }
 
-    private SourceFile read(Path resolved) {
-        Optional<String> text = textOf(resolved);
-        boolean complete = text.isPresent() && parse(text.get());
-        return new SourceFile(entries, complete);
+    private SourceFile read(Path resolvedPath) {
+        Optional<String> text = textOf(resolvedPath);
+        boolean isComplete = text.isPresent() && parse(text.get());
+        return new SourceFile(entries, isComplete);
     }
 
-    private Optional<String> textOf(Path resolved) {
+    private Optional<String> textOf(Path resolvedPath) {
         try {
-            return Optional.of(FileErrors.readText(resolved));
+            return Optional.of(FileErrors.readText(resolvedPath));
         } catch (NoSuchFileException e) {
-            return unreadable("does not exist");
+            return reportUnreadable("does not exist");
         } catch (CharacterCodingException e) {
-            return unreadable("is not UTF-8 text");
+            return reportUnreadable("is not UTF-8 text");
         } catch (IOException e) {
-            return unreadable(
-                    Files.isDirectory(resolved)
+            return reportUnreadable(
+                    Files.isDirectory(resolvedPath)
                             ? "is a directory; specify a file instead"
                             : "cannot be read: " + FileErrors.reason(e));
         }
     }
 
-    private Optional<String> unreadable(String reason) {
-        findings.brokenFile(ConfigLocation.of(file), "the configuration file " + file + " " + reason);
+    private Optional<String> reportUnreadable(String reason) {
+        findings.fileError(ConfigLocation.of(file), "the configuration file " + file + " " + reason);
         return Optional.empty();
     }
 
     private boolean parse(String text) {
         try (JsonParser parser = MAPPER.createParser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                findings.brokenFile(
+                findings.fileError(
                         ConfigLocation.of(file),
                         "a configuration file must be one JSON object, enclosed in { and }; to use only the"
                                 + " defaults, write {}");
                 return false;
             }
             readEntries(parser);
-            noteTrailingText(parser);
+            warnAboutTrailingText(parser);
             return true;
         } catch (JsonProcessingException e) {
             SyntaxError error = SyntaxError.of(e, text);
-            findings.brokenFile(new ConfigLocation(file, error.line()), error.message());
+            findings.fileError(new ConfigLocation(file, error.line()), error.message());
             return false;
         } catch (IOException e) {
             throw new IllegalStateException("Reading from memory failed", e);
@@ -100,15 +100,15 @@ final class JsonSource {
         }
     }
 
-    private void noteTrailingText(JsonParser parser) {
+    private void warnAboutTrailingText(JsonParser parser) {
         int line = parser.currentTokenLocation().getLineNr();
-        boolean ended;
+        boolean isAtEnd;
         try {
-            ended = parser.nextToken() == null;
+            isAtEnd = parser.nextToken() == null;
         } catch (IOException e) {
-            ended = false;
+            isAtEnd = false;
         }
-        if (!ended) {
+        if (!isAtEnd) {
             findings.warning(
                     Optional.of(new ConfigLocation(file, line)), "the text after the last closing bracket is not read");
         }

@@ -13,20 +13,20 @@ import java.util.function.Supplier;
  */
 public final class LiveConfiguration {
 
-    private final Supplier<LoadResult> files;
-    private final List<Part<?>> parts = new ArrayList<>();
+    private final Supplier<LoadResult> fileLoader;
+    private final List<DerivedValue<?>> derivedValues = new ArrayList<>();
     private final List<Runnable> listeners = new ArrayList<>();
     private final Overlays overlays;
     private volatile Configuration current;
 
     /**
-     * @param atStart the configuration loaded at start-up
-     * @param files loads the files again
+     * @param initialConfiguration the configuration loaded at start-up
+     * @param fileLoader loads the files again
      */
-    public LiveConfiguration(Configuration atStart, Supplier<LoadResult> files) {
-        this.current = atStart;
-        this.files = files;
-        this.overlays = new Overlays(new ConfigurationLoader(ConfigEnvironment.ofProcess()), atStart);
+    public LiveConfiguration(Configuration initialConfiguration, Supplier<LoadResult> fileLoader) {
+        this.current = initialConfiguration;
+        this.fileLoader = fileLoader;
+        this.overlays = new Overlays(new ConfigurationLoader(ConfigEnvironment.ofProcess()), initialConfiguration);
     }
 
     /** A configuration that has no files and never changes. */
@@ -47,10 +47,10 @@ public final class LiveConfiguration {
      * @param mapping may throw an {@link IllegalArgumentException} with a message for the operator; on the first call,
      *     the exception propagates
      */
-    public synchronized <T> Supplier<T> part(Function<Configuration, T> mapping) {
-        Part<T> part = new Part<>(mapping, mapping.apply(current));
-        parts.add(part);
-        return part;
+    public synchronized <T> Supplier<T> derive(Function<Configuration, T> mapping) {
+        DerivedValue<T> derivedValue = new DerivedValue<>(mapping, mapping.apply(current));
+        derivedValues.add(derivedValue);
+        return derivedValue;
     }
 
     /** Calls the listener after each accepted reload, on the thread that requested the reload. */
@@ -64,30 +64,30 @@ public final class LiveConfiguration {
      * @param overlay a further file to apply over the regular ones
      */
     public synchronized Reconfiguration reload(Optional<String> overlay) {
-        LoadResult regular = files.get();
-        Optional<SourceFile> added;
+        LoadResult regularFiles = fileLoader.get();
+        Optional<SourceFile> newOverlay;
         try {
-            added = overlay.map(name -> overlays.read(name, regular.files()));
+            newOverlay = overlay.map(name -> overlays.read(name, regularFiles.files()));
         } catch (IllegalArgumentException e) {
             return refused(e);
         }
-        Reconfiguration compared = Reconfiguration.of(current, overlays.apply(regular, added));
-        if (!(compared instanceof Reconfiguration.Accepted accepted)) {
-            return compared;
+        Reconfiguration reconfiguration = Reconfiguration.of(current, overlays.apply(regularFiles, newOverlay));
+        if (!(reconfiguration instanceof Reconfiguration.Accepted accepted)) {
+            return reconfiguration;
         }
         List<Runnable> updates = new ArrayList<>();
         try {
-            parts.forEach(part -> updates.add(part.prepare(accepted.next())));
+            derivedValues.forEach(derivedValue -> updates.add(derivedValue.prepare(accepted.next())));
         } catch (IllegalArgumentException e) {
             return refused(e);
         }
-        overlays.retain(regular, added);
+        overlays.retain(regularFiles, newOverlay);
         current = accepted.next();
         // Update the derived values even if no key changed, because a credentials file or CA file that a key refers to
         // may have changed.
         updates.forEach(Runnable::run);
         listeners.forEach(Runnable::run);
-        return compared;
+        return reconfiguration;
     }
 
     private static Reconfiguration refused(IllegalArgumentException e) {
@@ -95,12 +95,12 @@ public final class LiveConfiguration {
                 new Finding(Severity.ERROR, Optional.empty(), Optional.empty(), String.valueOf(e.getMessage()))));
     }
 
-    private static final class Part<T> implements Supplier<T> {
+    private static final class DerivedValue<T> implements Supplier<T> {
 
         private final Function<Configuration, T> mapping;
         private volatile T value;
 
-        Part(Function<Configuration, T> mapping, T value) {
+        DerivedValue(Function<Configuration, T> mapping, T value) {
             this.mapping = mapping;
             this.value = value;
         }
@@ -111,8 +111,8 @@ public final class LiveConfiguration {
         }
 
         Runnable prepare(Configuration next) {
-            T prepared = mapping.apply(next);
-            return () -> value = prepared;
+            T newValue = mapping.apply(next);
+            return () -> value = newValue;
         }
     }
 }

@@ -9,34 +9,34 @@ final class MonitoringChecks {
 
     private MonitoringChecks() {}
 
-    static void check(Configuration c, Checks checks) {
-        String graphite = c.get(ProcessKeys.GRAPHITE_ADDR);
+    static void check(Configuration config, Checks checks) {
+        String graphite = config.get(ProcessKeys.GRAPHITE_ADDR);
         if (!graphite.isEmpty() && NodeAddress.parse(graphite, 0).isEmpty()) {
             checks.warn(ProcessKeys.GRAPHITE_ADDR, "GraphiteAddr is not of the form host:port, so no metrics are sent");
         }
-        if (!c.get(ProcessKeys.JMX_LISTEN_ADDRESS).isEmpty()) {
-            checkJmx(c, checks);
+        if (!config.get(ProcessKeys.JMX_LISTEN_ADDRESS).isEmpty()) {
+            checkJmx(config, checks);
         }
     }
 
-    private static void checkJmx(Configuration c, Checks checks) {
-        Optional<NodeAddress> address =
-                NodeAddress.parse(c.get(ProcessKeys.JMX_LISTEN_ADDRESS), -1).filter(parsed -> parsed.port() >= 0);
+    private static void checkJmx(Configuration config, Checks checks) {
+        Optional<NodeAddress> address = NodeAddress.parse(config.get(ProcessKeys.JMX_LISTEN_ADDRESS), -1)
+                .filter(parsed -> parsed.port() >= 0);
         if (address.isEmpty()) {
             checks.error(
                     ProcessKeys.JMX_LISTEN_ADDRESS, "JmxListenAddress must be host:port, such as \"127.0.0.1:9010\"");
-        } else if (!address.get().isLoopback() && !c.get(HttpSecurityKeys.USE_SSL)) {
+        } else if (!address.get().isLoopback() && !config.get(HttpSecurityKeys.USE_SSL)) {
             checks.warn(
                     ProcessKeys.JMX_LISTEN_ADDRESS,
                     "JmxListenAddress exposes the JMX password unencrypted; set UseSSL, or listen on 127.0.0.1");
         }
-        if (c.get(ProcessKeys.JMX_USER).isEmpty()) {
+        if (config.get(ProcessKeys.JMX_USER).isEmpty()) {
             checks.error(
                     ProcessKeys.JMX_USER,
                     "JmxUser is not set; JmxListenAddress needs it",
                     ProcessKeys.JMX_LISTEN_ADDRESS);
         }
-        if (c.get(ProcessKeys.JMX_PASSWORD).isEmpty()) {
+        if (config.get(ProcessKeys.JMX_PASSWORD).isEmpty()) {
             checks.error(
                     ProcessKeys.JMX_PASSWORD,
                     "JmxPassword is not set; JmxListenAddress needs it",

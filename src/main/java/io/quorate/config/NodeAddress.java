@@ -38,8 +38,8 @@ public record NodeAddress(String host, int port) {
 
     /** Like {@link #parse}, with an optional node ID: {@code [id@]host[:port]}. */
     public static Optional<NodeAddress> ofEntry(String entry, int defaultPort) {
-        int at = entry.indexOf('@');
-        return at == 0 ? Optional.empty() : parse(entry.substring(at + 1), defaultPort);
+        int atSignIndex = entry.indexOf('@');
+        return atSignIndex == 0 ? Optional.empty() : parse(entry.substring(atSignIndex + 1), defaultPort);
     }
 
     private static Optional<NodeAddress> of(String host, String colonAndPort, int defaultPort) {
@@ -55,16 +55,17 @@ public record NodeAddress(String host, int port) {
 
     /** Whether this is a wildcard address such as 0.0.0.0, which other nodes cannot connect to. */
     public boolean isWildcard() {
-        return host.equals("*") || literal().map(InetAddress::isAnyLocalAddress).orElse(false);
+        return host.equals("*")
+                || ipLiteral().map(InetAddress::isAnyLocalAddress).orElse(false);
     }
 
     public boolean isLoopback() {
         return host.equals("localhost")
-                || literal().map(InetAddress::isLoopbackAddress).orElse(false);
+                || ipLiteral().map(InetAddress::isLoopbackAddress).orElse(false);
     }
 
     /** The IP address; empty for a host name. Does not use DNS. */
-    Optional<InetAddress> literal() {
+    Optional<InetAddress> ipLiteral() {
         if (!HostPattern.isAddress(host)) {
             return Optional.empty();
         }
@@ -78,7 +79,7 @@ public record NodeAddress(String host, int port) {
     /** {@code host:port}, with brackets around an IPv6 address; the host alone when there is no port. */
     @Override
     public String toString() {
-        String shown = host.contains(":") ? "[" + host + "]" : host;
-        return port == 0 ? shown : shown + ":" + port;
+        String displayHost = host.contains(":") ? "[" + host + "]" : host;
+        return port == 0 ? displayHost : displayHost + ":" + port;
     }
 }

@@ -37,30 +37,33 @@ public final class NodeNames {
         }
     }
 
-    private final Configuration c;
+    private final Configuration config;
     private final ConfigEnvironment environment;
-    private final NodeAddress own;
+    private final NodeAddress ownAddress;
     private final List<Entry> entries;
     private final Map<String, CompletableFuture<List<InetAddress>>> lookups = new HashMap<>();
 
-    private NodeNames(Configuration c, ConfigEnvironment environment, NodeAddress own, List<Entry> entries) {
-        this.c = c;
+    private NodeNames(
+            Configuration config, ConfigEnvironment environment, NodeAddress ownAddress, List<Entry> entries) {
+        this.config = config;
         this.environment = environment;
-        this.own = own;
+        this.ownAddress = ownAddress;
         this.entries = entries;
     }
 
     /** Empty if there is nothing to compare, or if an address is malformed, which {@link AddressChecks} reports. */
-    private static Optional<NodeNames> of(Configuration c, ConfigEnvironment environment) {
-        int port = c.get(RaftKeys.DEFAULT_RAFT_PORT);
-        List<String> listed = c.get(RaftKeys.RAFT_NODES);
-        List<Entry> entries = listed.stream()
+    private static Optional<NodeNames> of(Configuration config, ConfigEnvironment environment) {
+        int port = config.get(RaftKeys.DEFAULT_RAFT_PORT);
+        List<String> configuredNodes = config.get(RaftKeys.RAFT_NODES);
+        List<Entry> entries = configuredNodes.stream()
                 .flatMap(text -> NodeAddress.ofEntry(text, port).stream()
                         .map(address -> new Entry(text.substring(0, text.indexOf('@') + 1), address)))
                 .toList();
-        return NodeAddress.parse(c.get(RaftKeys.RAFT_ADVERTISE), port)
-                .filter(own -> c.get(RaftKeys.RAFT_ENABLED) && !listed.isEmpty() && entries.size() == listed.size())
-                .map(own -> new NodeNames(c, environment, own, entries));
+        return NodeAddress.parse(config.get(RaftKeys.RAFT_ADVERTISE), port)
+                .filter(ownAddress -> config.get(RaftKeys.RAFT_ENABLED)
+                        && !configuredNodes.isEmpty()
+                        && entries.size() == configuredNodes.size())
+                .map(ownAddress -> new NodeNames(config, environment, ownAddress, entries));
     }
 
     /**
@@ -68,28 +71,28 @@ public final class NodeNames {
      * advertises an IPv4 address but is listed under a host name. The list stays unchanged in all other cases, and also
      * if any name does not resolve to exactly one IPv4 address.
      */
-    static Configuration resolveList(Configuration c, ConfigEnvironment environment, Findings findings) {
-        Optional<List<String>> resolved = of(c, environment).flatMap(NodeNames::listByAddress);
+    static Configuration resolveNodeList(Configuration config, ConfigEnvironment environment, Findings findings) {
+        Optional<List<String>> resolved = of(config, environment).flatMap(NodeNames::nodeListAsIpAddresses);
         resolved.ifPresent(list -> findings.note(
-                c.location(RaftKeys.RAFT_NODES),
+                config.location(RaftKeys.RAFT_NODES),
                 RaftKeys.RAFT_NODES.name(),
                 "RaftNodes is resolved to " + String.join(", ", list) + ", because this node advertises an IP address;"
                         + " the other nodes must advertise IP addresses too"));
-        return resolved.map(list -> c.with(RaftKeys.RAFT_NODES, list)).orElse(c);
+        return resolved.map(list -> config.with(RaftKeys.RAFT_NODES, list)).orElse(config);
     }
 
-    private Optional<List<String>> listByAddress() {
-        if (!mayResolveList()) {
+    private Optional<List<String>> nodeListAsIpAddresses() {
+        if (!canResolveNodeList()) {
             return Optional.empty();
         }
         lookUpAll();
         List<Entry> resolved = new ArrayList<>();
         for (Entry entry : entries) {
-            onlyIpv4(entry.address()).ifPresent(address -> resolved.add(new Entry(entry.prefix(), address)));
+            singleIpv4Address(entry.address()).ifPresent(address -> resolved.add(new Entry(entry.prefix(), address)));
         }
-        String id = c.get(RaftKeys.NODE_ID);
+        String id = config.get(RaftKeys.NODE_ID);
         boolean isUsable = resolved.stream().map(Entry::address).distinct().count() == entries.size()
-                && resolved.contains(new Entry(id.equals(own.toString()) ? "" : id + "@", own));
+                && resolved.contains(new Entry(id.equals(ownAddress.toString()) ? "" : id + "@", ownAddress));
         return isUsable ? Optional.of(resolved.stream().map(Entry::toString).toList()) : Optional.empty();
     }
 
@@ -97,53 +100,54 @@ public final class NodeNames {
      * Whether the host names in {@code RaftNodes} may be replaced with IP addresses. With TLS they may not, because the
      * certificates are checked against those names.
      */
-    private boolean mayResolveList() {
+    private boolean canResolveNodeList() {
         return !isListed()
-                && own.literal().filter(Inet4Address.class::isInstance).isPresent()
-                && !own.isWildcard()
-                && !joins()
-                && !c.get(RaftKeys.RAFT_TLS_ENABLED);
+                && ownAddress.ipLiteral().filter(Inet4Address.class::isInstance).isPresent()
+                && !ownAddress.isWildcard()
+                && !joinsExistingCluster()
+                && !config.get(RaftKeys.RAFT_TLS_ENABLED);
     }
 
     /**
      * Reports address settings with which the other nodes could not reach this node. At the node's first start, that is
      * an error. At later starts it is only a warning, because the Raft log may hold addresses that work.
      */
-    public static List<Finding> atStart(Configuration c, ConfigEnvironment environment) {
-        return of(c, environment)
-                .flatMap(names -> names.isListed() ? names.checkLoopbackName() : names.checkOtherSpelling())
+    public static List<Finding> checkAtStartup(Configuration config, ConfigEnvironment environment) {
+        return of(config, environment)
+                .flatMap(names -> names.isListed() ? names.checkLoopbackName() : names.checkListedUnderOtherName())
                 .stream()
                 .toList();
     }
 
-    private Optional<Finding> checkOtherSpelling() {
+    private Optional<Finding> checkListedUnderOtherName() {
         lookUpAll();
-        List<Entry> same = entries.stream()
-                .filter(entry -> entry.address().port() == own.port()
-                        && !Collections.disjoint(addresses(entry.address()), addresses(own)))
+        List<Entry> ownEntries = entries.stream()
+                .filter(entry -> entry.address().port() == ownAddress.port()
+                        && !Collections.disjoint(addresses(entry.address()), addresses(ownAddress)))
                 .toList();
-        if (same.size() > 1) {
+        if (ownEntries.size() > 1) {
             return finding(
-                    RaftKeys.RAFT_NODES, "RaftNodes lists this node more than once: " + same + "; keep one entry");
+                    RaftKeys.RAFT_NODES,
+                    "RaftNodes lists this node more than once: " + ownEntries + "; keep one entry");
         }
-        if (same.size() == 1) {
+        if (ownEntries.size() == 1) {
             List<Entry> unresolved = entries.stream()
-                    .filter(entry ->
-                            mayResolveList() && onlyIpv4(entry.address()).isEmpty())
+                    .filter(entry -> canResolveNodeList()
+                            && singleIpv4Address(entry.address()).isEmpty())
                     .toList();
             String cause = unresolved.isEmpty() ? "" : ", and DNS has no single IPv4 address for " + unresolved;
             return finding(
                     RaftKeys.RAFT_ADVERTISE,
-                    "RaftAdvertise is " + own + ", but RaftNodes lists this node as " + same.get(0) + cause
+                    "RaftAdvertise is " + ownAddress + ", but RaftNodes lists this node as " + ownEntries.get(0) + cause
                             + "; on every node, set RaftAdvertise to that node's address as RaftNodes spells it, here \""
-                            + same.get(0).address() + "\"");
+                            + ownEntries.get(0).address() + "\"");
         }
-        boolean isDnsDown = own.literal().isPresent()
+        boolean isDnsDown = ownAddress.ipLiteral().isPresent()
                 && entries.stream().allMatch(entry -> addresses(entry.address()).isEmpty());
         return isDnsDown
                 ? finding(
                         RaftKeys.RAFT_NODES,
-                        "no name in RaftNodes resolves, so this node, " + own
+                        "no name in RaftNodes resolves, so this node, " + ownAddress
                                 + ", cannot find itself in the list; check DNS,"
                                 + " or set RaftAdvertise to this node's entry on every node")
                 : Optional.empty();
@@ -154,11 +158,12 @@ public final class NodeNames {
      * to. This is common: Debian and Ubuntu map the machine's own name to 127.0.1.1 in /etc/hosts.
      */
     private Optional<Finding> checkLoopbackName() {
-        boolean bindsToOwnName = own.literal().isEmpty()
-                && NodeAddress.parse(c.get(RaftKeys.RAFT_BIND), c.get(RaftKeys.DEFAULT_RAFT_PORT))
-                        .equals(Optional.of(own));
-        Optional<InetAddress> bound = bindsToOwnName ? addresses(own).stream().findFirst() : Optional.empty();
-        if (bound.filter(InetAddress::isLoopbackAddress).isEmpty()) {
+        boolean bindsToOwnName = ownAddress.ipLiteral().isEmpty()
+                && NodeAddress.parse(config.get(RaftKeys.RAFT_BIND), config.get(RaftKeys.DEFAULT_RAFT_PORT))
+                        .equals(Optional.of(ownAddress));
+        Optional<InetAddress> boundAddress =
+                bindsToOwnName ? addresses(ownAddress).stream().findFirst() : Optional.empty();
+        if (boundAddress.filter(InetAddress::isLoopbackAddress).isEmpty()) {
             return Optional.empty();
         }
         lookUpAll();
@@ -168,46 +173,47 @@ public final class NodeNames {
         return othersAreRemote
                 ? finding(
                         RaftKeys.RAFT_BIND,
-                        "RaftBind is " + own + ", which resolves to the loopback address "
-                                + bound.get().getHostAddress() + " here, so the other nodes cannot connect; correct"
-                                + " /etc/hosts, or set RaftBind to \"0.0.0.0:" + own.port()
+                        "RaftBind is " + ownAddress + ", which resolves to the loopback address "
+                                + boundAddress.get().getHostAddress()
+                                + " here, so the other nodes cannot connect; correct"
+                                + " /etc/hosts, or set RaftBind to \"0.0.0.0:" + ownAddress.port()
                                 + "\" and RaftAdvertise to \""
-                                + own + "\"")
+                                + ownAddress + "\"")
                 : Optional.empty();
     }
 
     private Optional<Finding> finding(Key<?> key, String message) {
         boolean isFirstStart = Files.notExists(environment
                 .workingDirectory()
-                .resolve(c.get(RaftKeys.RAFT_DATA_DIR))
+                .resolve(config.get(RaftKeys.RAFT_DATA_DIR))
                 .resolve(MARKER_FILE));
         return Optional.of(new Finding(
-                isFirstStart && !joins() ? Severity.ERROR : Severity.WARNING,
-                c.location(key).or(() -> c.location(RaftKeys.RAFT_BIND)),
+                isFirstStart && !joinsExistingCluster() ? Severity.ERROR : Severity.WARNING,
+                config.location(key).or(() -> config.location(RaftKeys.RAFT_BIND)),
                 Optional.of(key.name()),
                 message));
     }
 
     private boolean isListed() {
-        return entries.stream().anyMatch(entry -> entry.address().equals(own));
+        return entries.stream().anyMatch(entry -> entry.address().equals(ownAddress));
     }
 
-    private boolean joins() {
-        return !c.get(RaftKeys.RAFT_JOIN).isEmpty();
+    private boolean joinsExistingCluster() {
+        return !config.get(RaftKeys.RAFT_JOIN).isEmpty();
     }
 
-    private Optional<NodeAddress> onlyIpv4(NodeAddress node) {
-        List<NodeAddress> found = addresses(node).stream()
+    private Optional<NodeAddress> singleIpv4Address(NodeAddress node) {
+        List<NodeAddress> ipv4Addresses = addresses(node).stream()
                 .filter(Inet4Address.class::isInstance)
                 .map(address -> new NodeAddress(address.getHostAddress(), node.port()))
                 .distinct()
                 .toList();
-        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+        return ipv4Addresses.size() == 1 ? Optional.of(ipv4Addresses.get(0)) : Optional.empty();
     }
 
     /** Starts all lookups at once, so that an unresponsive DNS server costs only one timeout. */
     private void lookUpAll() {
-        var unused = lookUp(own);
+        var unused = lookUp(ownAddress);
         for (Entry entry : entries) {
             unused = lookUp(entry.address());
         }
@@ -221,7 +227,7 @@ public final class NodeNames {
     private CompletableFuture<List<InetAddress>> lookUp(NodeAddress node) {
         return lookups.computeIfAbsent(
                 node.host(),
-                host -> node.literal()
+                host -> node.ipLiteral()
                         .map(literal -> CompletableFuture.completedFuture(List.of(literal)))
                         .orElseGet(() -> environment.resolver().apply(host))
                         .orTimeout(LOOKUP_SECONDS, TimeUnit.SECONDS)

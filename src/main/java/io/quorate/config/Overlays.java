@@ -19,27 +19,28 @@ final class Overlays {
 
     private final ConfigurationLoader loader;
     private final Optional<List<String>> directories;
-    private final Map<String, SourceFile.Entry> retained = new LinkedHashMap<>();
+    private final Map<String, SourceFile.Entry> retainedEntries = new LinkedHashMap<>();
 
-    Overlays(ConfigurationLoader loader, Configuration atStart) {
+    Overlays(ConfigurationLoader loader, Configuration initialConfiguration) {
         this.loader = loader;
-        this.directories = atStart.location(ProcessKeys.RELOAD_CONFIG_DIRECTORIES)
-                .map(given -> atStart.get(ProcessKeys.RELOAD_CONFIG_DIRECTORIES));
+        this.directories = initialConfiguration
+                .location(ProcessKeys.RELOAD_CONFIG_DIRECTORIES)
+                .map(location -> initialConfiguration.get(ProcessKeys.RELOAD_CONFIG_DIRECTORIES));
     }
 
     /** @throws IllegalArgumentException if the file is not allowed or not JSON; the message quotes none of its content */
-    SourceFile read(String name, List<Path> regular) {
-        List<Path> allowed = directories
-                .map(names -> names.stream().map(Path::of).map(loader::resolved))
-                .orElseGet(
-                        () -> regular.stream().map(file -> loader.resolved(file).resolveSibling(".")))
-                .flatMap(directory -> real(directory).stream())
+    SourceFile read(String name, List<Path> regularFiles) {
+        List<Path> allowedDirectories = directories
+                .map(names -> names.stream().map(Path::of).map(loader::resolvePath))
+                .orElseGet(() -> regularFiles.stream()
+                        .map(file -> loader.resolvePath(file).resolveSibling(".")))
+                .flatMap(directory -> realPath(directory).stream())
                 .toList();
-        Path file = real(loader.resolved(Path.of(name)))
-                .filter(found -> allowed.stream().anyMatch(found::startsWith))
+        Path file = realPath(loader.resolvePath(Path.of(name)))
+                .filter(realFile -> allowedDirectories.stream().anyMatch(realFile::startsWith))
                 .filter(Files::isRegularFile)
                 .orElseThrow(() -> new IllegalArgumentException(name + " is not a file under ReloadConfigDirectories "
-                        + allowed + "; move it there, or change that key and restart"));
+                        + allowedDirectories + "; move it there, or change that key and restart"));
         SourceFile source = JsonSource.read(file, file, new Findings(List.of(file)));
         if (!source.isComplete()) {
             throw new IllegalArgumentException(
@@ -52,28 +53,30 @@ final class Overlays {
      * Merges, from lowest to highest precedence, the values kept from earlier overlays, the regular files and the new
      * overlay.
      */
-    LoadResult apply(LoadResult regular, Optional<SourceFile> added) {
-        return retained.isEmpty() && added.isEmpty()
-                ? regular
+    LoadResult apply(LoadResult regularFiles, Optional<SourceFile> newOverlay) {
+        return retainedEntries.isEmpty() && newOverlay.isEmpty()
+                ? regularFiles
                 : loader.load(
-                        List.of(new SourceFile(List.copyOf(retained.values()), true)),
-                        regular.files(),
-                        added.stream().toList());
+                        List.of(new SourceFile(List.copyOf(retainedEntries.values()), true)),
+                        regularFiles.files(),
+                        newOverlay.stream().toList());
     }
 
     /**
      * Keeps the new overlay's values for later reloads, and drops the kept values that a regular file now sets. Call
      * after an accepted reload.
      */
-    void retain(LoadResult regular, Optional<SourceFile> added) {
-        regular.configuration().ifPresent(files -> retained.keySet().removeAll(files.given()));
-        for (SourceFile.Entry entry : added.map(SourceFile::entries).orElse(List.of())) {
+    void retain(LoadResult regularFiles, Optional<SourceFile> newOverlay) {
+        regularFiles
+                .configuration()
+                .ifPresent(regularConfig -> retainedEntries.keySet().removeAll(regularConfig.explicitKeyNames()));
+        for (SourceFile.Entry entry : newOverlay.map(SourceFile::entries).orElse(List.of())) {
             Catalogue.findIgnoringCase(entry.name())
-                    .ifPresent(key -> retained.put(key.target().orElse(key.name()), entry));
+                    .ifPresent(key -> retainedEntries.put(key.aliasTarget().orElse(key.name()), entry));
         }
     }
 
-    private static Optional<Path> real(Path path) {
+    private static Optional<Path> realPath(Path path) {
         try {
             return Optional.of(path.toRealPath());
         } catch (IOException e) {

@@ -12,21 +12,22 @@ final class PatternChecks {
 
     private PatternChecks() {}
 
-    static void check(Configuration c, Checks checks) {
+    static void check(Configuration config, Checks checks) {
         for (Key<String> key : List.of(
                 ClassificationKeys.DATA_CENTER_PATTERN,
                 ClassificationKeys.REGION_PATTERN,
                 ClassificationKeys.PHYSICAL_ENVIRONMENT_PATTERN)) {
-            c.pattern(key)
+            config.pattern(key)
                     .filter(pattern -> !pattern.hasGroup())
                     .ifPresent(pattern -> checks.error(
                             key,
-                            key + " has no capture group; put the part of the host name to capture in parentheses, as in"
+                            key
+                                    + " has no capture group; put the part of the host name to capture in parentheses, as in"
                                     + " \"[.]([^.]+)[.]example[.]com\""));
         }
-        if (!c.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN_IS_FIXED_SUBSTRING)) {
+        if (!config.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN_IS_FIXED_SUBSTRING)) {
             try {
-                UserPattern.compileGo(c.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN));
+                UserPattern.compileGo(config.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN));
             } catch (PatternSyntaxException e) {
                 checks.error(
                         PseudoGtidKeys.PSEUDO_GTID_PATTERN,

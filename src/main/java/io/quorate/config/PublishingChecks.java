@@ -13,12 +13,12 @@ final class PublishingChecks {
 
     private PublishingChecks() {}
 
-    static void check(Configuration c, Checks checks) {
-        if (c.optionalText(PublishingKeys.ETCD_CERT_FILE)
+    static void check(Configuration config, Checks checks) {
+        if (config.optionalText(PublishingKeys.ETCD_CERT_FILE)
                 .filter(PublishingChecks::hasCommonName)
                 .isPresent()) {
             checks.warn(
-                    PublishingKeys.ETCD_CERT_FILE, "EtcdCertFile has a Common Name. " + EtcdSettings.COMMON_NAME_LIMIT);
+                    PublishingKeys.ETCD_CERT_FILE, "EtcdCertFile has a Common Name. " + EtcdSettings.COMMON_NAME_HINT);
         }
     }
 

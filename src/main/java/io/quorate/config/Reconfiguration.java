@@ -13,15 +13,16 @@ public sealed interface Reconfiguration {
      * The files are valid.
      *
      * @param next the configuration from now on; keys that need a restart keep their running values
-     * @param effective keys whose new value applies now, in catalogue order
-     * @param needRestart keys whose new value applies after a restart; every reload lists them until then
+     * @param appliedKeys keys whose new value applies now, in catalogue order
+     * @param keysNeedingRestart keys whose new value applies after a restart; every reload lists them until then
      * @param findings warnings and notes
      */
-    record Accepted(Configuration next, List<String> effective, List<String> needRestart, List<Finding> findings)
+    record Accepted(
+            Configuration next, List<String> appliedKeys, List<String> keysNeedingRestart, List<Finding> findings)
             implements Reconfiguration {
         public Accepted {
-            effective = List.copyOf(effective);
-            needRestart = List.copyOf(needRestart);
+            appliedKeys = List.copyOf(appliedKeys);
+            keysNeedingRestart = List.copyOf(keysNeedingRestart);
             findings = List.copyOf(findings);
         }
     }
@@ -34,29 +35,29 @@ public sealed interface Reconfiguration {
     }
 
     /** Compares the running configuration with the files that were just read. */
-    static Reconfiguration of(Configuration running, LoadResult fresh) {
-        if (fresh.configuration().isEmpty()) {
-            return new Refused(fresh.findings());
+    static Reconfiguration of(Configuration running, LoadResult loadResult) {
+        if (loadResult.configuration().isEmpty()) {
+            return new Refused(loadResult.findings());
         }
-        Configuration next = fresh.configuration().get();
-        List<String> effective = new ArrayList<>();
-        List<String> needRestart = new ArrayList<>();
+        Configuration next = loadResult.configuration().get();
+        List<String> appliedKeys = new ArrayList<>();
+        List<String> keysNeedingRestart = new ArrayList<>();
         for (Key<?> key : Catalogue.keys()) {
             String name = key.name();
             if (!key.isImplemented() || running.get(key).equals(next.get(key))) {
                 continue;
             }
             if (key.reload() == Reload.LIVE) {
-                effective.add(name);
+                appliedKeys.add(name);
             } else {
-                needRestart.add(name);
-                next = keep(key, running, next);
+                keysNeedingRestart.add(name);
+                next = keepRunningValue(key, running, next);
             }
         }
-        return new Accepted(next, effective, needRestart, fresh.findings());
+        return new Accepted(next, appliedKeys, keysNeedingRestart, loadResult.findings());
     }
 
-    private static <T> Configuration keep(Key<T> key, Configuration running, Configuration next) {
+    private static <T> Configuration keepRunningValue(Key<T> key, Configuration running, Configuration next) {
         return next.with(key, running.get(key));
     }
 }

@@ -14,33 +14,34 @@ final class RecoveryChecks {
 
     private RecoveryChecks() {}
 
-    static void check(Configuration c, Checks checks) {
-        checkPrerequisites(c, checks);
-        checkIsolationFencing(c, checks);
-        if (c.get(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)
-                && c.get(RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)) {
+    static void check(Configuration config, Checks checks) {
+        checkPrerequisites(config, checks);
+        checkIsolationFencing(config, checks);
+        if (config.get(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)
+                && config.get(RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)) {
             checks.error(
                     RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE,
                     "DelayMasterPromotionIfSQLThreadNotUpToDate and FailMasterPromotionIfSQLThreadNotUpToDate are both"
                             + " true; set only one",
                     RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE);
         }
-        if (c.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) > 0
-                && c.get(ClassificationKeys.REPLICATION_LAG_QUERY).isEmpty()) {
+        if (config.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) > 0
+                && config.get(ClassificationKeys.REPLICATION_LAG_QUERY).isEmpty()) {
             checks.error(
                     RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES,
-                    "FailMasterPromotionOnLagMinutes is " + c.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES)
+                    "FailMasterPromotionOnLagMinutes is "
+                            + config.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES)
                             + " but ReplicationLagQuery is empty; without it, a replica's lag is unknown once its source is dead",
                     ClassificationKeys.REPLICATION_LAG_QUERY);
         }
-        if (c.get(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)
-                && c.get(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)) {
+        if (config.get(RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS)
+                && config.get(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER)) {
             checks.warn(
                     RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
                     "RecoverLockedSemiSyncMaster has no effect with EnforceExactSemiSyncReplicas, which covers the same case",
                     RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS);
         }
-        if (c.get(HookKeys.PROCESSES_SHELL_COMMAND).isBlank()) {
+        if (config.get(HookKeys.PROCESSES_SHELL_COMMAND).isBlank()) {
             checks.error(
                     HookKeys.PROCESSES_SHELL_COMMAND,
                     "ProcessesShellCommand is empty; expected the shell that runs hooks, such as \"bash\"");
@@ -51,30 +52,31 @@ final class RecoveryChecks {
      * Warns about keys that have no effect without another key, because an operator who sets such a key expects it to
      * work.
      */
-    private static void checkPrerequisites(Configuration c, Checks checks) {
-        warnWithout(
-                c,
+    private static void checkPrerequisites(Configuration config, Checks checks) {
+        warnIfPrerequisiteMissing(
+                config,
                 checks,
                 RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER,
                 ClassificationKeys.DETECT_DATA_CENTER_QUERY,
                 ClassificationKeys.DATA_CENTER_PATTERN);
-        warnWithout(
-                c,
+        warnIfPrerequisiteMissing(
+                config,
                 checks,
                 RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER,
                 ClassificationKeys.DETECT_REGION_QUERY,
                 ClassificationKeys.REGION_PATTERN);
-        warnWithout(
-                c,
+        warnIfPrerequisiteMissing(
+                config,
                 checks,
                 RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
                 ClassificationKeys.DETECT_SEMI_SYNC_ENFORCED_QUERY);
-        warnWithout(
-                c,
+        warnIfPrerequisiteMissing(
+                config,
                 checks,
                 RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS,
                 ClassificationKeys.DETECT_SEMI_SYNC_ENFORCED_QUERY);
-        if (c.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE) && c.get(TopologyKeys.WRITE_PROBE_SECONDS) == 0) {
+        if (config.get(RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE)
+                && config.get(TopologyKeys.WRITE_PROBE_SECONDS) == 0) {
             checks.warn(
                     RecoveryKeys.REPLACE_PRIMARY_THAT_CANNOT_WRITE,
                     "ReplacePrimaryThatCannotWrite has no effect without WriteProbeSeconds",
@@ -84,25 +86,29 @@ final class RecoveryChecks {
 
     @SafeVarargs
     @SuppressWarnings("varargs") // the array is only read
-    private static void warnWithout(Configuration c, Checks checks, Key<Boolean> key, Key<String>... sources) {
-        if (c.get(key)
-                && Arrays.stream(sources).allMatch(source -> c.get(source).isEmpty())) {
+    private static void warnIfPrerequisiteMissing(
+            Configuration config, Checks checks, Key<Boolean> key, Key<String>... prerequisites) {
+        if (config.get(key)
+                && Arrays.stream(prerequisites)
+                        .allMatch(prerequisite -> config.get(prerequisite).isEmpty())) {
             checks.warn(
                     key,
                     key + " has no effect without "
-                            + Arrays.stream(sources).map(Key::name).collect(Collectors.joining(" or ")),
-                    sources);
+                            + Arrays.stream(prerequisites).map(Key::name).collect(Collectors.joining(" or ")),
+                    prerequisites);
         }
     }
 
-    private static void checkIsolationFencing(Configuration c, Checks checks) {
-        boolean locatesServers =
-                !c.get(ClassificationKeys.DETECT_DATA_CENTER_QUERY).isEmpty()
-                        || !c.get(ClassificationKeys.DATA_CENTER_PATTERN).isEmpty();
-        boolean usesRaft =
-                c.get(RaftKeys.RAFT_ENABLED) || c.get(RaftKeys.LOG_MODE).equals("raft");
-        if (c.get(RecoveryKeys.FENCE_ISOLATED_PRIMARY)
-                && !(usesRaft && locatesServers && !c.get(RaftKeys.DATA_CENTER).isEmpty())) {
+    private static void checkIsolationFencing(Configuration config, Checks checks) {
+        boolean detectsDataCenters =
+                !config.get(ClassificationKeys.DETECT_DATA_CENTER_QUERY).isEmpty()
+                        || !config.get(ClassificationKeys.DATA_CENTER_PATTERN).isEmpty();
+        boolean usesRaft = config.get(RaftKeys.RAFT_ENABLED)
+                || config.get(RaftKeys.LOG_MODE).equals("raft");
+        if (config.get(RecoveryKeys.FENCE_ISOLATED_PRIMARY)
+                && !(usesRaft
+                        && detectsDataCenters
+                        && !config.get(RaftKeys.DATA_CENTER).isEmpty())) {
             checks.error(
                     RecoveryKeys.FENCE_ISOLATED_PRIMARY,
                     "FenceIsolatedPrimary needs Raft and known data centers; set RaftEnabled, DataCenter, and"

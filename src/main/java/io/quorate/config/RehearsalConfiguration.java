@@ -14,11 +14,11 @@ public final class RehearsalConfiguration {
     private RehearsalConfiguration() {}
 
     public static Configuration create() {
-        Configuration given = Configuration.defaults()
+        Configuration config = Configuration.defaults()
                 .with(BackendKeys.BACKEND_DB, "sqlite")
                 .with(TopologyKeys.MYSQL_TOPOLOGY_USER, "rehearsal")
                 .with(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of("*"))
                 .with(RecoveryKeys.FAILURE_AGREEMENT, "quorum");
-        return Normalization.normalize(given, new Findings(List.of()));
+        return Normalization.normalize(config, new Findings(List.of()));
     }
 }

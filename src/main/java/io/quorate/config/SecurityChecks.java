@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 /** Warns about open ports, and about protections that are configured but have no effect. */
 public final class SecurityChecks {
 
-    private final Configuration c;
+    private final Configuration config;
     private final Findings findings = new Findings(List.of());
 
     private SecurityChecks(Configuration configuration) {
-        this.c = configuration;
+        this.config = configuration;
     }
 
     /**
@@ -25,49 +25,49 @@ public final class SecurityChecks {
      */
     public static List<Finding> of(Configuration configuration) {
         SecurityChecks checks = new SecurityChecks(configuration);
-        checks.authentication();
-        checks.https();
-        checks.httpPort();
-        checks.origins();
-        checks.raft();
-        checks.outgoing();
+        checks.checkAuthentication();
+        checks.checkHttps();
+        checks.checkHttpPort();
+        checks.checkAllowedOrigins();
+        checks.checkRaftTls();
+        checks.checkOutgoingTls();
         return checks.findings.sorted();
     }
 
-    private boolean methodIs(String... methods) {
-        return List.of(methods).contains(c.get(HttpSecurityKeys.AUTHENTICATION_METHOD));
+    private boolean isAuthenticationMethodOneOf(String... methods) {
+        return List.of(methods).contains(config.get(HttpSecurityKeys.AUTHENTICATION_METHOD));
     }
 
-    private void authentication() {
-        boolean hasUser = !c.get(HttpSecurityKeys.HTTP_AUTH_USER).isEmpty();
+    private void checkAuthentication() {
+        boolean hasUser = !config.get(HttpSecurityKeys.HTTP_AUTH_USER).isEmpty();
         boolean hasPassword =
-                !c.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal().isEmpty();
-        if (methodIs("", "none") && (hasUser || hasPassword)) {
+                !config.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal().isEmpty();
+        if (isAuthenticationMethodOneOf("", "none") && (hasUser || hasPassword)) {
             warn(
                     hasUser ? HttpSecurityKeys.HTTP_AUTH_USER : HttpSecurityKeys.HTTP_AUTH_PASSWORD,
                     "has no effect, and the node asks for no password; set AuthenticationMethod to \"basic\"");
         }
-        if (methodIs("basic", "multi", "token") && hasUser && !hasPassword) {
+        if (isAuthenticationMethodOneOf("basic", "multi", "token") && hasUser && !hasPassword) {
             warn(
                     HttpSecurityKeys.HTTP_AUTH_PASSWORD,
                     "is empty, so the user name alone grants write access; set a password");
         }
-        boolean allUsers = c.get(HttpSecurityKeys.POWER_AUTH_USERS).contains("*");
-        boolean hasGroups = !c.get(HttpSecurityKeys.POWER_AUTH_GROUPS).isEmpty();
-        if (!methodIs("proxy") && (!allUsers || hasGroups)) {
+        boolean allowsAllUsers = config.get(HttpSecurityKeys.POWER_AUTH_USERS).contains("*");
+        boolean hasGroups = !config.get(HttpSecurityKeys.POWER_AUTH_GROUPS).isEmpty();
+        if (!isAuthenticationMethodOneOf("proxy") && (!allowsAllUsers || hasGroups)) {
             warn(
                     hasGroups ? HttpSecurityKeys.POWER_AUTH_GROUPS : HttpSecurityKeys.POWER_AUTH_USERS,
                     "restricts nothing unless AuthenticationMethod is \"proxy\"");
-        } else if (allUsers && hasGroups) {
+        } else if (allowsAllUsers && hasGroups) {
             warn(
                     HttpSecurityKeys.POWER_AUTH_GROUPS,
                     "restricts nothing while PowerAuthUsers contains \"*\"; set PowerAuthUsers to []");
         }
     }
 
-    private void https() {
-        if (!c.get(HttpSecurityKeys.USE_SSL)) {
-            if (c.get(HttpSecurityKeys.USE_MUTUAL_TLS)) {
+    private void checkHttps() {
+        if (!config.get(HttpSecurityKeys.USE_SSL)) {
+            if (config.get(HttpSecurityKeys.USE_MUTUAL_TLS)) {
                 warn(
                         HttpSecurityKeys.USE_MUTUAL_TLS,
                         "has no effect: the node serves plain HTTP and checks no certificate; set UseSSL");
@@ -79,54 +79,54 @@ public final class SecurityChecks {
             }
             return;
         }
-        if (c.get(HttpSecurityKeys.USE_MUTUAL_TLS)
-                && c.get(HttpSecurityKeys.SSL_CA_FILE).isEmpty()) {
+        if (config.get(HttpSecurityKeys.USE_MUTUAL_TLS)
+                && config.get(HttpSecurityKeys.SSL_CA_FILE).isEmpty()) {
             warn(
                     HttpSecurityKeys.SSL_CA_FILE,
                     "is not set, so UseMutualTLS accepts every CA that Java trusts; set it to your own CA file");
         }
-        if (!c.get(HttpSecurityKeys.USE_MUTUAL_TLS)
-                && !c.get(HttpSecurityKeys.SSL_VALID_OUS).isEmpty()) {
+        if (!config.get(HttpSecurityKeys.USE_MUTUAL_TLS)
+                && !config.get(HttpSecurityKeys.SSL_VALID_OUS).isEmpty()) {
             warn(
                     HttpSecurityKeys.SSL_VALID_OUS,
                     "has no effect: the node checks no client certificate; set UseMutualTLS");
         }
-        if (c.get(HttpSecurityKeys.SSL_SKIP_VERIFY)) {
+        if (config.get(HttpSecurityKeys.SSL_SKIP_VERIFY)) {
             warn(
                     HttpSecurityKeys.SSL_SKIP_VERIFY,
                     "lets this node forward credentials to an unverified leader; use SSLCAFile instead");
         }
     }
 
-    private void httpPort() {
-        String address = c.get(ProcessKeys.LISTEN_ADDRESS);
-        if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()
+    private void checkHttpPort() {
+        String address = config.get(ProcessKeys.LISTEN_ADDRESS);
+        if (!config.get(ProcessKeys.LISTEN_SOCKET).isEmpty()
                 || isLoopback(address)
-                || (c.get(HttpSecurityKeys.USE_SSL) && c.get(HttpSecurityKeys.USE_MUTUAL_TLS))) {
+                || (config.get(HttpSecurityKeys.USE_SSL) && config.get(HttpSecurityKeys.USE_MUTUAL_TLS))) {
             return;
         }
-        String exposed = "\"" + address + "\" is reachable from other hosts, and any client can ";
+        String exposureMessage = "\"" + address + "\" is reachable from other hosts, and any client can ";
         String remedy = ", or bind to 127.0.0.1 (docs/security.md)";
-        if (methodIs("", "none", "oauth", "token", "multi")) {
-            boolean writes = methodIs("", "none") && !c.get(HttpSecurityKeys.READ_ONLY);
+        if (isAuthenticationMethodOneOf("", "none", "oauth", "token", "multi")) {
+            boolean allowsWrites = isAuthenticationMethodOneOf("", "none") && !config.get(HttpSecurityKeys.READ_ONLY);
             warn(
                     ProcessKeys.LISTEN_ADDRESS,
-                    exposed + (writes ? "change" : "read")
+                    exposureMessage + (allowsWrites ? "change" : "read")
                             + " topologies and keys without authentication; set AuthenticationMethod to \"basic\""
                             + remedy);
-        } else if (methodIs("proxy")) {
+        } else if (isAuthenticationMethodOneOf("proxy")) {
             warn(
                     ProcessKeys.LISTEN_ADDRESS,
-                    exposed + "claim any user name in the header " + c.get(HttpSecurityKeys.AUTH_USER_HEADER) + "; set UseMutualTLS"
-                            + remedy);
+                    exposureMessage + "claim any user name in the header "
+                            + config.get(HttpSecurityKeys.AUTH_USER_HEADER) + "; set UseMutualTLS" + remedy);
         }
-        if (methodIs("basic", "multi", "token") && !c.get(HttpSecurityKeys.USE_SSL)) {
+        if (isAuthenticationMethodOneOf("basic", "multi", "token") && !config.get(HttpSecurityKeys.USE_SSL)) {
             warn(HttpSecurityKeys.USE_SSL, "is off, so credentials cross the network unencrypted; turn it on" + remedy);
         }
     }
 
-    private void origins() {
-        for (String origin : c.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS)) {
+    private void checkAllowedOrigins() {
+        for (String origin : config.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS)) {
             if (origin.equals("*")) {
                 warn(
                         HttpSecurityKeys.HTTP_ALLOWED_ORIGINS,
@@ -139,8 +139,8 @@ public final class SecurityChecks {
         }
     }
 
-    private void raft() {
-        if (!c.get(RaftKeys.RAFT_ENABLED) || c.get(RaftKeys.RAFT_TLS_ENABLED)) {
+    private void checkRaftTls() {
+        if (!config.get(RaftKeys.RAFT_ENABLED) || config.get(RaftKeys.RAFT_TLS_ENABLED)) {
             return;
         }
         warnIfSet(
@@ -148,26 +148,27 @@ public final class SecurityChecks {
                 RaftKeys.RAFT_TLS_CERT_FILE,
                 RaftKeys.RAFT_TLS_PRIVATE_KEY_FILE,
                 RaftKeys.RAFT_TLS_CA_FILE);
-        if (!isLoopback(c.get(RaftKeys.RAFT_BIND))) {
+        if (!isLoopback(config.get(RaftKeys.RAFT_BIND))) {
             warn(
                     RaftKeys.RAFT_BIND,
-                    "\"" + c.get(RaftKeys.RAFT_BIND) + "\" is reachable from other hosts, and any client can send"
+                    "\"" + config.get(RaftKeys.RAFT_BIND) + "\" is reachable from other hosts, and any client can send"
                             + " Raft messages without authentication; set RaftTLSEnabled (docs/security.md)");
         }
     }
 
-    private void outgoing() {
-        if (!c.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS) && !c.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MIXED_TLS)) {
+    private void checkOutgoingTls() {
+        if (!config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS)
+                && !config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MIXED_TLS)) {
             warnIfSet(
                     "has no effect; set MySQLTopologyUseMutualTLS",
                     TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE,
                     TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE);
         }
-        if (!c.get(PublishingKeys.CONSUL_SCHEME).equals("https")
-                && !c.get(PublishingKeys.CONSUL_ADDRESS).startsWith("https://")) {
+        if (!config.get(PublishingKeys.CONSUL_SCHEME).equals("https")
+                && !config.get(PublishingKeys.CONSUL_ADDRESS).startsWith("https://")) {
             warnIfSet("has no effect; set ConsulScheme to \"https\"", PublishingKeys.CONSUL_CA_FILE);
         }
-        if (!c.get(PublishingKeys.ETCD_ADDRESS).contains("https://")) {
+        if (!config.get(PublishingKeys.ETCD_ADDRESS).contains("https://")) {
             warnIfSet(
                     "has no effect; write EtcdAddress with https://",
                     PublishingKeys.ETCD_CA_FILE,
@@ -181,12 +182,12 @@ public final class SecurityChecks {
 
     private void warnIfSet(String problem, Key<?>... keys) {
         Stream.of(keys)
-                .filter(key -> !c.get(key).equals(key.defaultValue()))
+                .filter(key -> !config.get(key).equals(key.defaultValue()))
                 .findFirst()
                 .ifPresent(key -> warn(key, problem));
     }
 
     private void warn(Key<?> key, String problem) {
-        findings.warning(c.location(key), key.name(), key + " " + problem);
+        findings.warning(config.location(key), key.name(), key + " " + problem);
     }
 }

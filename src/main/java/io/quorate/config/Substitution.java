@@ -18,7 +18,7 @@ final class Substitution {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\$\\{|\\$\\{([^}]*)}");
     private static final Pattern VARIABLE =
             Pattern.compile("(?<env>env:)?(?<name>[A-Za-z_][A-Za-z0-9_]*)(?::-(?<otherwise>.*))?", Pattern.DOTALL);
-    private static final String FILE = "file:";
+    private static final String FILE_PREFIX = "file:";
 
     /**
      * How to treat a placeholder. The rules differ because orchestrator and the shell give <code>${NAME}</code> their
@@ -49,7 +49,7 @@ final class Substitution {
          * Returns the error in a form that is safe to show if the value is a secret. The normal message quotes a
          * malformed placeholder, which could be part of the secret.
          */
-        Optional<String> errorWithoutText() {
+        Optional<String> redactedError() {
             return error.map(reason -> reason.startsWith("${")
                     ? "the braces after $ contain no variable name; write $${ for a plain ${"
                     : reason);
@@ -67,7 +67,7 @@ final class Substitution {
     }
 
     /** Whether the text contains a placeholder. */
-    static boolean occursIn(String text) {
+    static boolean containsPlaceholder(String text) {
         return PLACEHOLDER.matcher(text).find();
     }
 
@@ -89,38 +89,39 @@ final class Substitution {
         return new Outcome(result.toString(), Optional.empty(), warning, variables);
     }
 
-    private Outcome replacement(String whole, Optional<String> inside, Rule rule) {
-        if (inside.isEmpty()) {
-            return Outcome.of(rule == Rule.SHELL ? whole : "${");
+    private Outcome replacement(String placeholder, Optional<String> placeholderBody, Rule rule) {
+        if (placeholderBody.isEmpty()) {
+            return Outcome.of(rule == Rule.SHELL ? placeholder : "${");
         }
-        String body = inside.get();
-        if (body.startsWith(FILE)) {
-            return fileContent(body.substring(FILE.length()));
+        String body = placeholderBody.get();
+        if (body.startsWith(FILE_PREFIX)) {
+            return fileContent(body.substring(FILE_PREFIX.length()));
         }
         Matcher variable = VARIABLE.matcher(body);
         boolean matches = variable.matches();
         if (rule == Rule.SHELL && !(matches && variable.group("env") != null)) {
-            return Outcome.of(whole);
+            return Outcome.of(placeholder);
         }
         if (!matches) {
-            return failure(whole + " is neither ${NAME}, ${env:NAME:-default} nor ${file:/path}; write $${ for a plain"
-                    + " ${");
+            return failure(placeholder
+                    + " is neither ${NAME}, ${env:NAME:-default} nor ${file:/path}; write $${ for a plain" + " ${");
         }
-        return variable(variable, rule);
+        return substituteVariable(variable, rule);
     }
 
-    private Outcome variable(Matcher variable, Rule rule) {
+    private Outcome substituteVariable(Matcher variable, Rule rule) {
         String name = variable.group("name");
         Optional<String> value = Optional.ofNullable(environment.variables().get(name))
                 .or(() -> Optional.ofNullable(variable.group("otherwise")));
         if (value.isPresent()) {
             return new Outcome(value.get(), Optional.empty(), Optional.empty(), Set.of(name));
         }
-        String unset = "the environment variable " + name + " is not set";
+        String unsetMessage = "the environment variable " + name + " is not set";
         if (rule == Rule.UNSET_IS_EMPTY && variable.group("env") == null) {
-            return new Outcome("", Optional.empty(), Optional.of(unset + ", so an empty string is used"), Set.of(name));
+            return new Outcome(
+                    "", Optional.empty(), Optional.of(unsetMessage + ", so an empty string is used"), Set.of(name));
         }
-        return failure(unset + "; set it, or give a default: ${env:" + name + ":-default}");
+        return failure(unsetMessage + "; set it, or give a default: ${env:" + name + ":-default}");
     }
 
     private Outcome fileContent(String path) {

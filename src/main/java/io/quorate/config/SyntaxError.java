@@ -25,7 +25,7 @@ record SyntaxError(int line, String message) {
                     + "[\"']?[ \\t]*:?[ \\t]*(?:\\R\\s*:?[ \\t]*)?)"
                     + "(?<value>[^\\r\\n]*)");
 
-    private static final int MARGIN = 60;
+    private static final int EXCERPT_MARGIN = 60;
 
     private static final String VALUE_EXPECTED =
             "a value is expected here: a string in double quotes, a number, true, false, [ or {";
@@ -52,9 +52,9 @@ record SyntaxError(int line, String message) {
     private record Hint(String fragment, String advice) {}
 
     static SyntaxError of(JsonProcessingException e, String text) {
-        JsonLocation at = e.getLocation();
-        int line = at == null ? 1 : Math.max(1, at.getLineNr());
-        int column = at == null ? 1 : Math.max(1, at.getColumnNr());
+        JsonLocation location = e.getLocation();
+        int line = location == null ? 1 : Math.max(1, location.getLineNr());
+        int column = location == null ? 1 : Math.max(1, location.getColumnNr());
         String message = "not valid JSON at column " + column + ": " + advice(e.getOriginalMessage());
         return new SyntaxError(line, message + excerpt(text, line, column).orElse(""));
     }
@@ -72,19 +72,19 @@ record SyntaxError(int line, String message) {
         if (line > lines.size()) {
             return Optional.empty();
         }
-        String shown = lines.get(line - 1).replace('\t', ' ');
-        int from = Math.max(0, column - 1 - MARGIN);
-        int to = Math.min(shown.length(), column - 1 + MARGIN);
+        String sourceLine = lines.get(line - 1).replace('\t', ' ');
+        int from = Math.max(0, column - 1 - EXCERPT_MARGIN);
+        int to = Math.min(sourceLine.length(), column - 1 + EXCERPT_MARGIN);
         if (from >= to) {
             return Optional.empty();
         }
         String caret = " ".repeat(Math.max(0, column - 1 - from)) + "^";
-        return Optional.of("\n    " + shown.substring(from, to) + "\n    " + caret);
+        return Optional.of("\n    " + sourceLine.substring(from, to) + "\n    " + caret);
     }
 
     private static String maskSecrets(String text) {
         Matcher secrets = SECRET.matcher(text);
-        return secrets.replaceAll(found -> Matcher.quoteReplacement(
-                found.group(1) + "*".repeat(found.group(2).length())));
+        return secrets.replaceAll(match -> Matcher.quoteReplacement(
+                match.group(1) + "*".repeat(match.group(2).length())));
     }
 }

@@ -21,13 +21,13 @@ import java.util.function.Consumer;
 /** Checks that the certificate and key files named in a configuration can be read and used. */
 public final class TlsFileChecks {
 
-    private final Configuration c;
+    private final Configuration config;
     private final Path directory;
     private final Passphrases passphrases;
     private final List<Finding> findings = new ArrayList<>();
 
     private TlsFileChecks(Configuration configuration, Path directory, Passphrases passphrases) {
-        this.c = configuration;
+        this.config = configuration;
         this.directory = directory;
         this.passphrases = passphrases;
     }
@@ -36,77 +36,87 @@ public final class TlsFileChecks {
      * Runs the checks when a node starts. Also prompts for the passphrases of encrypted keys, before any connection
      * needs them.
      */
-    public static List<Finding> atStart(Configuration configuration) {
+    public static List<Finding> checkAtStartup(Configuration configuration) {
         return of(configuration, Path.of(""), PassphrasePrompt::ask);
     }
 
     static List<Finding> of(Configuration configuration, Path directory, Passphrases passphrases) {
         TlsFileChecks checks = new TlsFileChecks(configuration, directory, passphrases);
-        checks.listeners();
-        checks.clients();
+        checks.checkListenerFiles();
+        checks.checkClientFiles();
         return checks.findings.stream().distinct().toList();
     }
 
-    private void listeners() {
-        if (c.get(HttpSecurityKeys.USE_SSL) && c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
-            identity(Severity.ERROR, HttpSecurityKeys.SSL_CERT_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE);
-            read(Severity.ERROR, HttpSecurityKeys.SSL_CA_FILE, Pem::certificates);
+    private void checkListenerFiles() {
+        if (config.get(HttpSecurityKeys.USE_SSL)
+                && config.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
+            checkCertificateAndKey(
+                    Severity.ERROR, HttpSecurityKeys.SSL_CERT_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE);
+            checkFile(Severity.ERROR, HttpSecurityKeys.SSL_CA_FILE, Pem::certificates);
         }
-        if (c.get(RaftKeys.RAFT_ENABLED) && c.get(RaftKeys.RAFT_TLS_ENABLED)) {
-            identity(
+        if (config.get(RaftKeys.RAFT_ENABLED) && config.get(RaftKeys.RAFT_TLS_ENABLED)) {
+            checkCertificateAndKey(
                     Severity.ERROR,
-                    either(RaftKeys.RAFT_TLS_CERT_FILE, HttpSecurityKeys.SSL_CERT_FILE),
-                    either(RaftKeys.RAFT_TLS_PRIVATE_KEY_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE));
-            read(Severity.ERROR, either(RaftKeys.RAFT_TLS_CA_FILE, HttpSecurityKeys.SSL_CA_FILE), Pem::certificates);
+                    keyOrFallback(RaftKeys.RAFT_TLS_CERT_FILE, HttpSecurityKeys.SSL_CERT_FILE),
+                    keyOrFallback(RaftKeys.RAFT_TLS_PRIVATE_KEY_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE));
+            checkFile(
+                    Severity.ERROR,
+                    keyOrFallback(RaftKeys.RAFT_TLS_CA_FILE, HttpSecurityKeys.SSL_CA_FILE),
+                    Pem::certificates);
         }
     }
 
-    private void clients() {
+    private void checkClientFiles() {
         // Without MySQLTopologyUseMutualTLS, the files matter only if a server requires TLS.
-        Severity mysql = c.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS) ? Severity.ERROR : Severity.WARNING;
-        identity(mysql, TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE, TopologyKeys.MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE);
-        if (!c.get(TopologyKeys.MYSQL_TOPOLOGY_SSL_SKIP_VERIFY)) {
-            read(mysql, TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE, Pem::certificates);
+        Severity mysqlSeverity =
+                config.get(TopologyKeys.MYSQL_TOPOLOGY_USE_MUTUAL_TLS) ? Severity.ERROR : Severity.WARNING;
+        checkCertificateAndKey(
+                mysqlSeverity,
+                TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE,
+                TopologyKeys.MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE);
+        if (!config.get(TopologyKeys.MYSQL_TOPOLOGY_SSL_SKIP_VERIFY)) {
+            checkFile(mysqlSeverity, TopologyKeys.MYSQL_TOPOLOGY_SSL_CA_FILE, Pem::certificates);
         }
-        if (c.get(BackendKeys.BACKEND_DB).equals("mysql") && c.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS)) {
-            identity(
+        if (config.get(BackendKeys.BACKEND_DB).equals("mysql")
+                && config.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS)) {
+            checkCertificateAndKey(
                     Severity.ERROR,
                     BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE,
                     BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE);
-            if (!c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY)) {
-                read(Severity.ERROR, BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE, Pem::certificates);
+            if (!config.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY)) {
+                checkFile(Severity.ERROR, BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE, Pem::certificates);
             }
         }
-        if (!c.get(PublishingKeys.CONSUL_ADDRESS).isEmpty() && !c.get(PublishingKeys.CONSUL_SKIP_VERIFY)) {
-            read(Severity.ERROR, PublishingKeys.CONSUL_CA_FILE, Pem::certificates);
+        if (!config.get(PublishingKeys.CONSUL_ADDRESS).isEmpty() && !config.get(PublishingKeys.CONSUL_SKIP_VERIFY)) {
+            checkFile(Severity.ERROR, PublishingKeys.CONSUL_CA_FILE, Pem::certificates);
         }
-        if (!c.get(PublishingKeys.ETCD_ADDRESS).isEmpty()) {
-            identity(
+        if (!config.get(PublishingKeys.ETCD_ADDRESS).isEmpty()) {
+            checkCertificateAndKey(
                     Severity.ERROR,
                     PublishingKeys.ETCD_CERT_FILE,
-                    either(PublishingKeys.ETCD_KEY_FILE, PublishingKeys.ETCD_CERT_FILE));
-            read(Severity.ERROR, PublishingKeys.ETCD_CA_FILE, Pem::certificates);
+                    keyOrFallback(PublishingKeys.ETCD_KEY_FILE, PublishingKeys.ETCD_CERT_FILE));
+            checkFile(Severity.ERROR, PublishingKeys.ETCD_CA_FILE, Pem::certificates);
         }
     }
 
-    private Key<String> either(Key<String> key, Key<String> fallback) {
-        return c.get(key).isEmpty() ? fallback : key;
+    private Key<String> keyOrFallback(Key<String> key, Key<String> fallback) {
+        return config.get(key).isEmpty() ? fallback : key;
     }
 
-    private void identity(Severity severity, Key<String> certificate, Key<String> key) {
-        read(severity, certificate, chain -> {
+    private void checkCertificateAndKey(Severity severity, Key<String> certificate, Key<String> key) {
+        checkFile(severity, certificate, chain -> {
             Pem.certificates(chain);
-            read(severity, key, file -> TlsContexts.identity(chain, file, passphrases));
+            checkFile(severity, key, file -> TlsContexts.keyManager(chain, file, passphrases));
         });
     }
 
-    private void read(Severity severity, Key<String> key, Consumer<Path> reader) {
+    private void checkFile(Severity severity, Key<String> key, Consumer<Path> reader) {
         try {
-            c.optionalText(key).map(directory::resolve).ifPresent(reader);
+            config.optionalText(key).map(directory::resolve).ifPresent(reader);
         } catch (IllegalArgumentException e) {
             findings.add(new Finding(
                     e instanceof Pem.PassphraseNeeded ? Severity.WARNING : severity,
-                    c.location(key),
+                    config.location(key),
                     Optional.of(key.name()),
                     key + ": " + e.getMessage()));
         }

@@ -19,37 +19,37 @@ import java.util.function.Function;
  */
 public final class UsabilityChecks {
 
-    private final Configuration c;
+    private final Configuration config;
     private final Path directory;
     private final Findings findings = new Findings(List.of());
 
     private UsabilityChecks(Configuration configuration, Path directory) {
-        this.c = configuration;
+        this.config = configuration;
         this.directory = directory;
     }
 
     /** @param directory the base of relative paths */
     public static List<Finding> of(Configuration configuration, Path directory) {
         UsabilityChecks checks = new UsabilityChecks(configuration, directory);
-        checks.backend();
-        checks.topologyAccount();
-        checks.paths();
-        checks.forwarding();
+        checks.checkBackend();
+        checks.checkTopologyAccount();
+        checks.checkPaths();
+        checks.checkForwarding();
         return checks.findings.sorted();
     }
 
     private boolean isMysql() {
-        return c.get(BackendKeys.BACKEND_DB).equals("mysql");
+        return config.get(BackendKeys.BACKEND_DB).equals("mysql");
     }
 
-    private void backend() {
+    private void checkBackend() {
         if (!isMysql()) {
             return;
         }
         for (Key<String> key : List.of(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE, BackendKeys.MYSQL_ORCHESTRATOR_USER)) {
-            if (c.get(key).isEmpty()) {
+            if (config.get(key).isEmpty()) {
                 findings.error(
-                        c.location(key).or(() -> c.location(BackendKeys.BACKEND_DB)),
+                        config.location(key).or(() -> config.location(BackendKeys.BACKEND_DB)),
                         key.name(),
                         key + " is not set, and BackendDB is \"mysql\"; set it, or set BackendDB to \"sqlite\" and name"
                                 + " a SQLite3DataFile");
@@ -57,36 +57,38 @@ public final class UsabilityChecks {
         }
     }
 
-    private void topologyAccount() {
-        if (c.get(TopologyKeys.MYSQL_TOPOLOGY_USER).isEmpty()) {
+    private void checkTopologyAccount() {
+        if (config.get(TopologyKeys.MYSQL_TOPOLOGY_USER).isEmpty()) {
             warn(
                     TopologyKeys.MYSQL_TOPOLOGY_USER,
                     "is not set; name the account on the monitored servers (docs/prepare-servers.md)");
-        } else if (c.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD).reveal().isEmpty()
-                && c.get(TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE).isEmpty()) {
+        } else if (config.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD).reveal().isEmpty()
+                && config.get(TopologyKeys.MYSQL_TOPOLOGY_SSL_CERT_FILE).isEmpty()) {
             warn(
                     TopologyKeys.MYSQL_TOPOLOGY_PASSWORD,
                     "is empty; set the password of the account on the monitored servers");
         }
     }
 
-    private void paths() {
-        if (!isMysql() && !c.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:")) {
-            writable(BackendKeys.SQLITE3_DATA_FILE, file -> fileProblem(file).or(() -> parentProblem(file)));
+    private void checkPaths() {
+        if (!isMysql() && !config.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:")) {
+            checkWritable(
+                    BackendKeys.SQLITE3_DATA_FILE, file -> fileProblem(file).or(() -> parentProblem(file)));
         }
-        if (c.get(RaftKeys.RAFT_ENABLED)) {
-            writable(RaftKeys.RAFT_DATA_DIR, UsabilityChecks::directoryProblem);
+        if (config.get(RaftKeys.RAFT_ENABLED)) {
+            checkWritable(RaftKeys.RAFT_DATA_DIR, UsabilityChecks::directoryProblem);
         }
-        writable(ProcessKeys.AUDIT_LOG_FILE, file -> Files.exists(file) ? fileProblem(file) : parentProblem(file));
-        writable(ProcessKeys.LISTEN_SOCKET, UsabilityChecks::parentProblem);
+        checkWritable(ProcessKeys.AUDIT_LOG_FILE, file -> Files.exists(file) ? fileProblem(file) : parentProblem(file));
+        checkWritable(ProcessKeys.LISTEN_SOCKET, UsabilityChecks::parentProblem);
     }
 
-    private void writable(Key<String> key, Function<Path, Optional<String>> problem) {
+    private void checkWritable(Key<String> key, Function<Path, Optional<String>> findProblem) {
         try {
-            c.optionalText(key)
+            config.optionalText(key)
                     .map(text -> directory.resolve(text).toAbsolutePath())
-                    .flatMap(problem)
-                    .ifPresent(found -> warn(key, "cannot be used: " + found + "; fix the path or choose another"));
+                    .flatMap(findProblem)
+                    .ifPresent(description ->
+                            warn(key, "cannot be used: " + description + "; fix the path or choose another"));
         } catch (InvalidPathException e) {
             warn(key, "is not a valid file name");
         }
@@ -120,20 +122,20 @@ public final class UsabilityChecks {
                 : Optional.of("the user " + System.getProperty("user.name") + " may not write to " + path);
     }
 
-    private void forwarding() {
-        boolean hasRemotePeers = c.get(RaftKeys.RAFT_ENABLED)
-                && c.get(RaftKeys.RAFT_NODES).size() > 1
-                && c.get(RaftKeys.RAFT_NODES).stream()
+    private void checkForwarding() {
+        boolean hasRemotePeers = config.get(RaftKeys.RAFT_ENABLED)
+                && config.get(RaftKeys.RAFT_NODES).size() > 1
+                && config.get(RaftKeys.RAFT_NODES).stream()
                         .flatMap(entry -> NodeAddress.ofEntry(entry, 0).stream())
                         .anyMatch(node -> !node.isLoopback());
-        if (!hasRemotePeers || !c.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
+        if (!hasRemotePeers || !config.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
             return;
         }
         String problem = "cannot be reached from other nodes, so they cannot forward requests when this node is leader;"
-        + " listen on an address that they can reach (docs/security.md), or set HTTPAdvertise to a proxy";
-        if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
+                + " listen on an address that they can reach (docs/security.md), or set HTTPAdvertise to a proxy";
+        if (!config.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
             warn(ProcessKeys.LISTEN_SOCKET, problem);
-        } else if (NodeAddress.parse(c.get(ProcessKeys.LISTEN_ADDRESS), 0)
+        } else if (NodeAddress.parse(config.get(ProcessKeys.LISTEN_ADDRESS), 0)
                 .filter(NodeAddress::isLoopback)
                 .isPresent()) {
             warn(ProcessKeys.LISTEN_ADDRESS, problem);
@@ -141,6 +143,6 @@ public final class UsabilityChecks {
     }
 
     private void warn(Key<?> key, String problem) {
-        findings.warning(c.location(key), key.name(), key + " " + problem);
+        findings.warning(config.location(key), key.name(), key + " " + problem);
     }
 }

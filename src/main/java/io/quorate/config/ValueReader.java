@@ -60,7 +60,7 @@ final class ValueReader {
     }
 
     private static Substitution.Rule ruleFor(Key<?> key) {
-        return UNSET_IS_EMPTY_KEYS.contains(key.target().orElse(key.name()))
+        return UNSET_IS_EMPTY_KEYS.contains(key.aliasTarget().orElse(key.name()))
                 ? Substitution.Rule.UNSET_IS_EMPTY
                 : Substitution.Rule.STRICT;
     }
@@ -77,23 +77,23 @@ final class ValueReader {
         Optional<Object> value() {
             JsonNode node = entry.value();
             if (key.type() == KeyType.MAPPING) {
-                return node.isObject() ? mapping(node) : wrongType();
+                return node.isObject() ? mapping(node) : reportInvalidValue();
             }
             if (key.type() == KeyType.HOOK_SETS) {
-                return node.isObject() ? hookSets(node) : wrongType();
+                return node.isObject() ? hookSets(node) : reportInvalidValue();
             }
             if (key.type() == KeyType.COMMANDS) {
-                return node.isArray() ? hooks(node) : wrongType();
+                return node.isArray() ? hooks(node) : reportInvalidValue();
             }
             if (key.type().isList()) {
-                return node.isArray() ? list(node) : wrongType();
+                return node.isArray() ? list(node) : reportInvalidValue();
             }
             if (node.isTextual()) {
                 return fromText(node.textValue());
             }
             return switch (key.type()) {
-                case FLAG -> node.isBoolean() ? Optional.of(node.booleanValue()) : wrongType();
-                case INTEGER, NUMBER -> node.isNumber() ? number(node.doubleValue()) : wrongType();
+                case FLAG -> node.isBoolean() ? Optional.of(node.booleanValue()) : reportInvalidValue();
+                case INTEGER, NUMBER -> node.isNumber() ? number(node.doubleValue()) : reportInvalidValue();
                 case TEXT,
                         WORD,
                         SECRET,
@@ -104,33 +104,34 @@ final class ValueReader {
                         HOST_PATTERNS,
                         CLUSTER_FILTERS,
                         MAPPING,
-                        HOOK_SETS -> wrongType();
+                        HOOK_SETS -> reportInvalidValue();
             };
         }
 
-        private Optional<Object> fromText(String written) {
-            Optional<String> substituted = substituted(written);
+        private Optional<Object> fromText(String rawText) {
+            Optional<String> substituted = substituteOrReport(rawText);
             if (substituted.isEmpty()) {
                 return Optional.empty();
             }
             String text = substituted.get();
             // A placeholder can only be written in a string, so a string with a placeholder may be converted to a
             // number or boolean. Any other quoted number or boolean is an error.
-            boolean mayConvert = Substitution.occursIn(written);
+            boolean mayConvert = Substitution.containsPlaceholder(rawText);
             return switch (key.type()) {
                 case TEXT -> Optional.of(text);
                 case SECRET -> Optional.of(Secret.of(text));
-                case PATTERN -> isPattern(text, written) ? Optional.of(text) : Optional.empty();
+                case PATTERN -> isPattern(text, rawText) ? Optional.of(text) : Optional.empty();
                 case WORD -> word(text);
-                case FLAG -> mayConvert ? flag(text) : wrongType();
-                case INTEGER, NUMBER -> mayConvert ? numberOf(text) : wrongType();
-                case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS, MAPPING, HOOK_SETS -> wrongType();
+                case FLAG -> mayConvert ? flag(text) : reportInvalidValue();
+                case INTEGER, NUMBER -> mayConvert ? parseNumber(text) : reportInvalidValue();
+                case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS, MAPPING, HOOK_SETS ->
+                    reportInvalidValue();
             };
         }
 
-        private Optional<String> substituted(String written) {
-            Substitution.Outcome outcome = substitute(key, written);
-            (key.isSecret() ? outcome.errorWithoutText() : outcome.error()).ifPresent(this::error);
+        private Optional<String> substituteOrReport(String rawText) {
+            Substitution.Outcome outcome = substitute(key, rawText);
+            (key.isSecret() ? outcome.redactedError() : outcome.error()).ifPresent(this::error);
             outcome.warning()
                     .ifPresent(warning ->
                             findings.warning(Optional.of(entry.location()), key.name(), entry.name() + ": " + warning));
@@ -141,42 +142,42 @@ final class ValueReader {
             return switch (text.strip()) {
                 case "true" -> Optional.of(true);
                 case "false" -> Optional.of(false);
-                default -> wrongType();
+                default -> reportInvalidValue();
             };
         }
 
-        private Optional<Object> numberOf(String text) {
+        private Optional<Object> parseNumber(String text) {
             try {
                 return number(Double.parseDouble(text.strip()));
             } catch (NumberFormatException e) {
-                return wrongType();
+                return reportInvalidValue();
             }
         }
 
         private Optional<Object> number(double value) {
             boolean isWhole = value == Math.rint(value) && Math.abs(value) <= Integer.MAX_VALUE;
             if (value < key.min() || value > key.max() || Double.isNaN(value)) {
-                return wrongType();
+                return reportInvalidValue();
             }
             if (key.type() == KeyType.NUMBER) {
                 return Optional.of(value);
             }
-            return isWhole ? Optional.of((int) value) : wrongType();
+            return isWhole ? Optional.of((int) value) : reportInvalidValue();
         }
 
         private Optional<Object> word(String text) {
-            Optional<String> known =
-                    key.words().stream().filter(text::equalsIgnoreCase).findFirst();
-            if (known.isEmpty() && key.fallbackWord().isPresent()) {
+            Optional<String> matchingWord =
+                    key.allowedWords().stream().filter(text::equalsIgnoreCase).findFirst();
+            if (matchingWord.isEmpty() && key.fallbackWord().isPresent()) {
                 String fallback = key.fallbackWord().get();
                 findings.warning(
                         Optional.of(entry.location()),
                         key.name(),
                         entry.name() + " is " + displayValue() + ", which is unknown and is treated as \"" + fallback
-                                + "\"; expected " + key.expectation());
+                                + "\"; expected " + key.describeExpectedValue());
                 return Optional.of(fallback);
             }
-            return known.isPresent() ? known.map(word -> word) : wrongType();
+            return matchingWord.isPresent() ? matchingWord.map(word -> word) : reportInvalidValue();
         }
 
         private Optional<Object> hooks(JsonNode node) {
@@ -195,60 +196,61 @@ final class ValueReader {
             List<String> texts = new ArrayList<>();
             for (JsonNode element : node) {
                 if (!element.isTextual()) {
-                    return wrongType();
+                    return reportInvalidValue();
                 }
-                String written = element.textValue();
-                substituted(written)
-                        .filter(text -> isAcceptableElement(text, written))
+                String rawText = element.textValue();
+                substituteOrReport(rawText)
+                        .filter(text -> isAcceptableElement(text, rawText))
                         .ifPresent(texts::add);
             }
             return texts.size() == node.size() ? Optional.of(List.copyOf(texts)) : Optional.empty();
         }
 
-        private boolean isAcceptableElement(String text, String written) {
+        private boolean isAcceptableElement(String text, String rawText) {
             return switch (key.type()) {
-                case PATTERNS, HOST_PATTERNS -> isPattern(text, written);
-                case CLUSTER_FILTERS -> isClusterFilter(text, written);
+                case PATTERNS, HOST_PATTERNS -> isPattern(text, rawText);
+                case CLUSTER_FILTERS -> isClusterFilter(text, rawText);
                 case FLAG, INTEGER, NUMBER, TEXT, WORD, SECRET, PATTERN, TEXTS, COMMANDS, MAPPING, HOOK_SETS -> true;
             };
         }
 
-        private boolean isClusterFilter(String text, String written) {
+        private boolean isClusterFilter(String text, String rawText) {
             if (text.equals("*") || text.startsWith("alias=")) {
                 return true;
             }
-            return isPattern(text.startsWith("alias~=") ? text.substring("alias~=".length()) : text, written);
+            return isPattern(text.startsWith("alias~=") ? text.substring("alias~=".length()) : text, rawText);
         }
 
         private Optional<Object> mapping(JsonNode node) {
             Map<String, String> pairs = new LinkedHashMap<>();
             for (Map.Entry<String, JsonNode> pair : node.properties()) {
                 if (!pair.getValue().isTextual()) {
-                    return wrongType();
+                    return reportInvalidValue();
                 }
-                Optional<String> text = substituted(pair.getValue().textValue());
-                boolean usable = !key.name().equals("ClusterNameToAlias") || isPattern(pair.getKey(), pair.getKey());
-                text.filter(value -> usable).ifPresent(value -> pairs.put(pair.getKey(), value));
+                Optional<String> text = substituteOrReport(pair.getValue().textValue());
+                boolean isKeyValid =
+                        !key.name().equals("ClusterNameToAlias") || isPattern(pair.getKey(), pair.getKey());
+                text.filter(value -> isKeyValid).ifPresent(value -> pairs.put(pair.getKey(), value));
             }
             return pairs.size() == node.size() ? Optional.of(Collections.unmodifiableMap(pairs)) : Optional.empty();
         }
 
-        private boolean isPattern(String text, String written) {
+        private boolean isPattern(String text, String rawText) {
             try {
                 UserPattern.compileGo(text);
                 return true;
             } catch (PatternSyntaxException e) {
-                error("\"" + shortened(written) + "\" is not a regular expression: " + e.getDescription()
+                error("\"" + truncate(rawText) + "\" is not a regular expression: " + e.getDescription()
                         + (e.getIndex() >= 0 ? " near character " + (e.getIndex() + 1) : ""));
                 return false;
             }
         }
 
-        private Optional<Object> wrongType() {
+        private Optional<Object> reportInvalidValue() {
             findings.error(
                     Optional.of(entry.location()),
                     key.name(),
-                    entry.name() + " is " + displayValue() + "; expected " + key.expectation());
+                    entry.name() + " is " + displayValue() + "; expected " + key.describeExpectedValue());
             return Optional.empty();
         }
 
@@ -263,11 +265,11 @@ final class ValueReader {
         private String displayValue() {
             return key.isSecret()
                     ? "a value (not shown)"
-                    : shortened(entry.value().toString());
+                    : truncate(entry.value().toString());
         }
     }
 
-    private static String shortened(String text) {
+    private static String truncate(String text) {
         return text.length() <= MAX_EXCERPT_LENGTH ? text : text.substring(0, MAX_EXCERPT_LENGTH) + "…";
     }
 }

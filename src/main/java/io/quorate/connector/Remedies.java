@@ -43,7 +43,9 @@ public final class Remedies {
         }
         String remedy = switch (error.getErrorCode()) {
             case 1184 ->
-                message.contains("init_connect") ? "Correct init_connect, or grant the account the privileges to run it" : "";
+                message.contains("init_connect")
+                        ? "Correct init_connect, or grant the account the privileges to run it"
+                        : "";
             case 1203 -> "Raise max_user_connections, or the account's own MAX_USER_CONNECTIONS";
             case 1226 -> "Remove the limit with ALTER USER ... WITH " + resourceOption(message) + " 0";
             case 1461 -> "Raise max_prepared_stmt_count";

@@ -21,11 +21,11 @@ import java.util.Properties;
 public final class SessionSetup {
 
     /** The fallback for a binlog server or proxy that rejects the full set-up. */
-    public static final String MINIMAL = "SET SESSION autocommit = 1, completion_type = 0";
+    public static final String MINIMAL_SETUP_SQL = "SET SESSION autocommit = 1, completion_type = 0";
 
     private static final String UNLIMITED_SELECTS = "sql_select_limit = 18446744073709551615, sql_big_selects = 1";
 
-    private static final String COMMON = MINIMAL + ", " + UNLIMITED_SELECTS
+    private static final String COMMON_SETUP_SQL = MINIMAL_SETUP_SQL + ", " + UNLIMITED_SELECTS
             + ", sql_safe_updates = 0, sql_auto_is_null = 0, sql_quote_show_create = 1, unique_checks = 1"
             + ", foreign_key_checks = 1, lock_wait_timeout = 86400, net_read_timeout = 30, net_write_timeout = 60"
             + " /*!50708 , max_execution_time = 0 */ /*M!100101 , max_statement_time = 0 */"
@@ -33,7 +33,8 @@ public final class SessionSetup {
             + ", idle_write_transaction_timeout = 0 */";
 
     /** Uses REPEATABLE READ, because statement-based binary logging rejects writes at lower isolation levels. */
-    private static final String TRANSACTIONS = "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ";
+    private static final String SET_TRANSACTION_PREFIX =
+            "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ";
 
     /**
      * A strict mode, so that a value that does not fit is an error, and a table is never silently created with a
@@ -45,9 +46,9 @@ public final class SessionSetup {
      * The SQL modes that a session keeps if the server has them, because the DBA's configured queries may depend on
      * them. Quorate's own statements work with and without these modes.
      */
-    private static final List<String> KEPT_MODES = List.of("ANSI_QUOTES", "PIPES_AS_CONCAT", "IGNORE_SPACE");
+    private static final List<String> PRESERVED_SQL_MODES = List.of("ANSI_QUOTES", "PIPES_AS_CONCAT", "IGNORE_SPACE");
 
-    private static final Map<String, String> DRIVER = Map.of(
+    private static final Map<String, String> DRIVER_OPTIONS = Map.of(
             "characterEncoding", "UTF-8",
             // Without TLS, caching_sha2_password and sha256_password need the server's RSA key.
             "allowPublicKeyRetrieval", "true",
@@ -60,7 +61,7 @@ public final class SessionSetup {
     /** The driver options that every connection starts from. */
     public static Properties driverProperties() {
         Properties properties = new Properties();
-        properties.putAll(DRIVER);
+        properties.putAll(DRIVER_OPTIONS);
         return properties;
     }
 
@@ -82,18 +83,19 @@ public final class SessionSetup {
      * @param isReadOnly whether the server should refuse all writes of this session, including those of a stored
      *     function
      */
-    public static List<String> monitoredStatements(Connection connection, boolean isReadOnly) throws SQLException {
-        String inherited = connection
+    public static List<String> statementsForMonitoredServer(Connection connection, boolean isReadOnly)
+            throws SQLException {
+        String inheritedSqlMode = connection
                 .unwrap(JdbcConnection.class)
                 .getSession()
                 .getServerSession()
                 .getServerVariable("sql_mode");
-        List<String> modes = new ArrayList<>(KEPT_MODES);
-        modes.retainAll(List.of(String.valueOf(inherited).split(",")));
+        List<String> modes = new ArrayList<>(PRESERVED_SQL_MODES);
+        modes.retainAll(List.of(String.valueOf(inheritedSqlMode).split(",")));
         modes.add(SQL_MODE);
         return List.of(
-                COMMON + ", wait_timeout = 3600, sql_mode = '" + String.join(",", modes) + "'",
-                TRANSACTIONS + (isReadOnly ? "ONLY" : "WRITE"));
+                COMMON_SETUP_SQL + ", wait_timeout = 3600, sql_mode = '" + String.join(",", modes) + "'",
+                SET_TRANSACTION_PREFIX + (isReadOnly ? "ONLY" : "WRITE"));
     }
 
     /**
@@ -101,13 +103,14 @@ public final class SessionSetup {
      * isolation level later, use an SQL statement: the driver ignores {@link Connection#setTransactionIsolation} if the
      * requested level is the level that it saw at login.
      */
-    public static void forBackend(Connection connection, Duration rowLockTimeout) throws SQLException {
+    public static void setUpBackendConnection(Connection connection, Duration rowLockTimeout) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             // wait_timeout is one year. Connections that hold locks set their own timeout.
-            statement.execute(COMMON + ", wait_timeout = 31536000, time_zone = '+00:00', sql_mode = '" + SQL_MODE
+            statement.execute(COMMON_SETUP_SQL + ", wait_timeout = 31536000, time_zone = '+00:00', sql_mode = '"
+                    + SQL_MODE
                     + "', default_storage_engine = InnoDB, innodb_lock_wait_timeout = " + rowLockTimeout.toSeconds()
                     + " /*M!110402 , innodb_snapshot_isolation = 0 */");
-            statement.execute(TRANSACTIONS + "WRITE");
+            statement.execute(SET_TRANSACTION_PREFIX + "WRITE");
         }
     }
 }

@@ -14,12 +14,12 @@ import javax.net.ssl.SSLException;
 public final class TlsBackoff {
 
     private static final int IMMEDIATE_RETRIES = 3;
-    private static final double GROWTH = 1.25;
+    private static final double BACKOFF_FACTOR = 1.25;
 
     private final LongSupplier nanoTime;
-    private final Map<InstanceKey, Streak> streaks = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, FailureStreak> streaks = new ConcurrentHashMap<>();
 
-    private record Streak(int count, long lastAt, String reason) {}
+    private record FailureStreak(int count, long lastFailureNanos, String reason) {}
 
     public TlsBackoff(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -27,24 +27,26 @@ public final class TlsBackoff {
 
     /** Throws the last failure again if the next handshake is not due yet. */
     public void check(InstanceKey key) throws SSLException {
-        Streak streak = streaks.get(key);
+        FailureStreak streak = streaks.get(key);
         if (streak == null || streak.count() <= IMMEDIATE_RETRIES) {
             return;
         }
-        double pauseSeconds = Math.pow(GROWTH, streak.count() - IMMEDIATE_RETRIES);
-        if ((nanoTime.getAsLong() - streak.lastAt()) / 1e9 < pauseSeconds) {
+        double pauseSeconds = Math.pow(BACKOFF_FACTOR, streak.count() - IMMEDIATE_RETRIES);
+        if ((nanoTime.getAsLong() - streak.lastFailureNanos()) / 1e9 < pauseSeconds) {
             throw new SSLException(streak.reason() + " (attempts are " + Math.round(pauseSeconds)
                     + " s apart to stay below max_connect_errors; restart the node to retry now)");
         }
     }
 
-    public void failed(InstanceKey key, String reason) {
+    public void recordFailure(InstanceKey key, String reason) {
         streaks.compute(
-                key, (k, last) -> new Streak(last == null ? 1 : last.count() + 1, nanoTime.getAsLong(), reason));
+                key,
+                (k, previousStreak) -> new FailureStreak(
+                        previousStreak == null ? 1 : previousStreak.count() + 1, nanoTime.getAsLong(), reason));
     }
 
     /** Ends the backoff. A successful login also resets the server's own count of connection errors. */
-    public void succeeded(InstanceKey key) {
+    public void recordSuccess(InstanceKey key) {
         streaks.remove(key);
     }
 

@@ -22,12 +22,12 @@ import java.util.stream.IntStream;
 
 /** Three data centers with one MySQL server and one node each. The cluster's alias is {@code shop}. */
 public final class DataCenters implements AutoCloseable {
-    private static final int SIZE = 3;
+    private static final int DATA_CENTER_COUNT = 3;
 
     /** The writers continue for this long after the promotion, to reveal an old primary that was not fenced. */
     private static final Duration WRITE_AFTER_PROMOTION = Duration.ofSeconds(1);
 
-    private final DataCenterNetwork network = new DataCenterNetwork(SIZE);
+    private final DataCenterNetwork network = new DataCenterNetwork(DATA_CENTER_COUNT);
     private final DemoNodes nodes;
     private final List<SandboxServer> servers = new ArrayList<>();
 
@@ -38,7 +38,7 @@ public final class DataCenters implements AutoCloseable {
      * @param lastOldWrite when the isolated primary last acknowledged a row
      * @param firstNewWrite when the client sent the first row that the new primary acknowledged
      */
-    public record Isolation(Instant began, int successor, Duration lastOldWrite, Duration firstNewWrite) {
+    public record Isolation(Instant startedAt, int successor, Duration lastOldWrite, Duration firstNewWrite) {
         /**
          * The time between the old primary's last write and the new primary's first. Negative if both accepted writes
          * at the same time.
@@ -48,9 +48,9 @@ public final class DataCenters implements AutoCloseable {
         }
     }
 
-    /** @param java the command that runs a node: a JVM with its options and class path */
-    public DataCenters(List<String> java) {
-        this.nodes = new DemoNodes(java);
+    /** @param javaCommand the command that runs a node: a JVM with its options and class path */
+    public DataCenters(List<String> javaCommand) {
+        this.nodes = new DemoNodes(javaCommand);
     }
 
     /** Starts the servers, with the primary in data center 0, and the nodes. */
@@ -74,7 +74,9 @@ public final class DataCenters implements AutoCloseable {
                 "CREATE TABLE shop.orders (id CHAR(36) PRIMARY KEY)",
                 "CREATE USER app",
                 "GRANT INSERT ON shop.* TO app");
-        servers.stream().skip(1).forEach(replica -> replica.replication().follow(primary, ReplicationLink.standard()));
+        servers.stream()
+                .skip(1)
+                .forEach(replica -> replica.replication().replicateFrom(primary, ReplicationLink.standard()));
         nodes.start(DemoConfiguration.writeForDataCenters(folder, network.hosts(), primary.key(), settings));
         nodes.awaitLeader();
         awaitHealthy(0);
@@ -89,12 +91,12 @@ public final class DataCenters implements AutoCloseable {
     }
 
     /** Sends a GET for a path below {@code /api/} to one data center's node; empty unless the status is 200. */
-    public Optional<JsonNode> get(int center, String path) throws InterruptedException {
-        return nodes.nodes().get(center).get("api/" + path);
+    public Optional<JsonNode> get(int dataCenter, String path) throws InterruptedException {
+        return nodes.nodes().get(dataCenter).get("api/" + path);
     }
 
-    public void killNode(int center) {
-        nodes.nodes().get(center).kill();
+    public void killNode(int dataCenter) {
+        nodes.nodes().get(dataCenter).kill();
     }
 
     /** The end of each node's log. */
@@ -107,10 +109,10 @@ public final class DataCenters implements AutoCloseable {
     /** Waits until every node has quorum and sees this primary with both replicas. */
     public void awaitHealthy(int primary) throws InterruptedException {
         for (DemoNode node : nodes.nodes()) {
-            for (int center = 0; center < SIZE; center++) {
-                InstanceKey key = servers.get(center).key();
+            for (int dataCenter = 0; dataCenter < DATA_CENTER_COUNT; dataCenter++) {
+                InstanceKey key = servers.get(dataCenter).key();
                 String server = "shop/" + key.host() + "/" + key.port();
-                String check = center == primary ? "primary-check/" + server : "replica-check/" + server + "/10";
+                String check = dataCenter == primary ? "primary-check/" + server : "replica-check/" + server + "/10";
                 DemoNodes.await(
                         node.name() + " did not pass " + check,
                         () -> node.get("api/" + check)
@@ -127,36 +129,39 @@ public final class DataCenters implements AutoCloseable {
         List<DemoWriter> writers =
                 servers.stream().map(server -> new DemoWriter(server.key())).toList();
         try {
-            DemoNodes.await("the primary accepted no write", writers.get(primary)::firstAccepted);
-            Instant began = Instant.now();
+            DemoNodes.await("the primary accepted no write", writers.get(primary)::firstAcceptedWriteTime);
+            Instant startedAt = Instant.now();
             network.isolate(primary);
             int successor = DemoNodes.await(
                     "no replica was promoted",
-                    () -> IntStream.range(0, SIZE)
-                            .filter(center -> center != primary
-                                    && writers.get(center).firstAccepted().isPresent())
+                    () -> IntStream.range(0, DATA_CENTER_COUNT)
+                            .filter(dataCenter -> dataCenter != primary
+                                    && writers.get(dataCenter)
+                                            .firstAcceptedWriteTime()
+                                            .isPresent())
                             .boxed()
                             .findFirst());
             Thread.sleep(WRITE_AFTER_PROMOTION.toMillis());
             return new Isolation(
-                    began,
+                    startedAt,
                     successor,
-                    Duration.between(began, writers.get(primary).lastAcknowledged()),
+                    Duration.between(startedAt, writers.get(primary).lastAcknowledgedWriteTime()),
                     Duration.between(
-                            began, writers.get(successor).firstAccepted().orElseThrow()));
+                            startedAt,
+                            writers.get(successor).firstAcceptedWriteTime().orElseThrow()));
         } finally {
             writers.forEach(DemoWriter::close);
         }
     }
 
     /** Reconnects the isolated data center, and waits until the node in it lists the old primary as fenced. */
-    public void healAfterFailover(int old) throws InterruptedException {
+    public void healAfterFailover(int oldPrimary) throws InterruptedException {
         network.heal();
         DemoNodes.await(
                 "the old primary was not listed as fenced",
-                () -> get(old, "v2/fences")
+                () -> get(oldPrimary, "v2/fences")
                         .filter(fences -> fences.findValuesAsText("instance")
-                                .contains(servers.get(old).key().toString())));
+                                .contains(servers.get(oldPrimary).key().toString())));
     }
 
     /** Stops the nodes and the network. The sandbox stops the servers. */

@@ -18,11 +18,11 @@ import java.util.stream.StreamSupport;
  */
 public final class Demo {
 
-    private static final int NODES = 3;
-    private static final int REPLICAS = 3;
+    private static final int NODE_COUNT = 3;
+    private static final int REPLICA_COUNT = 3;
 
     private final Console console;
-    private final DemoNodes raftNodes = new DemoNodes(DemoNode.javaOfThisProcess());
+    private final DemoNodes raftNodes = new DemoNodes(DemoNode.currentJavaCommand());
 
     public Demo(PrintWriter out) {
         this.console = new Console(out);
@@ -46,13 +46,13 @@ public final class Demo {
     public void run(Path folder, int port, KillTargets targets) throws IOException, InterruptedException {
         try (Sandbox sandbox = Sandbox.open(console::println)) {
             ServerDistribution distribution = sandbox.firstAvailable(ServerDistribution.preferred());
-            console.println("Starting a primary and " + REPLICAS + " replicas of " + distribution + " …");
+            console.println("Starting a primary and " + REPLICA_COUNT + " replicas of " + distribution + " …");
             try (SandboxTopology servers =
-                    sandbox.topology(distribution).replicas(REPLICAS).start()) {
+                    sandbox.topology(distribution).replicas(REPLICA_COUNT).start()) {
                 InstanceKey seed = servers.replicas().get(0).key();
-                console.println("Starting " + NODES + " nodes …");
+                console.println("Starting " + NODE_COUNT + " nodes …");
                 try (DemoNodes nodes = raftNodes) {
-                    nodes.start(DemoConfiguration.write(folder, NODES, seed, port));
+                    nodes.start(DemoConfiguration.write(folder, NODE_COUNT, seed, port));
                     watch(servers, seed, targets);
                 }
             }
@@ -75,9 +75,9 @@ public final class Demo {
                     + (node == leader ? ", leader" : ""));
         }
         console.println("Discovery starts from one server: " + seed);
-        JsonNode found = DemoNodes.await("the topology was not discovered", this::foundByAll);
+        JsonNode cluster = DemoNodes.await("the topology was not discovered", this::topologyDiscoveredByAllNodes);
         console.println("Discovered topology:\n");
-        console.println(DemoTree.of(found));
+        console.println(DemoTree.of(cluster));
         if (targets.primary() || targets.leader()) {
             new DemoFailover(console, raftNodes, servers).run(targets);
             return;
@@ -94,25 +94,26 @@ public final class Demo {
      * The topology, once every live node has discovered it. All nodes must know it, because any of them may have to run
      * the failover.
      */
-    private Optional<JsonNode> foundByAll() throws InterruptedException {
-        Optional<JsonNode> found = Optional.empty();
+    private Optional<JsonNode> topologyDiscoveredByAllNodes() throws InterruptedException {
+        Optional<JsonNode> cluster = Optional.empty();
         for (DemoNode node : raftNodes.nodes()) {
             if (node.isAlive()) {
-                found = healthy(node.get("api/v2/fleet"));
-                if (found.isEmpty()) {
-                    return found;
+                cluster = findHealthyCluster(node.get("api/v2/fleet"));
+                if (cluster.isEmpty()) {
+                    return cluster;
                 }
             }
         }
-        return found;
+        return cluster;
     }
 
     /** The cluster, once all its members are discovered and every replica is replicating. */
-    private static Optional<JsonNode> healthy(Optional<JsonNode> fleet) {
+    private static Optional<JsonNode> findHealthyCluster(Optional<JsonNode> fleet) {
         return fleet.stream()
-                .flatMap(all -> StreamSupport.stream(all.path("clusters").spliterator(), false))
-                .filter(cluster -> cluster.path("members").size() == REPLICAS + 1)
-                .filter(cluster -> DemoTree.replicating(cluster) == REPLICAS)
+                .flatMap(fleetJson ->
+                        StreamSupport.stream(fleetJson.path("clusters").spliterator(), false))
+                .filter(cluster -> cluster.path("members").size() == REPLICA_COUNT + 1)
+                .filter(cluster -> DemoTree.countReplicating(cluster) == REPLICA_COUNT)
                 .findFirst();
     }
 }

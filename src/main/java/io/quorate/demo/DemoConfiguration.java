@@ -28,26 +28,27 @@ final class DemoConfiguration {
      *
      * @param file the node's configuration file
      */
-    record NodeSpec(SandboxHost host, int http, int raft, Path file) {}
+    record NodeSpec(SandboxHost host, int httpPort, int raftPort, Path file) {}
 
     /**
      * Writes one file for each node.
      *
      * @param port the first node's HTTP port; 0 for the default port or, if that is in use, any free port
      */
-    static List<NodeSpec> write(Path folder, int nodes, InstanceKey seed, int port) throws IOException {
-        List<Integer> free = Stream.generate(FreePort::take).limit(2L * nodes).toList();
-        List<Integer> http = new ArrayList<>(free.subList(0, nodes));
-        List<Integer> raft = free.subList(nodes, 2 * nodes);
-        http.set(0, port != 0 ? port : isFree(DEFAULT_PORT) ? DEFAULT_PORT : http.get(0));
+    static List<NodeSpec> write(Path folder, int nodeCount, InstanceKey seed, int port) throws IOException {
+        List<Integer> freePorts =
+                Stream.generate(FreePort::allocate).limit(2L * nodeCount).toList();
+        List<Integer> httpPorts = new ArrayList<>(freePorts.subList(0, nodeCount));
+        List<Integer> raftPorts = freePorts.subList(nodeCount, 2 * nodeCount);
+        httpPorts.set(0, port != 0 ? port : isFree(DEFAULT_PORT) ? DEFAULT_PORT : httpPorts.get(0));
         List<NodeSpec> specs = new ArrayList<>();
-        for (int i = 0; i < nodes; i++) {
+        for (int i = 0; i < nodeCount; i++) {
             Path nodeFolder = Files.createDirectories(folder.resolve("node" + (i + 1)));
             Path file = nodeFolder.resolve("quorate.conf.json");
-            Map<String, Object> values = values(nodeFolder, http.get(i), raft.get(i), raft, seed);
+            Map<String, Object> values = values(nodeFolder, httpPorts.get(i), raftPorts.get(i), raftPorts, seed);
             Files.writeString(
                     file, new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(values));
-            specs.add(new NodeSpec(SandboxHost.LOOPBACK, http.get(i), raft.get(i), file));
+            specs.add(new NodeSpec(SandboxHost.LOOPBACK, httpPorts.get(i), raftPorts.get(i), file));
         }
         return specs;
     }
@@ -58,18 +59,18 @@ final class DemoConfiguration {
      */
     static List<NodeSpec> writeForDataCenters(
             Path folder, List<SandboxHost> hosts, InstanceKey seed, Map<String, ?> settings) throws IOException {
-        int raft = 10_008;
+        int raftPort = 10_008;
         List<NodeSpec> specs = new ArrayList<>();
         for (SandboxHost host : hosts) {
             String dataCenter = "dc" + (specs.size() + 1);
             Path nodeFolder = Files.createDirectories(folder.resolve(dataCenter));
-            Map<String, Object> values = values(nodeFolder, DEFAULT_PORT, raft, List.of(), seed);
+            Map<String, Object> values = values(nodeFolder, DEFAULT_PORT, raftPort, List.of(), seed);
             values.remove("MySQLTopologyBindAddress");
             values.put("ListenAddress", host.address() + ":" + DEFAULT_PORT);
-            values.put("RaftBind", host.address() + ":" + raft);
+            values.put("RaftBind", host.address() + ":" + raftPort);
             values.put(
                     "RaftNodes",
-                    hosts.stream().map(peer -> peer.address() + ":" + raft).toList());
+                    hosts.stream().map(peer -> peer.address() + ":" + raftPort).toList());
             values.put("DataCenter", dataCenter);
             values.put("DetectDataCenterQuery", "SELECT CONCAT('dc', @@server_id)");
             values.put("DetectClusterAliasQuery", "SELECT 'shop'");
@@ -77,16 +78,17 @@ final class DemoConfiguration {
             values.putAll(settings);
             Path file = nodeFolder.resolve("quorate.conf.json");
             new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), values);
-            specs.add(new NodeSpec(host, DEFAULT_PORT, raft, file));
+            specs.add(new NodeSpec(host, DEFAULT_PORT, raftPort, file));
         }
         return specs;
     }
 
-    private static Map<String, Object> values(Path folder, int http, int raft, List<Integer> all, InstanceKey seed) {
+    private static Map<String, Object> values(
+            Path folder, int httpPort, int raftPort, List<Integer> allRaftPorts, InstanceKey seed) {
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("BackendDB", "sqlite");
         values.put("SQLite3DataFile", folder.resolve("quorate.db").toString());
-        values.put("ListenAddress", "127.0.0.1:" + http);
+        values.put("ListenAddress", "127.0.0.1:" + httpPort);
         values.put("MySQLTopologyUser", "quorate");
         values.put("MySQLTopologyPassword", "quorate");
         values.put("MySQLTopologyBindAddress", ClientAddress.forNodes());
@@ -96,15 +98,17 @@ final class DemoConfiguration {
         values.put("FailureAgreement", "quorum");
         values.put("RaftEnabled", true);
         values.put("RaftDataDir", folder.resolve("raft").toString());
-        values.put("RaftBind", "127.0.0.1:" + raft);
-        values.put("RaftNodes", all.stream().map(port -> "127.0.0.1:" + port).toList());
+        values.put("RaftBind", "127.0.0.1:" + raftPort);
+        values.put(
+                "RaftNodes",
+                allRaftPorts.stream().map(port -> "127.0.0.1:" + port).toList());
         return values;
     }
 
     private static boolean isFree(int port) {
-        try (ServerSocket usual = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return usual.isBound();
-        } catch (IOException taken) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException portInUse) {
             return false;
         }
     }

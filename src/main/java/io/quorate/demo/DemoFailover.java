@@ -36,8 +36,8 @@ final class DemoFailover {
                 "INSERT INTO shop.orders VALUES (1)");
         servers.awaitCaughtUp(TIMEOUT);
         DemoNode leader = nodes.awaitLeader();
-        Instant killed = clock.instant();
-        DemoTimeline timeline = new DemoTimeline(console, killed);
+        Instant killedAt = clock.instant();
+        DemoTimeline timeline = new DemoTimeline(console, killedAt);
         if (targets.primary()) {
             console.println("Killing the primary " + primary.key() + " with SIGKILL (process " + primary.pid() + ")");
             primary.kill();
@@ -46,9 +46,10 @@ final class DemoFailover {
             console.println(
                     "Killing the Raft leader, " + leader.name() + ", with SIGKILL (process " + leader.pid() + ")");
             leader.kill();
-            DemoNode next = nodes.awaitLeader();
+            DemoNode newLeader = nodes.awaitLeader();
             console.printTimed(
-                    timeline.millis(clock.instant()), next.name() + " (" + next.id() + ") is the new Raft leader");
+                    timeline.elapsedMillis(clock.instant()),
+                    newLeader.name() + " (" + newLeader.id() + ") is the new Raft leader");
         }
         if (targets.primary()) {
             verify(awaitRecovery(timeline), timeline);
@@ -61,17 +62,18 @@ final class DemoFailover {
             Optional<JsonNode> fleet = nodes.fleet();
             fleet.ifPresent(timeline::print);
             List<JsonNode> recoveries = fleet.stream()
-                    .flatMap(f -> StreamSupport.stream(f.path("recoveries").spliterator(), false))
+                    .flatMap(fleetJson ->
+                            StreamSupport.stream(fleetJson.path("recoveries").spliterator(), false))
                     .toList();
-            boolean isOver =
-                    recoveries.stream().noneMatch(r -> r.path("endedAt").isNull());
-            List<JsonNode> succeeded = recoveries.stream()
-                    .filter(r -> r.path("isSuccessful").asBoolean())
+            boolean haveAllEnded = recoveries.stream()
+                    .noneMatch(recovery -> recovery.path("endedAt").isNull());
+            List<JsonNode> successfulRecoveries = recoveries.stream()
+                    .filter(recovery -> recovery.path("isSuccessful").asBoolean())
                     .toList();
-            if (succeeded.size() > 1) {
-                throw new DemoFailed("the primary was replaced " + succeeded.size() + " times");
+            if (successfulRecoveries.size() > 1) {
+                throw new DemoFailed("the primary was replaced " + successfulRecoveries.size() + " times");
             }
-            return isOver ? succeeded.stream().findFirst() : Optional.empty();
+            return haveAllEnded ? successfulRecoveries.stream().findFirst() : Optional.empty();
         });
     }
 
@@ -82,7 +84,8 @@ final class DemoFailover {
                 .findFirst()
                 .orElseThrow(() -> new DemoFailed(successor + " was promoted, but is not a demo server"));
         promoted.execute("INSERT INTO shop.orders VALUES (2)");
-        console.printTimed(timeline.millis(clock.instant()), "INSERT on the new primary " + successor + " succeeded");
+        console.printTimed(
+                timeline.elapsedMillis(clock.instant()), "INSERT on the new primary " + successor + " succeeded");
         for (SandboxServer replica : servers.replicas()) {
             if (replica != promoted) {
                 SandboxTopology.awaitCaughtUp(replica, promoted, TIMEOUT);
@@ -90,25 +93,27 @@ final class DemoFailover {
                 if (!rows.equals(Optional.of("2"))) {
                     throw new DemoFailed(replica.key() + " is not replicating: it has " + rows + " rows, not 2");
                 }
-                console.printTimed(timeline.millis(clock.instant()), "the replica " + replica.key() + " has both rows");
+                console.printTimed(
+                        timeline.elapsedMillis(clock.instant()), "the replica " + replica.key() + " has both rows");
             }
         }
-        long writable = servers.servers().stream()
+        long writableCount = servers.servers().stream()
                 .filter(server -> !server.key().equals(servers.primary().key()))
                 .filter(server -> server.queryOne("SELECT @@read_only").equals(Optional.of("0")))
                 .count();
-        if (writable != 1) {
-            throw new DemoFailed(writable + " servers are writable; expected one");
+        if (writableCount != 1) {
+            throw new DemoFailed(writableCount + " servers are writable; expected one");
         }
         console.println("Exactly one recovery ran, on " + recovery.path("node").asText() + "; one server is writable.");
-        int followers = servers.replicas().size() - 1;
-        JsonNode recovered = DemoNodes.await(
+        int replicaCount = servers.replicas().size() - 1;
+        JsonNode recoveredCluster = DemoNodes.await(
                 "the recovered topology was not discovered",
                 () -> nodes.fleet().stream()
-                        .flatMap(f -> StreamSupport.stream(f.path("clusters").spliterator(), false))
-                        .filter(cluster -> DemoTree.hasTopology(cluster, successor, followers))
+                        .flatMap(fleetJson ->
+                                StreamSupport.stream(fleetJson.path("clusters").spliterator(), false))
+                        .filter(cluster -> DemoTree.hasTopology(cluster, successor, replicaCount))
                         .findFirst());
         console.println("\nThe topology now:\n");
-        console.println(DemoTree.of(recovered));
+        console.println(DemoTree.of(recoveredCluster));
     }
 }

@@ -44,35 +44,35 @@ final class DemoNode implements AutoCloseable {
     }
 
     /** The command line of this JVM, with its options and class path, for starting another Quorate process. */
-    static List<String> javaOfThisProcess() {
-        List<String> java = new ArrayList<>();
-        java.add(ProcessHandle.current().info().command().orElse("java"));
+    static List<String> currentJavaCommand() {
+        List<String> javaCommand = new ArrayList<>();
+        javaCommand.add(ProcessHandle.current().info().command().orElse("java"));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> !option.startsWith("-Xmx") && !option.startsWith("-agentlib"))
-                .forEach(java::add);
-        java.addAll(List.of("-cp", System.getProperty("java.class.path")));
-        return java;
+                .forEach(javaCommand::add);
+        javaCommand.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        return javaCommand;
     }
 
-    /** @param java the beginning of the command line, class path included */
-    static DemoNode start(List<String> java, String name, DemoConfiguration.NodeSpec spec) throws IOException {
-        List<String> command = new ArrayList<>(java);
+    /** @param javaCommand the beginning of the command line, class path included */
+    static DemoNode start(List<String> javaCommand, String name, DemoConfiguration.NodeSpec spec) throws IOException {
+        List<String> command = new ArrayList<>(javaCommand);
         // Temporary files that a killed node leaves behind are then deleted with the demo's folder.
         command.add("-Djava.io.tmpdir=" + spec.file().resolveSibling("tmp"));
         Files.createDirectories(spec.file().resolveSibling("tmp"));
         command.addAll(List.of(HEAP, "io.quorate.app.Main", "server", "--config"));
         command.add(spec.file().toString());
-        File log = log(spec).toFile();
+        File logFile = logFile(spec).toFile();
         return new DemoNode(
                 name,
                 spec,
                 new ProcessBuilder(spec.host().command(command))
                         .redirectErrorStream(true)
-                        .redirectOutput(log)
+                        .redirectOutput(logFile)
                         .start());
     }
 
-    private static Path log(DemoConfiguration.NodeSpec spec) {
+    private static Path logFile(DemoConfiguration.NodeSpec spec) {
         return spec.file().resolveSibling("log");
     }
 
@@ -86,11 +86,11 @@ final class DemoNode implements AutoCloseable {
 
     /** The node's ID, which is its Raft address. */
     String id() {
-        return spec.host().address() + ":" + spec.raft();
+        return spec.host().address() + ":" + spec.raftPort();
     }
 
     String baseUrl() {
-        return "http://" + spec.host().address() + ":" + spec.http() + "/";
+        return "http://" + spec.host().address() + ":" + spec.httpPort() + "/";
     }
 
     boolean isAlive() {
@@ -98,13 +98,13 @@ final class DemoNode implements AutoCloseable {
     }
 
     /** The file that receives the node's output. */
-    Path log() {
-        return log(spec);
+    Path logFile() {
+        return logFile(spec);
     }
 
     String logTail() {
         try {
-            List<String> lines = Files.readAllLines(log());
+            List<String> lines = Files.readAllLines(logFile());
             return lines.isEmpty()
                     ? "(the log is empty)"
                     : String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()));

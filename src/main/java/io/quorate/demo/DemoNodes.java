@@ -15,13 +15,13 @@ final class DemoNodes implements AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private final List<String> java;
+    private final List<String> javaCommand;
     private final List<DemoNode> nodes = new ArrayList<>();
     private boolean isClosing;
 
-    /** @param java the command that runs a node: a JVM with its options and class path */
-    DemoNodes(List<String> java) {
-        this.java = List.copyOf(java);
+    /** @param javaCommand the command that runs a node: a JVM with its options and class path */
+    DemoNodes(List<String> javaCommand) {
+        this.javaCommand = List.copyOf(javaCommand);
     }
 
     /** Synchronized with {@link #close}, so that no node starts afterwards. */
@@ -30,7 +30,7 @@ final class DemoNodes implements AutoCloseable {
             if (isClosing) {
                 throw new DemoFailed("the demo was stopped before its nodes started");
             }
-            nodes.add(DemoNode.start(java, "node " + (nodes.size() + 1), spec));
+            nodes.add(DemoNode.start(javaCommand, "node " + (nodes.size() + 1), spec));
         }
     }
 
@@ -72,7 +72,7 @@ final class DemoNodes implements AutoCloseable {
     }
 
     /** Polls until the condition returns a value, and throws {@link DemoFailed} on timeout. */
-    static <T> T await(String failure, Condition<T> condition) throws InterruptedException {
+    static <T> T await(String failureMessage, Condition<T> condition) throws InterruptedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() < deadline) {
             Optional<T> result = condition.poll();
@@ -81,7 +81,7 @@ final class DemoNodes implements AutoCloseable {
             }
             pause();
         }
-        throw new DemoFailed(failure + " within " + TIMEOUT.toSeconds() + " s");
+        throw new DemoFailed(failureMessage + " within " + TIMEOUT.toSeconds() + " s");
     }
 
     /** Nodes and servers are separate processes, so they can only be polled. */
@@ -103,12 +103,12 @@ final class DemoNodes implements AutoCloseable {
 
     @Override
     public void close() {
-        List<DemoNode> all;
+        List<DemoNode> startedNodes;
         synchronized (this) {
             isClosing = true;
-            all = List.copyOf(nodes);
+            startedNodes = List.copyOf(nodes);
         }
         // Stop the nodes in parallel, because none of them has to take over from another.
-        all.parallelStream().forEach(DemoNode::close);
+        startedNodes.parallelStream().forEach(DemoNode::close);
     }
 }

@@ -13,23 +13,24 @@ import java.util.Set;
 final class DemoTimeline {
 
     private final Console console;
-    private final Instant since;
+    private final Instant startTime;
     private final Set<Long> printedSteps = new HashSet<>();
     private final Set<String> printedRecoveries = new HashSet<>();
 
-    DemoTimeline(Console console, Instant since) {
+    DemoTimeline(Console console, Instant startTime) {
         this.console = console;
-        this.since = since;
+        this.startTime = startTime;
     }
 
     void print(JsonNode fleet) {
         List<JsonNode> recoveries = new ArrayList<>();
         fleet.path("recoveries").forEach(recoveries::add);
-        recoveries.sort(Comparator.comparingLong(r -> r.path("id").asLong()));
+        recoveries.sort(
+                Comparator.comparingLong(recoveryJson -> recoveryJson.path("id").asLong()));
         for (JsonNode recovery : recoveries) {
             if (printedRecoveries.add(recovery.path("uid").asText())) {
                 console.printTimed(
-                        millis(recovery.path("startedAt").asText()),
+                        elapsedMillis(recovery.path("startedAt").asText()),
                         recovery.path("analysis").asText() + " of "
                                 + recovery.path("failed").asText() + ": recovery registered by "
                                 + recovery.path("node").asText());
@@ -37,18 +38,18 @@ final class DemoTimeline {
             for (JsonNode step : recovery.path("steps")) {
                 if (printedSteps.add(step.path("id").asLong())) {
                     console.printTimed(
-                            millis(step.path("at").asText()),
+                            elapsedMillis(step.path("at").asText()),
                             step.path("message").asText());
                 }
             }
         }
     }
 
-    long millis(String at) {
-        return Duration.between(since, Instant.parse(at)).toMillis();
+    long elapsedMillis(String timestamp) {
+        return Duration.between(startTime, Instant.parse(timestamp)).toMillis();
     }
 
-    long millis(Instant at) {
-        return Duration.between(since, at).toMillis();
+    long elapsedMillis(Instant timestamp) {
+        return Duration.between(startTime, timestamp).toMillis();
     }
 }

@@ -25,16 +25,16 @@ final class DemoTree {
                 .append(depth == 0 ? "" : "+ ")
                 .append(key)
                 .append(' ');
-        text.append(condition(member)).append('\n');
-        for (JsonNode other : cluster.path("members")) {
-            if (other.path("depth").asInt() == depth + 1
-                    && other.path("source").asText().equals(key)) {
-                append(text, cluster, other);
+        text.append(statusLabel(member)).append('\n');
+        for (JsonNode possibleReplica : cluster.path("members")) {
+            if (possibleReplica.path("depth").asInt() == depth + 1
+                    && possibleReplica.path("source").asText().equals(key)) {
+                append(text, cluster, possibleReplica);
             }
         }
     }
 
-    private static String condition(JsonNode member) {
+    private static String statusLabel(JsonNode member) {
         if (!member.path("isReachable").asBoolean()) {
             return "down";
         }
@@ -42,7 +42,7 @@ final class DemoTree {
     }
 
     /** The number of reachable members whose I/O thread is running. */
-    static long replicating(JsonNode cluster) {
+    static long countReplicating(JsonNode cluster) {
         return StreamSupport.stream(cluster.path("members").spliterator(), false)
                 .filter(member -> member.path("isReachable").asBoolean())
                 .filter(member -> member.path("channel").path("io").asText().equals("running"))
@@ -51,6 +51,6 @@ final class DemoTree {
 
     /** Whether the cluster has this primary and this number of replicating replicas. */
     static boolean hasTopology(JsonNode cluster, String primary, int replicas) {
-        return cluster.path("name").asText().equals(primary) && replicating(cluster) == replicas;
+        return cluster.path("name").asText().equals(primary) && countReplicating(cluster) == replicas;
     }
 }

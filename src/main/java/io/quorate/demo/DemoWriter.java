@@ -12,14 +12,14 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A client that keeps inserting rows into one server, whatever its role, and records when the server accepted them. */
 final class DemoWriter implements AutoCloseable {
-    private static final int READ_ONLY = 1290;
+    private static final int ER_OPTION_PREVENTS_STATEMENT = 1290;
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     private final InstanceKey server;
     private final Thread thread = new Thread(this::run, "demo-writer");
     private volatile boolean isClosed;
-    private volatile Optional<Instant> firstAccepted = Optional.empty();
-    private volatile Instant lastAcknowledged = Instant.MIN;
+    private volatile Optional<Instant> firstAcceptedWriteTime = Optional.empty();
+    private volatile Instant lastAcknowledgedWriteTime = Instant.MIN;
 
     DemoWriter(InstanceKey server) {
         this.server = server;
@@ -28,12 +28,12 @@ final class DemoWriter implements AutoCloseable {
     }
 
     /** When the first acknowledged row was sent. */
-    Optional<Instant> firstAccepted() {
-        return firstAccepted;
+    Optional<Instant> firstAcceptedWriteTime() {
+        return firstAcceptedWriteTime;
     }
 
-    Instant lastAcknowledged() {
-        return lastAcknowledged;
+    Instant lastAcknowledgedWriteTime() {
+        return lastAcknowledgedWriteTime;
     }
 
     private void run() {
@@ -53,15 +53,15 @@ final class DemoWriter implements AutoCloseable {
     }
 
     private void insert(Statement statement) throws SQLException {
-        Instant sent = Instant.now();
+        Instant sentAt = Instant.now();
         try {
             statement.execute("INSERT INTO orders VALUES (UUID())");
-            lastAcknowledged = Instant.now();
-            if (firstAccepted.isEmpty()) {
-                firstAccepted = Optional.of(sent);
+            lastAcknowledgedWriteTime = Instant.now();
+            if (firstAcceptedWriteTime.isEmpty()) {
+                firstAcceptedWriteTime = Optional.of(sentAt);
             }
         } catch (SQLException e) {
-            if (e.getErrorCode() != READ_ONLY) {
+            if (e.getErrorCode() != ER_OPTION_PREVENTS_STATEMENT) {
                 throw e;
             }
         }

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** {@code demo --isolate-dc}. It runs in a user and network namespace of its own, and so needs no root. */
 final class IsolationDemo {
-    private static final String INSIDE = "quorate.demo.inside";
+    private static final String IN_NAMESPACE_PROPERTY = "quorate.demo.inside";
 
     private final Console console;
 
@@ -26,14 +26,14 @@ final class IsolationDemo {
         try (Sandbox sandbox = Sandbox.open(console::println)) {
             // Unpacking a server may need the real network, so it happens before entering the namespace.
             ServerDistribution distribution = sandbox.firstAvailable(ServerDistribution.preferred());
-            if (!Boolean.getBoolean(INSIDE)) {
+            if (!Boolean.getBoolean(IN_NAMESPACE_PROPERTY)) {
                 return runInNamespace();
             }
-            try (DataCenters centers = new DataCenters(DemoNode.javaOfThisProcess())) {
-                TemporaryFolder folder = TemporaryFolder.create("quorate-demo", centers::close);
+            try (DataCenters dataCenters = new DataCenters(DemoNode.currentJavaCommand())) {
+                TemporaryFolder folder = TemporaryFolder.create("quorate-demo", dataCenters::close);
                 console.println("Starting three data centers, each with a node, " + distribution + " and a writer …");
-                centers.start(sandbox, distribution, folder.path(), Map.of());
-                show(centers);
+                dataCenters.start(sandbox, distribution, folder.path(), Map.of());
+                demonstrateIsolation(dataCenters);
                 return 0;
             }
         }
@@ -44,42 +44,45 @@ final class IsolationDemo {
         if (!System.getProperty("user.name").equals("root")) {
             command.add("--map-root-user");
         }
-        DataCenterNetwork.whyUnavailable(command).ifPresent(why -> {
-            throw new DemoFailed("--isolate-dc cannot create network namespaces (" + why
+        DataCenterNetwork.unavailabilityReason(command).ifPresent(reason -> {
+            throw new DemoFailed("--isolate-dc cannot create network namespaces (" + reason
                     + "). Install util-linux and iproute2, and allow user namespaces or run as root");
         });
         command.addAll(List.of("sh", "-ec", "PATH=$PATH:/usr/sbin:/sbin; ip link set lo up; exec \"$@\"", "sh"));
-        command.addAll(DemoNode.javaOfThisProcess());
+        command.addAll(DemoNode.currentJavaCommand());
         command.addAll(List.of(
-                "-D" + INSIDE + "=true",
+                "-D" + IN_NAMESPACE_PROPERTY + "=true",
                 "-Duser.name=root",
                 "-Duser.home=" + System.getProperty("user.home"),
                 "io.quorate.app.Main",
                 "demo",
                 "--isolate-dc"));
-        Process inside = new ProcessBuilder(command).inheritIO().start();
+        Process childProcess = new ProcessBuilder(command).inheritIO().start();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            inside.destroy();
-            inside.onExit().join();
+            childProcess.destroy();
+            childProcess.onExit().join();
         }));
-        return inside.waitFor();
+        return childProcess.waitFor();
     }
 
-    private void show(DataCenters centers) throws InterruptedException {
-        SandboxServer old = centers.servers().get(0);
-        console.println("Isolating dc1, which contains the primary " + old.key() + "; its writer stays connected …");
-        DataCenters.Isolation isolation = centers.isolate(0);
+    private void demonstrateIsolation(DataCenters dataCenters) throws InterruptedException {
+        SandboxServer oldPrimary = dataCenters.servers().get(0);
+        console.println(
+                "Isolating dc1, which contains the primary " + oldPrimary.key() + "; its writer stays connected …");
+        DataCenters.Isolation isolation = dataCenters.isolate(0);
         console.printTimed(isolation.lastOldWrite().toMillis(), "last write acknowledged in dc1");
-        centers.get(isolation.successor(), "v2/fleet").ifPresent(new DemoTimeline(console, isolation.began())::print);
+        dataCenters
+                .get(isolation.successor(), "v2/fleet")
+                .ifPresent(new DemoTimeline(console, isolation.startedAt())::print);
         console.printTimed(
                 isolation.firstNewWrite().toMillis(), "first write accepted in dc" + (isolation.successor() + 1));
         if (isolation.gap().isNegative()) {
-            throw new DemoFailed("both sides acknowledged writes\n" + centers.logs());
+            throw new DemoFailed("both sides acknowledged writes\n" + dataCenters.logs());
         }
         console.println("The node in dc1 set the primary read-only "
                 + isolation.gap().toMillis() + " ms before its successor accepted a write.");
-        centers.healAfterFailover(0);
-        console.println("The network is reconnected, and " + old.key() + " stays fenced.");
+        dataCenters.healAfterFailover(0);
+        console.println("The network is reconnected, and " + oldPrimary.key() + " stays fenced.");
         console.println(
                 "Replication is asynchronous here: rows written after the isolation but before fencing exist only in dc1.");
     }

@@ -40,14 +40,14 @@ public final class ClusterIdentifier {
     private final InstantSource clock;
     private final ClusterMatcher matcher;
     private final Set<String> reportedConflicts = new HashSet<>();
-    private CompletableFuture<?> proposed = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> pendingProposals = CompletableFuture.completedFuture(null);
 
     private ClusterIdentifier(ReplicatedLog log, ReadModel readModel, Tasks tasks) {
         this.log = log;
         this.readModel = readModel;
         this.clock = tasks;
         this.matcher =
-                new ClusterMatcher(() -> ClusterRegistry.id(tasks.random().nextLong()));
+                new ClusterMatcher(() -> ClusterRegistry.formatId(tasks.random().nextLong()));
     }
 
     public static void start(Scheduler scheduler, ReplicatedLog log, ReadModel readModel, Tasks tasks) {
@@ -56,24 +56,25 @@ public final class ClusterIdentifier {
     }
 
     private synchronized void identifyClusters() {
-        if (!log.leadership().isLeader() || !proposed.isDone()) {
+        if (!log.leadership().isLeader() || !pendingProposals.isDone()) {
             return;
         }
         ReplicatedState state = log.state();
-        Set<InstanceKey> failingOver = state.recoveries().recoveries().stream()
-                .filter(r -> r.isRunning() && r.kind().replacesPrimary())
-                .map(r -> r.failure().key())
+        Set<InstanceKey> failingOverPrimaries = state.recoveries().recoveries().stream()
+                .filter(recovery -> recovery.isRunning() && recovery.kind().replacesPrimary())
+                .map(recovery -> recovery.failure().key())
                 .collect(Collectors.toSet());
         List<ClusterView> clusters = List.copyOf(readModel.view().clusters());
-        ServerStatuses statuses = state.recoveries().servers();
+        ServerStatuses statuses = state.recoveries().serverStatuses();
         List<Change> changes = new ArrayList<>(matcher.changes(
                 clusters.stream().map(cluster -> observe(cluster, statuses)).toList(),
                 state.clusters(),
                 state.fleet().known(),
-                failingOver,
+                failingOverPrimaries,
                 clock.instant()));
-        changes.addAll(endedDowntimes(clusters, statuses));
-        proposed = CompletableFuture.allOf(changes.stream().map(this::propose).toArray(CompletableFuture[]::new));
+        changes.addAll(endDowntimeChanges(clusters, statuses));
+        pendingProposals =
+                CompletableFuture.allOf(changes.stream().map(this::propose).toArray(CompletableFuture[]::new));
         clusters.forEach(this::reportConflict);
     }
 
@@ -81,7 +82,7 @@ public final class ClusterIdentifier {
      * Returns the changes that end a downtime set by a recovery, for each server that has since become the recorded,
      * writable primary. The downtime would block an automatic failover of that primary.
      */
-    private List<Change> endedDowntimes(List<ClusterView> clusters, ServerStatuses statuses) {
+    private List<Change> endDowntimeChanges(List<ClusterView> clusters, ServerStatuses statuses) {
         return clusters.stream()
                 .filter(cluster -> cluster.id().isPresent()
                         && primaryState(cluster, statuses) == ClusterMatcher.PrimaryState.WRITABLE)
@@ -96,8 +97,8 @@ public final class ClusterIdentifier {
     }
 
     private CompletableFuture<Void> propose(Change change) {
-        if (change instanceof ClusterChange.Follow follow) {
-            LOG.info("The cluster {} has a new primary and is now named {}", follow.from(), follow.to());
+        if (change instanceof ClusterChange.RenameCluster primaryChange) {
+            LOG.info("The cluster {} has a new primary and is now named {}", primaryChange.from(), primaryChange.to());
         }
         return log.propose(change)
                 .handle((outcome, failure) -> {
@@ -111,40 +112,41 @@ public final class ClusterIdentifier {
 
     /** Logs each conflict once for as long as it lasts. */
     private void reportConflict(ClusterView cluster) {
-        Optional<String> conflict = cluster.aliasConflict().map(d -> d.describe(cluster.name()));
+        Optional<String> conflict =
+                cluster.aliasConflict().map(aliasConflict -> aliasConflict.describe(cluster.name()));
         if (conflict.isEmpty()) {
-            reportedConflicts.removeIf(reported -> reported.startsWith(cluster.name() + " "));
+            reportedConflicts.removeIf(reportedConflict -> reportedConflict.startsWith(cluster.name() + " "));
         } else if (reportedConflicts.add(conflict.get())) {
             LOG.warn(conflict.get());
         }
     }
 
-    private static ClusterMatcher.Observed observe(ClusterView cluster, ServerStatuses statuses) {
+    private static ClusterMatcher.ObservedTopology observe(ClusterView cluster, ServerStatuses statuses) {
         Set<InstanceKey> members = new HashSet<>();
-        Set<InstanceKey> reachable = new HashSet<>();
-        Set<InstanceKey> shared = new HashSet<>();
+        Set<InstanceKey> reachableMembers = new HashSet<>();
+        Set<InstanceKey> multiSourceReplicas = new HashSet<>();
         for (Member member : cluster.topology().members()) {
             members.add(member.key());
             if (member.observation().multiSource().isPresent()) {
-                shared.add(member.key());
+                multiSourceReplicas.add(member.key());
             }
             if (member.isLastCheckValid()) {
-                reachable.add(member.key());
+                reachableMembers.add(member.key());
             }
         }
-        return new ClusterMatcher.Observed(
+        return new ClusterMatcher.ObservedTopology(
                 cluster.name(),
                 cluster.alias(),
                 cluster.aliasConflict().map(conflict -> conflict.alias()).orElse(cluster.alias()),
                 primaryState(cluster, statuses),
                 members,
-                reachable,
+                reachableMembers,
                 InstanceKey.parse(cluster.name())
                         .flatMap(statuses::of)
                         .filter(status -> status.state() == ServerStatus.State.RELEASED
                                 && !status.primary().equals(status.key()))
                         .isPresent(),
-                shared);
+                multiSourceReplicas);
     }
 
     private static ClusterMatcher.PrimaryState primaryState(ClusterView cluster, ServerStatuses statuses) {

@@ -20,12 +20,12 @@ public record DiscoverySeeds(Set<InstanceKey> seeds, ReplicatedLog log, Executor
      * the next leader proposes the seeds itself.
      */
     public void propose(long epoch) {
-        NavigableSet<InstanceKey> unknown = new TreeSet<>(seeds);
-        unknown.removeAll(log.state().fleet().known());
-        if (unknown.isEmpty() || log.leadership().epoch() != epoch) {
+        NavigableSet<InstanceKey> unknownSeeds = new TreeSet<>(seeds);
+        unknownSeeds.removeAll(log.state().fleet().known());
+        if (unknownSeeds.isEmpty() || log.leadership().epoch() != epoch) {
             return;
         }
-        log.propose(new FleetChange.Discover(unknown)).whenComplete((outcome, failure) -> {
+        log.propose(new FleetChange.Discover(unknownSeeds)).whenComplete((outcome, failure) -> {
             if (failure != null) {
                 retryExecutor.execute(() -> propose(epoch));
             }

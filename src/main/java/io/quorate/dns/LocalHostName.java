@@ -17,14 +17,14 @@ import java.util.function.Supplier;
  */
 public final class LocalHostName {
 
-    private static final long LOOKUP_SECONDS = 2;
-    private static final Path KERNEL_NAME = Path.of("/proc/sys/kernel/hostname");
+    private static final long LOOKUP_TIMEOUT_SECONDS = 2;
+    private static final Path KERNEL_HOSTNAME_FILE = Path.of("/proc/sys/kernel/hostname");
 
-    private static final class Plain {
-        static final Optional<String> NAME = lookUp(InetAddress::getHostName, LocalHostName::fromKernel);
+    private static final class PlainNameHolder {
+        static final Optional<String> NAME = lookUp(InetAddress::getHostName, LocalHostName::readFromKernel);
     }
 
-    private static final class Canonical {
+    private static final class CanonicalNameHolder {
         static final Optional<String> NAME = lookUp(InetAddress::getCanonicalHostName, LocalHostName::plain);
     }
 
@@ -32,20 +32,21 @@ public final class LocalHostName {
 
     /** Empty if the name does not resolve. */
     public static Optional<String> plain() {
-        return Plain.NAME;
+        return PlainNameHolder.NAME;
     }
 
     /** The fully qualified name; the plain name if DNS does not answer in time. */
     public static Optional<String> canonical() {
-        return Canonical.NAME;
+        return CanonicalNameHolder.NAME;
     }
 
-    private static Optional<String> lookUp(Function<InetAddress, String> name, Supplier<Optional<String>> onTimeout) {
+    private static Optional<String> lookUp(
+            Function<InetAddress, String> nameGetter, Supplier<Optional<String>> onTimeout) {
         CompletableFuture<Optional<String>> result = new CompletableFuture<>();
         Thread thread = new Thread(
                 () -> {
                     try {
-                        result.complete(Optional.of(name.apply(InetAddress.getLocalHost())));
+                        result.complete(Optional.of(nameGetter.apply(InetAddress.getLocalHost())));
                     } catch (UnknownHostException e) {
                         result.complete(Optional.empty());
                     }
@@ -53,16 +54,16 @@ public final class LocalHostName {
                 "name-lookup");
         thread.setDaemon(true);
         thread.start();
-        return result.orTimeout(LOOKUP_SECONDS, TimeUnit.SECONDS)
-                .handle((found, timeout) -> Optional.ofNullable(found))
+        return result.orTimeout(LOOKUP_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .handle((lookupResult, timeout) -> Optional.ofNullable(lookupResult))
                 .join()
                 .orElseGet(onTimeout)
                 .filter(text -> !text.isEmpty());
     }
 
-    private static Optional<String> fromKernel() {
+    private static Optional<String> readFromKernel() {
         try {
-            return Optional.of(Files.readString(KERNEL_NAME).strip());
+            return Optional.of(Files.readString(KERNEL_HOSTNAME_FILE).strip());
         } catch (IOException notLinux) {
             return Optional.empty();
         }

@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 public final class NameLookups {
 
     private static final int THREADS = 16;
-    private static final Pattern LITERAL = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|.*:.*");
+    private static final Pattern IP_LITERAL = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|.*:.*");
 
-    private final Map<String, CompletableFuture<List<InetAddress>>> running = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<List<InetAddress>>> runningLookups = new ConcurrentHashMap<>();
     private final ThreadPoolExecutor threads =
             new ThreadPoolExecutor(THREADS, THREADS, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
                 Thread thread = new Thread(task, "name-lookup");
@@ -37,26 +37,26 @@ public final class NameLookups {
      * affecting other callers.
      */
     public CompletableFuture<List<InetAddress>> addresses(String host) {
-        CompletableFuture<List<InetAddress>> fresh = new CompletableFuture<>();
-        if (LITERAL.matcher(host).matches()) {
-            lookUp(host, fresh);
-            return fresh;
+        CompletableFuture<List<InetAddress>> newLookup = new CompletableFuture<>();
+        if (IP_LITERAL.matcher(host).matches()) {
+            lookUp(host, newLookup);
+            return newLookup;
         }
-        CompletableFuture<List<InetAddress>> earlier = running.putIfAbsent(host, fresh);
-        if (earlier != null) {
-            return earlier.copy();
+        CompletableFuture<List<InetAddress>> runningLookup = runningLookups.putIfAbsent(host, newLookup);
+        if (runningLookup != null) {
+            return runningLookup.copy();
         }
-        threads.execute(() -> lookUp(host, fresh));
-        return fresh.copy();
+        threads.execute(() -> lookUp(host, newLookup));
+        return newLookup.copy();
     }
 
     private void lookUp(String host, CompletableFuture<List<InetAddress>> result) {
         try {
-            List<InetAddress> found = List.of(InetAddress.getAllByName(host));
-            running.remove(host, result);
-            result.complete(found);
+            List<InetAddress> resolvedAddresses = List.of(InetAddress.getAllByName(host));
+            runningLookups.remove(host, result);
+            result.complete(resolvedAddresses);
         } catch (UnknownHostException | RuntimeException e) {
-            running.remove(host, result);
+            runningLookups.remove(host, result);
             result.completeExceptionally(e);
         }
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class BoundedBody implements HttpResponse.BodySubscriber<String> {
 
     private final int limit;
-    private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream receivedBytes = new ByteArrayOutputStream();
     private final CompletableFuture<String> body = new CompletableFuture<>();
     private @Nullable Subscription subscription;
 
@@ -36,11 +36,11 @@ final class BoundedBody implements HttpResponse.BodySubscriber<String> {
     @Override
     public void onNext(List<ByteBuffer> buffers) {
         for (ByteBuffer buffer : buffers) {
-            byte[] bytes = new byte[Math.min(buffer.remaining(), limit - kept.size())];
+            byte[] bytes = new byte[Math.min(buffer.remaining(), limit - receivedBytes.size())];
             buffer.get(bytes);
-            kept.writeBytes(bytes);
+            receivedBytes.writeBytes(bytes);
         }
-        if (kept.size() == limit && subscription != null) {
+        if (receivedBytes.size() == limit && subscription != null) {
             subscription.cancel();
             onComplete();
         }
@@ -53,6 +53,6 @@ final class BoundedBody implements HttpResponse.BodySubscriber<String> {
 
     @Override
     public void onComplete() {
-        body.complete(kept.toString(StandardCharsets.UTF_8));
+        body.complete(receivedBytes.toString(StandardCharsets.UTF_8));
     }
 }

@@ -25,7 +25,7 @@ final class EventJson {
         event.put("event", hook.point().key());
         event.put("mayVeto", hook.onFailure() == OnFailure.VETO && !hook.isAsynchronous());
         if (values instanceof HookContext context) {
-            add(event, context);
+            addContextFields(event, context);
         } else if (values instanceof RoleSwap swap) {
             event.set("promoted", key(swap.promoted()));
             event.set("demoted", key(swap.demoted()));
@@ -33,7 +33,7 @@ final class EventJson {
         return event.toString();
     }
 
-    private static void add(ObjectNode event, HookContext context) {
+    private static void addContextFields(ObjectNode event, HookContext context) {
         event.put("node", context.node());
         event.put("recovery", context.recoveryUid());
         event.put("command", context.command());
@@ -75,7 +75,9 @@ final class EventJson {
         node.put("alias", successor.alias());
         successor
                 .binlogCoordinates()
-                .ifPresentOrElse(at -> node.put("binlogCoordinates", at), () -> node.putNull("binlogCoordinates"));
+                .ifPresentOrElse(
+                        coordinates -> node.put("binlogCoordinates", coordinates),
+                        () -> node.putNull("binlogCoordinates"));
         return node;
     }
 

@@ -8,60 +8,60 @@ final class HereDocuments {
 
     private record Document(String delimiter, boolean verbatim, boolean tabsIgnored) {}
 
-    private final Deque<Document> pending = new ArrayDeque<>();
-    private boolean inside;
+    private final Deque<Document> pendingDocuments = new ArrayDeque<>();
+    private boolean insideDocument;
 
-    boolean isInside() {
-        return inside;
+    boolean isInsideDocument() {
+        return insideDocument;
     }
 
     /** Whether the current document's delimiter was quoted, which disables expansion. */
     boolean isVerbatim() {
-        return pending.element().verbatim();
+        return pendingDocuments.element().verbatim();
     }
 
     /** Reads the {@code <<} redirection at the position, and returns the index after it. */
     int readRedirection(String text, int position) {
-        int at = position + 2;
-        if (at < text.length() && text.charAt(at) == '<') {
-            return at + 1;
+        int index = position + 2;
+        if (index < text.length() && text.charAt(index) == '<') {
+            return index + 1;
         }
-        boolean tabsIgnored = at < text.length() && text.charAt(at) == '-';
-        at += tabsIgnored ? 1 : 0;
-        while (at < text.length() && (text.charAt(at) == ' ' || text.charAt(at) == '\t')) {
-            at++;
+        boolean tabsIgnored = index < text.length() && text.charAt(index) == '-';
+        index += tabsIgnored ? 1 : 0;
+        while (index < text.length() && (text.charAt(index) == ' ' || text.charAt(index) == '\t')) {
+            index++;
         }
-        int start = at;
-        while (at < text.length() && " \t\n;&|<>()".indexOf(text.charAt(at)) < 0) {
-            at++;
+        int start = index;
+        while (index < text.length() && " \t\n;&|<>()".indexOf(text.charAt(index)) < 0) {
+            index++;
         }
-        String word = text.substring(start, at);
+        String word = text.substring(start, index);
         String delimiter = word.replaceAll("['\"\\\\]", "");
         if (!word.isEmpty()) {
-            pending.add(new Document(delimiter, !delimiter.equals(word), tabsIgnored));
+            pendingDocuments.add(new Document(delimiter, !delimiter.equals(word), tabsIgnored));
         }
-        return at;
+        return index;
     }
 
     /**
      * Starts the first pending document at the end of a command line. Returns the index at which scanning continues.
      */
-    int begin(String text, int lineEnd) {
-        inside = !pending.isEmpty();
-        return inside ? endLine(text, lineEnd) : lineEnd + 1;
+    int beginDocument(String text, int lineEnd) {
+        insideDocument = !pendingDocuments.isEmpty();
+        return insideDocument ? endLine(text, lineEnd) : lineEnd + 1;
     }
 
     /** Skips any delimiter lines that follow a document's line. Returns the index at which scanning continues. */
     int endLine(String text, int lineEnd) {
         int start = lineEnd + 1;
-        while (inside && start <= text.length()) {
+        while (insideDocument && start <= text.length()) {
             int end = text.indexOf('\n', start);
             String line = text.substring(start, end < 0 ? text.length() : end);
             if (!isDelimiter(line)) {
                 return start;
             }
-            pending.remove();
-            inside = !pending.isEmpty();
+            pendingDocuments.remove();
+            insideDocument = !pendingDocuments.isEmpty();
             start = end < 0 ? text.length() : end + 1;
             if (end < 0) {
                 return start;
@@ -71,8 +71,8 @@ final class HereDocuments {
     }
 
     private boolean isDelimiter(String line) {
-        Document document = pending.element();
-        String compared = document.tabsIgnored() ? line.replaceFirst("^\t+", "") : line;
-        return compared.equals(document.delimiter());
+        Document document = pendingDocuments.element();
+        String strippedLine = document.tabsIgnored() ? line.replaceFirst("^\t+", "") : line;
+        return strippedLine.equals(document.delimiter());
     }
 }

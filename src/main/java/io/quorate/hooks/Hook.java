@@ -30,8 +30,8 @@ public record Hook(HookPoint point, int position, Action action, HookOptions opt
 
     /** The effective failure mode. A veto becomes a plain failure at a hook point that cannot veto. */
     public OnFailure onFailure() {
-        OnFailure configured = options.onFailure().orElse(OnFailure.defaultAt(point));
-        return configured == OnFailure.VETO && !point.canVeto() ? OnFailure.FAIL : configured;
+        OnFailure configuredMode = options.onFailure().orElse(OnFailure.defaultAt(point));
+        return configuredMode == OnFailure.VETO && !point.canVeto() ? OnFailure.FAIL : configuredMode;
     }
 
     /** The timeout of one attempt. */
@@ -52,20 +52,20 @@ public record Hook(HookPoint point, int position, Action action, HookOptions opt
     }
 
     /** Warnings about likely configuration mistakes. */
-    List<HookFinding> findings() {
-        List<HookFinding> findings = new ArrayList<>();
+    List<HookWarning> warnings() {
+        List<HookWarning> warnings = new ArrayList<>();
         if (options.onFailure().equals(Optional.of(OnFailure.VETO)) && !point.canVeto()) {
-            findings.add(new HookFinding(
+            warnings.add(new HookWarning(
                     point,
                     position,
                     "\"onFailure\": \"veto\" counts as \"fail\", because hooks at this point cannot veto"));
         }
         if (isAsynchronous() && options.onFailure().isPresent()) {
-            findings.add(new HookFinding(point, position, "\"onFailure\" has no effect on an asynchronous hook"));
+            warnings.add(new HookWarning(point, position, "\"onFailure\" has no effect on an asynchronous hook"));
         }
         if (action instanceof Program program) {
-            findings.addAll(program.command().findings());
+            warnings.addAll(program.command().warnings());
         }
-        return findings;
+        return warnings;
     }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 public final class HookCommand {
 
-    private static final Pattern BRACED = Pattern.compile("\\{([A-Za-z][A-Za-z0-9_]*)}");
+    private static final Pattern BRACED_NAME = Pattern.compile("\\{([A-Za-z][A-Za-z0-9_]*)}");
 
     /** Literal text, or a placeholder with its quoting context. */
     private record Part(String text, Optional<Placeholder> placeholder, Quoting quoting) {}
@@ -27,7 +27,7 @@ public final class HookCommand {
     private final boolean asynchronous;
     private final String text;
     private final List<Part> parts = new ArrayList<>();
-    private final List<HookFinding> findings = new ArrayList<>();
+    private final List<HookWarning> warnings = new ArrayList<>();
 
     private HookCommand(HookPoint point, int position, String text, boolean asynchronous) {
         this.point = point;
@@ -48,7 +48,7 @@ public final class HookCommand {
         HookCommand command = new HookCommand(
                 point, position, asynchronous ? trimmed.replaceAll("[&\\s]+$", "") : trimmed, asynchronous);
         if (point.isRoleSwap()) {
-            command.parts.add(new Part(trimmed, Optional.empty(), Quoting.BARE));
+            command.parts.add(new Part(trimmed, Optional.empty(), Quoting.UNQUOTED));
         } else {
             command.tokenize();
         }
@@ -66,8 +66,8 @@ public final class HookCommand {
     }
 
     /** Warnings about likely mistakes in the command. */
-    public List<HookFinding> findings() {
-        return List.copyOf(findings);
+    public List<HookWarning> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** The command as written, without the trailing {@code &}. */
@@ -91,7 +91,7 @@ public final class HookCommand {
                 .filter(part -> part.quoting() != Quoting.VERBATIM)
                 .flatMap(part -> part.placeholder().stream())
                 .filter(placeholder -> values.value(placeholder)
-                        .filter(v -> !SafeText.isSafe(v))
+                        .filter(value -> !SafeText.isSafe(value))
                         .isPresent())
                 .distinct()
                 .toList();
@@ -114,40 +114,40 @@ public final class HookCommand {
 
     private void tokenize() {
         ShellScanner scanner = new ShellScanner(text);
-        Matcher braced = BRACED.matcher(text);
-        int literalFrom = 0;
+        Matcher bracedName = BRACED_NAME.matcher(text);
+        int literalStart = 0;
         while (!scanner.isAtEnd()) {
-            int at = scanner.position();
-            Optional<Placeholder> placeholder = placeholderAt(at, braced);
+            int index = scanner.position();
+            Optional<Placeholder> placeholder = placeholderAt(index, bracedName);
             if (placeholder.isEmpty()) {
                 scanner.advance();
                 continue;
             }
-            parts.add(new Part(text.substring(literalFrom, at), Optional.empty(), Quoting.BARE));
-            parts.add(new Part(braced.group(), placeholder, scanner.quoting()));
-            warnIfVerbatim(braced.group(), scanner.quoting());
-            scanner.skip(braced.group().length());
-            literalFrom = scanner.position();
+            parts.add(new Part(text.substring(literalStart, index), Optional.empty(), Quoting.UNQUOTED));
+            parts.add(new Part(bracedName.group(), placeholder, scanner.quoting()));
+            warnIfVerbatim(bracedName.group(), scanner.quoting());
+            scanner.skip(bracedName.group().length());
+            literalStart = scanner.position();
         }
-        parts.add(new Part(text.substring(literalFrom), Optional.empty(), Quoting.BARE));
-        if (scanner.isOpen()) {
-            addFinding("a quote, a substitution or a here-document is not closed");
+        parts.add(new Part(text.substring(literalStart), Optional.empty(), Quoting.UNQUOTED));
+        if (scanner.hasUnclosedConstruct()) {
+            addWarning("a quote, a substitution or a here-document is not closed");
         }
     }
 
-    private Optional<Placeholder> placeholderAt(int at, Matcher braced) {
-        boolean isVariable = at > 0 && text.charAt(at - 1) == '$';
-        if (text.charAt(at) != '{'
+    private Optional<Placeholder> placeholderAt(int index, Matcher bracedName) {
+        boolean isVariable = index > 0 && text.charAt(index - 1) == '$';
+        if (text.charAt(index) != '{'
                 || isVariable
-                || !braced.region(at, text.length()).lookingAt()) {
+                || !bracedName.region(index, text.length()).lookingAt()) {
             return Optional.empty();
         }
-        String name = braced.group(1);
+        String name = bracedName.group(1);
         Optional<Placeholder> placeholder = Placeholder.ofName(name);
         if (placeholder.isEmpty()) {
             Suggestion.nearest(name, Placeholder.allNames().stream().sorted().toList(), 2)
                     .ifPresent(suggestion ->
-                            addFinding("{%s} is not a placeholder and is left unchanged; did you mean {%s}?"
+                            addWarning("{%s} is not a placeholder and is left unchanged; did you mean {%s}?"
                                     .formatted(name, suggestion)));
         }
         return placeholder;
@@ -155,13 +155,13 @@ public final class HookCommand {
 
     private void warnIfVerbatim(String placeholder, Quoting quoting) {
         if (quoting == Quoting.VERBATIM) {
-            addFinding(placeholder
+            addWarning(placeholder
                     + " is in a here-document with a quoted delimiter, where characters other than letters, digits,"
                     + " blanks and _.:,/@%+=- become '_'; leave the delimiter unquoted");
         }
     }
 
-    private void addFinding(String message) {
-        findings.add(new HookFinding(point, position, message));
+    private void addWarning(String message) {
+        warnings.add(new HookWarning(point, position, message));
     }
 }

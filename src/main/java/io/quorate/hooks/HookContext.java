@@ -38,12 +38,12 @@ public record HookContext(
         return new HookContext(failure, cluster, node, recoveryUid, newCommand, lostReplicas, successor);
     }
 
-    public HookContext withLostReplicas(List<InstanceKey> lost) {
-        return new HookContext(failure, cluster, node, recoveryUid, command, lost, successor);
+    public HookContext withLostReplicas(List<InstanceKey> newLostReplicas) {
+        return new HookContext(failure, cluster, node, recoveryUid, command, newLostReplicas, successor);
     }
 
-    public HookContext withSuccessor(Successor promoted) {
-        return new HookContext(failure, cluster, node, recoveryUid, command, lostReplicas, Optional.of(promoted));
+    public HookContext withSuccessor(Successor newSuccessor) {
+        return new HookContext(failure, cluster, node, recoveryUid, command, lostReplicas, Optional.of(newSuccessor));
     }
 
     @Override

@@ -48,8 +48,10 @@ public sealed interface HookEvent {
     record Started(HookPoint point, Hook hook, int count, String command) implements HookEvent {
         @Override
         public String describe() {
-            String how = hook.isAsynchronous() ? " starts asynchronously: " : " starts: ";
-            return String.format(Locale.ROOT, "%s: hook %d of %d", point.key(), hook.position(), count) + how + command;
+            String startPhrase = hook.isAsynchronous() ? " starts asynchronously: " : " starts: ";
+            return String.format(Locale.ROOT, "%s: hook %d of %d", point.key(), hook.position(), count)
+                    + startPhrase
+                    + command;
         }
     }
 
@@ -96,7 +98,7 @@ public sealed interface HookEvent {
             return result.fold(
                     passed -> point().key() + ": done",
                     failed -> point().key() + ": failed at hook "
-                            + failed.first().hook().position());
+                            + failed.firstFailure().hook().position());
         }
     }
 }

@@ -30,7 +30,8 @@ public record HookOptions(
 
     public HookOptions {
         if (attempts < 1 || attempts > MAX_ATTEMPTS) {
-            throw new IllegalArgumentException("attempts is %d, but must be from 1 to %d".formatted(attempts, MAX_ATTEMPTS));
+            throw new IllegalArgumentException(
+                    "attempts is %d, but must be from 1 to %d".formatted(attempts, MAX_ATTEMPTS));
         }
     }
 

@@ -11,13 +11,13 @@ import java.util.function.Function;
  * @param outputTail the end of the standard output and standard error, or the start of the HTTP response body; at most
  *     {@link OutputTail#MAX_BYTES} bytes
  */
-public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String outputTail) {
+public record HookOutcome(Hook hook, Termination termination, Duration elapsed, String outputTail) {
 
     private static final int MAX_TIMELINE_LENGTH = 1_000;
 
     /** Whether the hook succeeded or was started asynchronously. */
     public boolean isSuccess() {
-        return ending.isSuccess();
+        return termination.isSuccess();
     }
 
     /** One sentence with the hook's position, result and duration, and its last output line if it failed. */
@@ -26,19 +26,19 @@ public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String out
                 Locale.ROOT,
                 "hook %d %s after %.3f s",
                 hook.position(),
-                ending.describe(),
+                termination.describe(),
                 elapsed.toMillis() / 1000.0);
-        String lastLine = outputTail.strip().lines().reduce("", (before, line) -> line);
+        String lastLine = outputTail.strip().lines().reduce("", (previousLine, line) -> line);
         return isSuccess() || lastLine.isEmpty() ? sentence : sentence + ", last output: " + lastLine;
     }
 
     /** Like {@link #describe()}, followed by the end of the output on the same line. */
     String describeWithOutput() {
-        String ignored = !isSuccess() && hook.onFailure() == OnFailure.IGNORE ? " (ignored)" : "";
+        String ignoredSuffix = !isSuccess() && hook.onFailure() == OnFailure.IGNORE ? " (ignored)" : "";
         String output = outputTail.strip();
-        boolean isOutputShown =
+        boolean isOutputAlreadyShown =
                 output.isEmpty() || (!isSuccess() && output.lines().count() == 1);
-        return describe() + ignored + (isOutputShown ? "" : "; output: " + onOneLine(output));
+        return describe() + ignoredSuffix + (isOutputAlreadyShown ? "" : "; output: " + onOneLine(output));
     }
 
     private static String onOneLine(String output) {
@@ -47,17 +47,18 @@ public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String out
     }
 
     HookOutcome redactedBy(Redaction redaction) {
-        Ending redacted =
-                ending instanceof NoResponse noResponse ? new NoResponse(redaction.of(noResponse.reason())) : ending;
-        return new HookOutcome(hook, redacted, elapsed, redaction.of(outputTail));
+        Termination redactedEnding = termination instanceof NoResponse noResponse
+                ? new NoResponse(redaction.of(noResponse.reason()))
+                : termination;
+        return new HookOutcome(hook, redactedEnding, elapsed, redaction.of(outputTail));
     }
 
     boolean shouldRetry() {
-        return !isSuccess() && ending.isTransient();
+        return !isSuccess() && termination.isTransient();
     }
 
     /** How a hook's process or request ended. */
-    public sealed interface Ending {
+    public sealed interface Termination {
 
         boolean isSuccess();
 
@@ -70,8 +71,8 @@ public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String out
         }
 
         /** Applies the first function if the process exited, and otherwise the second. */
-        default <T> T fold(Function<Exited, T> exited, Function<Ending, T> other) {
-            return this instanceof Exited e ? exited.apply(e) : other.apply(this);
+        default <T> T fold(Function<Exited, T> ifExited, Function<Termination, T> otherwise) {
+            return this instanceof Exited e ? ifExited.apply(e) : otherwise.apply(this);
         }
     }
 
@@ -80,7 +81,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String out
      *
      * @param status the exit status; 128 + n if signal n killed the process
      */
-    public record Exited(int status) implements Ending {
+    public record Exited(int status) implements Termination {
         @Override
         public boolean isSuccess() {
             return status == 0;
@@ -93,7 +94,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String out
     }
 
     /** The webhook's server sent a response. */
-    public record HttpStatus(int status) implements Ending {
+    public record HttpStatus(int status) implements Termination {
         @Override
         public boolean isSuccess() {
             return status >= 200 && status < 300;
@@ -112,7 +113,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String out
     }
 
     /** The webhook request failed or timed out without a response. */
-    public record NoResponse(String reason) implements Ending {
+    public record NoResponse(String reason) implements Termination {
         @Override
         public boolean isSuccess() {
             return false;
@@ -125,7 +126,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String out
     }
 
     /** The process exceeded its timeout and was killed together with its child processes. */
-    public record TimedOut(Duration timeout) implements Ending {
+    public record TimedOut(Duration timeout) implements Termination {
         @Override
         public boolean isSuccess() {
             return false;
@@ -138,7 +139,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String out
     }
 
     /** The hook could not be started. */
-    public record NotStarted(String reason) implements Ending {
+    public record NotStarted(String reason) implements Termination {
         @Override
         public boolean isSuccess() {
             return false;
@@ -151,7 +152,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String out
     }
 
     /** The hook was killed because node shutdown interrupted the waiting thread. */
-    public record Interrupted() implements Ending {
+    public record Interrupted() implements Termination {
         @Override
         public boolean isSuccess() {
             return false;
@@ -172,7 +173,7 @@ public record HookOutcome(Hook hook, Ending ending, Duration elapsed, String out
      * The hook runs asynchronously. A later {@link HookEvent.Finished} reports its outcome, which does not affect the
      * list's result.
      */
-    public record Detached() implements Ending {
+    public record Detached() implements Termination {
         @Override
         public boolean isSuccess() {
             return true;

@@ -20,13 +20,13 @@ final class HookParser {
         this.trustLoader = trustLoader;
     }
 
-    List<Hook> hooks(HookPoint point, List<HookDefinition> definitions) {
-        List<Hook> parsed = new ArrayList<>();
+    List<Hook> parseHooks(HookPoint point, List<HookDefinition> definitions) {
+        List<Hook> parsedHooks = new ArrayList<>();
         for (HookDefinition definition : definitions) {
-            int position = parsed.size() + 1;
-            parsed.add(new Hook(point, position, action(point, position, definition), definition.options()));
+            int position = parsedHooks.size() + 1;
+            parsedHooks.add(new Hook(point, position, parseAction(point, position, definition), definition.options()));
         }
-        return List.copyOf(parsed);
+        return List.copyOf(parsedHooks);
     }
 
     /** The secrets found in the hooks parsed so far. */
@@ -34,7 +34,7 @@ final class HookParser {
         return secrets;
     }
 
-    private Hook.Action action(HookPoint point, int position, HookDefinition definition) {
+    private Hook.Action parseAction(HookPoint point, int position, HookDefinition definition) {
         if (definition instanceof HookDefinition.Command command) {
             return new Hook.Program(HookCommand.parse(point, position, command.text()), command.receivesEvent());
         }
@@ -43,14 +43,14 @@ final class HookParser {
         Optional.ofNullable(webhook.uri().getRawUserInfo()).ifPresent(secrets::add);
         Optional.ofNullable(webhook.uri().getRawQuery()).ifPresent(secrets::add);
         secrets.add(webhook.uri().getRawPath());
-        return new WebhookTarget(webhook.uri(), webhook.headers(), context(webhook.caFile()));
+        return new WebhookTarget(webhook.uri(), webhook.headers(), sslContextSupplier(webhook.caFile()));
     }
 
-    private Supplier<SSLContext> context(Optional<Path> caFile) {
-        return () -> caFile.map(trustLoader).orElseGet(HookParser::defaultContext);
+    private Supplier<SSLContext> sslContextSupplier(Optional<Path> caFile) {
+        return () -> caFile.map(trustLoader).orElseGet(HookParser::defaultSslContext);
     }
 
-    private static SSLContext defaultContext() {
+    private static SSLContext defaultSslContext() {
         try {
             return SSLContext.getDefault();
         } catch (NoSuchAlgorithmException e) {

@@ -1,7 +1,7 @@
 package io.quorate.hooks;
 
 import io.quorate.concurrent.ProcessStarter;
-import io.quorate.hooks.HookOutcome.Ending;
+import io.quorate.hooks.HookOutcome.Termination;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,48 +39,48 @@ final class HookProcess {
 
     /** Blocks until the process exits, or for the timeout plus up to two seconds to kill the process. */
     HookOutcome run(Duration timeout) {
-        long start = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
             // Created with permissions 0600.
             Path script = Files.createTempFile("quorate-hook-", ".sh");
             try {
                 Files.writeString(script, program.command().script(values, settings.shell()));
                 return program.receivesEvent()
-                        ? runWithEvent(script, timeout, start)
-                        : run(script, NULL_DEVICE, timeout, start);
+                        ? runWithEvent(script, timeout, startNanos)
+                        : run(script, NULL_DEVICE, timeout, startNanos);
             } finally {
                 Files.deleteIfExists(script);
             }
         } catch (IOException e) {
-            return outcome(new HookOutcome.NotStarted(String.valueOf(e.getMessage())), start, "");
+            return outcome(new HookOutcome.NotStarted(String.valueOf(e.getMessage())), startNanos, "");
         }
     }
 
     /** Passes the event in a file instead of a pipe, so that a hook that ignores its input cannot block the write. */
-    private HookOutcome runWithEvent(Path script, Duration timeout, long start) throws IOException {
+    private HookOutcome runWithEvent(Path script, Duration timeout, long startNanos) throws IOException {
         Path event = Files.createTempFile("quorate-event-", ".json");
         try {
             Files.writeString(event, EventJson.of(hook, values) + "\n");
-            return run(script, event.toFile(), timeout, start);
+            return run(script, event.toFile(), timeout, startNanos);
         } finally {
             Files.deleteIfExists(event);
         }
     }
 
-    private HookOutcome run(Path script, File input, Duration timeout, long start) throws IOException {
-        Process process = ProcessStarter.start(builder(script, input), timeout);
-        OutputTail output = OutputTail.follow(process.getInputStream());
+    private HookOutcome run(Path script, File input, Duration timeout, long startNanos) throws IOException {
+        Process process = ProcessStarter.start(processBuilder(script, input), timeout);
+        OutputTail output = OutputTail.startReading(process.getInputStream());
         try {
-            Ending ending = await(process, timeout);
-            return outcome(ending, start, output.text(OUTPUT_TIMEOUT));
+            Termination termination = await(process, timeout);
+            return outcome(termination, startNanos, output.text(OUTPUT_TIMEOUT));
         } catch (InterruptedException e) {
             ProcessGroup.kill(process);
             Thread.currentThread().interrupt();
-            return outcome(new HookOutcome.Interrupted(), start, output.text());
+            return outcome(new HookOutcome.Interrupted(), startNanos, output.text());
         }
     }
 
-    private static Ending await(Process process, Duration timeout) throws InterruptedException {
+    private static Termination await(Process process, Duration timeout) throws InterruptedException {
         if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             return new HookOutcome.Exited(process.exitValue());
         }
@@ -88,15 +88,15 @@ final class HookProcess {
         return new HookOutcome.TimedOut(timeout);
     }
 
-    private ProcessBuilder builder(Path script, File input) {
+    private ProcessBuilder processBuilder(Path script, File input) {
         List<String> command = new ArrayList<>(List.of(settings.shell().program(), script.toString()));
         command.addAll(values.arguments());
-        ProcessBuilder builder = new ProcessBuilder(ProcessGroup.inNewGroup(command));
-        builder.redirectInput(input).redirectErrorStream(true);
-        Map<String, String> environment = builder.environment();
+        ProcessBuilder processBuilder = new ProcessBuilder(ProcessGroup.inNewGroup(command));
+        processBuilder.redirectInput(input).redirectErrorStream(true);
+        Map<String, String> environment = processBuilder.environment();
         environment.keySet().removeIf(name -> isWithheld(name, settings.withheldVariables()));
         environment.putAll(values.environment());
-        return builder;
+        return processBuilder;
     }
 
     /**
@@ -104,14 +104,16 @@ final class HookProcess {
      * the configuration reads a secret from the variable, or if it is a Quorate or orchestrator variable whose name
      * suggests a secret.
      */
-    private static boolean isWithheld(String name, Set<String> listed) {
-        String upper = name.toUpperCase(Locale.ROOT);
-        boolean hasOwnPrefix = upper.startsWith("QUORATE_") || upper.startsWith("ORCHESTRATOR_");
-        boolean looksSecret = upper.contains("PASSWORD") || upper.contains("SECRET") || upper.contains("TOKEN");
-        return listed.contains(name) || (hasOwnPrefix && looksSecret);
+    private static boolean isWithheld(String name, Set<String> withheldVariables) {
+        String upperCaseName = name.toUpperCase(Locale.ROOT);
+        boolean hasOwnPrefix = upperCaseName.startsWith("QUORATE_") || upperCaseName.startsWith("ORCHESTRATOR_");
+        boolean looksSecret = upperCaseName.contains("PASSWORD")
+                || upperCaseName.contains("SECRET")
+                || upperCaseName.contains("TOKEN");
+        return withheldVariables.contains(name) || (hasOwnPrefix && looksSecret);
     }
 
-    private HookOutcome outcome(Ending ending, long start, String tail) {
-        return new HookOutcome(hook, ending, Duration.ofNanos(System.nanoTime() - start), tail);
+    private HookOutcome outcome(Termination termination, long startNanos, String outputTail) {
+        return new HookOutcome(hook, termination, Duration.ofNanos(System.nanoTime() - startNanos), outputTail);
     }
 }

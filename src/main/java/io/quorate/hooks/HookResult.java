@@ -16,26 +16,26 @@ public sealed interface HookResult {
     <T> T fold(Function<Passed, T> passed, Function<Failed, T> failed);
 
     /** Returns the reason if a hook vetoed the pending action. */
-    default Optional<String> veto() {
+    default Optional<String> vetoReason() {
         return outcomes().stream()
                 .filter(outcome -> !outcome.isSuccess() && outcome.hook().onFailure() == OnFailure.VETO)
                 .findFirst()
                 .map(outcome -> point().key() + ": " + outcome.describe());
     }
 
-    /** Calls the action if a hook failed. Use {@link #veto()} to check whether the failure is a veto. */
+    /** Calls the action if a hook failed. Use {@link #vetoReason()} to check whether the failure is a veto. */
     default HookResult onFailure(Consumer<Failed> action) {
         fold(passed -> Optional.<Failed>empty(), Optional::of).ifPresent(action);
         return this;
     }
 
     static HookResult of(HookPoint point, List<HookOutcome> outcomes) {
-        List<HookOutcome> all = List.copyOf(outcomes);
-        return all.stream()
+        List<HookOutcome> allOutcomes = List.copyOf(outcomes);
+        return allOutcomes.stream()
                 .filter(outcome -> !outcome.isSuccess() && outcome.hook().onFailure() != OnFailure.IGNORE)
                 .findFirst()
-                .<HookResult>map(first -> new Failed(point, all, first))
-                .orElseGet(() -> new Passed(point, all));
+                .<HookResult>map(firstFailure -> new Failed(point, allOutcomes, firstFailure))
+                .orElseGet(() -> new Passed(point, allOutcomes));
     }
 
     /** No hook failed, apart from ignored failures. The list may have been empty. */
@@ -49,13 +49,13 @@ public sealed interface HookResult {
     /**
      * At least one hook failed.
      *
-     * @param first the first failure that is not ignored
+     * @param firstFailure the first failure that is not ignored
      */
-    record Failed(HookPoint point, List<HookOutcome> outcomes, HookOutcome first) implements HookResult {
+    record Failed(HookPoint point, List<HookOutcome> outcomes, HookOutcome firstFailure) implements HookResult {
 
         /** One sentence for the audit log and the operator. */
         public String reason() {
-            return point.key() + ": " + first.describe();
+            return point.key() + ": " + firstFailure.describe();
         }
 
         @Override

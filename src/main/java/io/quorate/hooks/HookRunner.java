@@ -21,16 +21,16 @@ public final class HookRunner {
     private static final Duration DETACHED_TIMEOUT = Duration.ofDays(1);
 
     private final HookSettings settings;
-    private final Executor background;
+    private final Executor backgroundExecutor;
 
     /**
      * Creates a runner.
      *
-     * @param background runs asynchronous hooks; each occupies one thread until it ends
+     * @param backgroundExecutor runs asynchronous hooks; each occupies one thread until it ends
      */
-    public HookRunner(HookSettings settings, Executor background) {
+    public HookRunner(HookSettings settings, Executor backgroundExecutor) {
         this.settings = settings;
-        this.background = background;
+        this.backgroundExecutor = backgroundExecutor;
     }
 
     /** Creates a runner that starts a daemon thread for each asynchronous hook. */
@@ -87,7 +87,7 @@ public final class HookRunner {
      * @throws IllegalStateException with the cause and the remedy, if the script cannot be run
      */
     public void requireShell() {
-        Optional<String> failure = ShellStartCheck.failure(settings);
+        Optional<String> failure = ShellStartCheck.findStartFailure(settings);
         if (failure.isPresent()) {
             throw new IllegalStateException(failure.get());
         }
@@ -95,7 +95,7 @@ public final class HookRunner {
 
     private HookOutcome run(Hook hook, HookValues values, Consumer<HookEvent> listener) {
         if (hook.isAsynchronous()) {
-            background.execute(() -> listener.accept(new HookEvent.Finished(
+            backgroundExecutor.execute(() -> listener.accept(new HookEvent.Finished(
                     hook.point(), runWithRetries(hook, values, hook.timeout(DETACHED_TIMEOUT), listener))));
             return new HookOutcome(hook, new HookOutcome.Detached(), Duration.ZERO, "");
         }

@@ -40,20 +40,20 @@ public final class HookSettings {
             Map<HookPoint, List<Hook>> hooks,
             Shell shell,
             Duration timeout,
-            Set<String> withheld,
+            Set<String> withheldVariables,
             Redaction redaction) {
         this.hooks = hooks;
         this.shell = shell;
         this.timeout = timeout;
-        this.withheldVariables = withheld;
+        this.withheldVariables = withheldVariables;
         this.redaction = redaction;
     }
 
     /** Like {@link #ofDefinitions}, for commands given as plain strings. */
     public static HookSettings of(
-            Map<HookPoint, List<String>> texts, String shell, Duration timeout, Set<String> withheldVariables) {
+            Map<HookPoint, List<String>> commands, String shell, Duration timeout, Set<String> withheldVariables) {
         Map<HookPoint, List<HookDefinition>> definitions = new EnumMap<>(HookPoint.class);
-        texts.forEach((point, list) ->
+        commands.forEach((point, list) ->
                 definitions.put(point, list.stream().map(HookDefinition::text).toList()));
         return ofDefinitions(definitions, shell, timeout, new ConfiguredSecrets(withheldVariables, List.of()), file -> {
             throw new IllegalArgumentException("cannot read CA certificates: " + file);
@@ -84,7 +84,7 @@ public final class HookSettings {
         }
         HookParser parser = new HookParser(trustLoader);
         Map<HookPoint, List<Hook>> hooks = new EnumMap<>(HookPoint.class);
-        definitions.forEach((point, list) -> hooks.put(point, parser.hooks(point, list)));
+        definitions.forEach((point, list) -> hooks.put(point, parser.parseHooks(point, list)));
         List<String> secrets = new ArrayList<>(configuredSecrets.texts());
         secrets.addAll(parser.secrets());
         return new HookSettings(
@@ -108,27 +108,27 @@ public final class HookSettings {
     }
 
     /** Warnings about likely configuration mistakes, one line each, to be logged at startup. */
-    public List<String> findings() {
-        List<String> findings = new ArrayList<>();
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
         boolean needsShell =
                 hooks.values().stream().flatMap(List::stream).anyMatch(hook -> hook.action() instanceof Hook.Program);
         if (!shell.isFound() && needsShell) {
-            findings.add("ProcessesShellCommand: '" + shell.program() + "' is not on the PATH: every hook will fail");
+            warnings.add("ProcessesShellCommand: '" + shell.program() + "' is not on the PATH: every hook will fail");
         }
         if (!shell.isPosix() && needsShell) {
-            findings.add("ProcessesShellCommand: '" + shell.program() + "' is not a known POSIX shell, so"
+            warnings.add("ProcessesShellCommand: '" + shell.program() + "' is not a known POSIX shell, so"
                     + " characters in placeholder values other than letters, digits, spaces and"
                     + " _.:,/@%+=- become '_'");
         }
         hooks.values().stream()
                 .flatMap(List::stream)
-                .flatMap(hook -> hook.findings().stream())
-                .forEach(finding -> findings.add(finding.toString()));
-        return List.copyOf(findings);
+                .flatMap(hook -> hook.warnings().stream())
+                .forEach(warning -> warnings.add(warning.toString()));
+        return List.copyOf(warnings);
     }
 
     /** Returns a warning if the shell is missing and a hook that needs it would therefore veto a failover. */
-    public Optional<String> vetoByMissingShell() {
+    public Optional<String> missingShellWarning() {
         boolean hasVetoingCommand = hooks.values().stream()
                 .flatMap(List::stream)
                 .filter(hook -> hook.point().canVeto() && hook.point() != HookPoint.PRE_GRACEFUL_TAKEOVER)

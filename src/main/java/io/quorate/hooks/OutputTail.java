@@ -15,9 +15,9 @@ final class OutputTail {
 
     static final int MAX_BYTES = 16 * 1024;
 
-    private final byte[] kept = new byte[MAX_BYTES];
+    private final byte[] ringBuffer = new byte[MAX_BYTES];
     private final Thread reader;
-    private long total;
+    private long totalBytesRead;
 
     private OutputTail(InputStream output) {
         reader = new Thread(() -> read(output), "hook-output");
@@ -25,7 +25,7 @@ final class OutputTail {
     }
 
     /** Starts a thread that reads {@code output} until it ends. */
-    static OutputTail follow(InputStream output) {
+    static OutputTail startReading(InputStream output) {
         OutputTail tail = new OutputTail(output);
         tail.reader.start();
         return tail;
@@ -41,12 +41,12 @@ final class OutputTail {
     }
 
     synchronized String text() {
-        int length = (int) Math.min(total, MAX_BYTES);
-        byte[] ordered = new byte[length];
+        int length = (int) Math.min(totalBytesRead, MAX_BYTES);
+        byte[] tailBytes = new byte[length];
         for (int i = 0; i < length; i++) {
-            ordered[i] = kept[(int) ((total - length + i) % MAX_BYTES)];
+            tailBytes[i] = ringBuffer[(int) ((totalBytesRead - length + i) % MAX_BYTES)];
         }
-        return (total > MAX_BYTES ? "…" : "") + new String(ordered, StandardCharsets.UTF_8);
+        return (totalBytesRead > MAX_BYTES ? "…" : "") + new String(tailBytes, StandardCharsets.UTF_8);
     }
 
     private void read(InputStream output) {
@@ -54,7 +54,7 @@ final class OutputTail {
         try (output) {
             int length = output.read(buffer);
             while (length >= 0) {
-                keep(buffer, length);
+                append(buffer, length);
                 length = output.read(buffer);
             }
         } catch (IOException e) {
@@ -62,9 +62,9 @@ final class OutputTail {
         }
     }
 
-    private synchronized void keep(byte[] buffer, int length) {
+    private synchronized void append(byte[] buffer, int length) {
         for (int i = 0; i < length; i++) {
-            kept[(int) (total++ % MAX_BYTES)] = buffer[i];
+            ringBuffer[(int) (totalBytesRead++ % MAX_BYTES)] = buffer[i];
         }
     }
 }

@@ -22,20 +22,27 @@ public enum Placeholder {
             "failureType",
             "FAILURE_TYPE",
             "diagnosis, such as `DeadMaster`",
-            c -> c.failure().type()),
+            context -> context.failure().type()),
     INSTANCE_TYPE(
             "instanceType",
             "INSTANCE_TYPE",
             "`master`, `co-master`, `intermediate-master` or `group-member`",
-            c -> c.failure().role().hookName()),
-    IS_MASTER("isMaster", "IS_MASTER", "`true` or `false`", c -> c.failure().isPrimary()),
+            context -> context.failure().role().hookName()),
+    IS_MASTER(
+            "isMaster",
+            "IS_MASTER",
+            "`true` or `false`",
+            context -> context.failure().isPrimary()),
     IS_CO_MASTER(
-            "isCoMaster", "IS_CO_MASTER", "`true` or `false`", c -> c.failure().isCoPrimary()),
+            "isCoMaster",
+            "IS_CO_MASTER",
+            "`true` or `false`",
+            context -> context.failure().isCoPrimary()),
     FAILURE_DESCRIPTION(
             "failureDescription",
             "FAILURE_DESCRIPTION",
             "description of the diagnosis",
-            c -> c.failure().description()),
+            context -> context.failure().description()),
     COMMAND(
             "command",
             "COMMAND",
@@ -45,139 +52,143 @@ public enum Placeholder {
             "failedHost",
             "FAILED_HOST",
             "host of the failed server",
-            c -> c.failure().instance().host()),
+            context -> context.failure().instance().host()),
     FAILED_PORT(
-            "failedPort", "FAILED_PORT", "port of the failed server", c -> c.failure().instance().port()),
+            "failedPort",
+            "FAILED_PORT",
+            "port of the failed server",
+            context -> context.failure().instance().port()),
     FAILURE_CLUSTER(
             "failureCluster",
             "FAILURE_CLUSTER",
             "name of the replication cluster",
-            c -> c.cluster().name()),
+            context -> context.cluster().name()),
     FAILURE_CLUSTER_ALIAS(
             "failureClusterAlias",
             "FAILURE_CLUSTER_ALIAS",
             "alias of the cluster, or its name if it has no alias",
-            c -> c.cluster().alias()),
+            context -> context.cluster().alias()),
     FAILURE_CLUSTER_DOMAIN(
             "failureClusterDomain",
             "FAILURE_CLUSTER_DOMAIN",
             "domain name of the cluster, or its name if it has no domain",
-            c -> c.cluster().domain()),
+            context -> context.cluster().domain()),
     COUNT_REPLICAS(
             List.of("countReplicas", "countSlaves"),
             Optional.of("COUNT_REPLICAS"),
             "QUORATE_COUNT_REPLICAS",
             "number of replicas of the failed server",
-            c -> text(c.failure().replicaCount())),
+            context -> text(context.failure().replicaCount())),
     IS_DOWNTIMED(
             "isDowntimed",
             "IS_DOWNTIMED",
             "`true` or `false`: the failed server is in downtime",
-            c -> c.failure().isDowntimed()),
+            context -> context.failure().isDowntimed()),
     AUTO_MASTER_RECOVERY(
             "autoMasterRecovery",
             "AUTO_MASTER_RECOVERY",
             "`true` or `false`: automatic primary recovery is enabled for this cluster",
-            c -> c.cluster().recoversPrimary()),
+            context -> context.cluster().recoversPrimary()),
     AUTO_INTERMEDIATE_MASTER_RECOVERY(
             "autoIntermediateMasterRecovery",
             "AUTO_INTERMEDIATE_MASTER_RECOVERY",
             "`true` or `false`: automatic recovery of intermediate sources is enabled for this cluster",
-            c -> c.cluster().recoversIntermediateSource()),
+            context -> context.cluster().recoversIntermediateSource()),
     HOST(
             List.of("orchestratorHost"),
             Optional.of("ORCHESTRATOR_HOST"),
             "QUORATE_NODE_HOST",
             "host name of the machine that runs the hook",
-            c -> text(HostName.VALUE)),
+            context -> text(HostName.VALUE)),
     NODE(
             List.of("quorateNode"),
             Optional.empty(),
             "QUORATE_NODE",
             "ID of the node that runs the hook",
-            c -> text(c.node())),
+            context -> text(context.node())),
     RECOVERY_UID("recoveryUID", "RECOVERY_UID", "UID of the recovery", HookContext::recoveryUid),
     IS_SUCCESSFUL(
             "isSuccessful",
             "IS_SUCCESSFUL",
             "`true` or `false`: a successor is known",
-            c -> c.successor().isPresent()),
+            context -> context.successor().isPresent()),
     LOST_REPLICAS(
             List.of("lostReplicas", "lostSlaves"),
             Optional.of("LOST_REPLICAS"),
             "QUORATE_LOST_REPLICAS",
             "replicas that could not be moved, as a comma-separated list of `host:port`",
-            c -> text(keys(c.lostReplicas()))),
+            context -> text(keys(context.lostReplicas()))),
     COUNT_LOST_REPLICAS(
             List.of("countLostReplicas"),
             Optional.empty(),
             "QUORATE_COUNT_LOST_REPLICAS",
             "number of replicas that could not be moved",
-            c -> text(c.lostReplicas().size())),
+            context -> text(context.lostReplicas().size())),
     REPLICA_HOSTS(
             List.of("replicaHosts", "slaveHosts"),
             Optional.of("REPLICA_HOSTS"),
             "QUORATE_REPLICA_HOSTS",
             "replicas of the failed server, as a comma-separated list of `host:port`",
-            c -> text(keys(c.failure().replicas()))),
+            context -> text(keys(context.failure().replicas()))),
     SUCCESSOR_HOST(
             List.of("successorHost"),
             Optional.of("SUCCESSOR_HOST"),
             "QUORATE_SUCCESSOR_HOST",
             "host of the promoted server; absent if there is no successor",
-            c -> c.successor().map(s -> s.instance().host())),
+            context -> context.successor().map(successor -> successor.instance().host())),
     SUCCESSOR_PORT(
             List.of("successorPort"),
             Optional.of("SUCCESSOR_PORT"),
             "QUORATE_SUCCESSOR_PORT",
             "port of the successor; absent if there is no successor",
-            c -> c.successor().map(s -> String.valueOf(s.instance().port()))),
+            context -> context.successor()
+                    .map(successor -> String.valueOf(successor.instance().port()))),
     SUCCESSOR_BINLOG_COORDINATES(
             List.of("successorBinlogCoordinates"),
             Optional.of("SUCCESSOR_BINLOG_COORDINATES"),
             "QUORATE_SUCCESSOR_BINLOG_COORDINATES",
             "binlog coordinates of the successor at promotion, as `file:position`; absent if unknown",
-            c -> c.successor().flatMap(Successor::binlogCoordinates)),
+            context -> context.successor().flatMap(Successor::binlogCoordinates)),
     SUCCESSOR_ALIAS(
             List.of("successorAlias"),
             Optional.of("SUCCESSOR_ALIAS"),
             "QUORATE_SUCCESSOR_ALIAS",
             "alias of the successor, which may be empty; absent if there is no successor",
-            c -> c.successor().map(Successor::alias));
+            context -> context.successor().map(Successor::alias));
 
     private static final Map<String, Placeholder> BY_NAME = Arrays.stream(values())
-            .flatMap(p -> p.names.stream().map(name -> Map.entry(name, p)))
+            .flatMap(placeholder -> placeholder.names.stream().map(name -> Map.entry(name, placeholder)))
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
     private final List<String> names;
     private final Optional<String> legacyVariable;
     private final String variable;
-    private final String meaning;
+    private final String description;
     private final Function<HookContext, Optional<String>> read;
 
     /**
      * Defines a placeholder that always has a value and has one name. Its {@code QUORATE_} variable uses PRIMARY in
      * place of MASTER.
      */
-    Placeholder(String name, String suffix, String meaning, Function<HookContext, Object> read) {
+    Placeholder(String name, String suffix, String description, Function<HookContext, Object> read) {
         this(
                 List.of(name),
                 Optional.of(suffix),
                 "QUORATE_" + suffix.replace("MASTER", "PRIMARY"),
-                meaning,
-                c -> text(read.apply(c)));
+                description,
+                context -> text(read.apply(context)));
     }
 
     Placeholder(
             List<String> names,
             Optional<String> legacySuffix,
             String variable,
-            String meaning,
+            String description,
             Function<HookContext, Optional<String>> read) {
         this.names = names;
         this.legacyVariable = legacySuffix.map(suffix -> "ORC_" + suffix);
         this.variable = variable;
-        this.meaning = meaning;
+        this.description = description;
         this.read = read;
     }
 
@@ -206,8 +217,8 @@ public enum Placeholder {
     }
 
     /** The description for the manual, in Markdown. */
-    public String meaning() {
-        return meaning;
+    public String description() {
+        return description;
     }
 
     Optional<String> read(HookContext context) {
@@ -217,15 +228,18 @@ public enum Placeholder {
 
     /** Generates the manual's Markdown table. */
     static String table() {
-        Stream<String> head = Stream.of("| Placeholder | Variables | Value |", "|---|---|---|");
+        Stream<String> headerRows = Stream.of("| Placeholder | Variables | Value |", "|---|---|---|");
         Stream<String> rows = Arrays.stream(values()).map(Placeholder::row);
-        return Stream.concat(head, rows).collect(Collectors.joining("\n", "", "\n"));
+        return Stream.concat(headerRows, rows).collect(Collectors.joining("\n", "", "\n"));
     }
 
     private String row() {
-        String placeholders = names.stream().map(n -> "`{" + n + "}`").collect(Collectors.joining(", "));
-        String variables = legacyVariable.map(v -> "`" + v + "`, ").orElse("") + "`" + variable + "`";
-        return "| " + placeholders + " | " + variables + " | " + meaning + " |";
+        String placeholders = names.stream()
+                .map(placeholderName -> "`{" + placeholderName + "}`")
+                .collect(Collectors.joining(", "));
+        String variables =
+                legacyVariable.map(legacyName -> "`" + legacyName + "`, ").orElse("") + "`" + variable + "`";
+        return "| " + placeholders + " | " + variables + " | " + description + " |";
     }
 
     private static Optional<String> text(Object value) {

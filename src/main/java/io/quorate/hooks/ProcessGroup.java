@@ -38,41 +38,42 @@ final class ProcessGroup {
     }
 
     /** Sends SIGTERM to the group, and then SIGKILL. Waits up to the grace period after each signal. */
-    static void terminate(Process leader) throws InterruptedException {
-        List<ProcessHandle> processTree = processTree(leader);
-        signalGroup("TERM", leader);
+    static void terminate(Process groupLeader) throws InterruptedException {
+        List<ProcessHandle> processTree = processTree(groupLeader);
+        signalGroup("TERM", groupLeader);
         processTree.forEach(ProcessHandle::destroy);
         awaitAll(processTree);
-        signalGroup("KILL", leader);
+        signalGroup("KILL", groupLeader);
         processTree.forEach(ProcessHandle::destroyForcibly);
         awaitAll(processTree);
     }
 
     /** Kills the whole group at once and does not wait. */
-    static void kill(Process leader) {
-        List<ProcessHandle> processTree = processTree(leader);
-        startSignal("KILL", leader);
+    static void kill(Process groupLeader) {
+        List<ProcessHandle> processTree = processTree(groupLeader);
+        startKillCommand("KILL", groupLeader);
         processTree.forEach(ProcessHandle::destroyForcibly);
     }
 
-    private static List<ProcessHandle> processTree(Process leader) {
-        return Stream.concat(leader.descendants(), Stream.of(leader.toHandle())).toList();
+    private static List<ProcessHandle> processTree(Process groupLeader) {
+        return Stream.concat(groupLeader.descendants(), Stream.of(groupLeader.toHandle()))
+                .toList();
     }
 
     private static void awaitAll(List<ProcessHandle> processTree) throws InterruptedException {
         CompletableFuture<?>[] exits =
                 processTree.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new);
-        CompletableFuture<Void> all = CompletableFuture.allOf(exits);
-        all.completeOnTimeout(null, GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Void> allExited = CompletableFuture.allOf(exits);
+        allExited.completeOnTimeout(null, GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         try {
-            all.get();
+            allExited.get();
         } catch (ExecutionException e) {
             throw new IllegalStateException("failed to wait for a process to exit", e);
         }
     }
 
-    private static void signalGroup(String name, Process leader) throws InterruptedException {
-        Optional<Process> kill = startSignal(name, leader);
+    private static void signalGroup(String signal, Process groupLeader) throws InterruptedException {
+        Optional<Process> kill = startKillCommand(signal, groupLeader);
         if (kill.isPresent()) {
             kill.get().waitFor(GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         }
@@ -82,12 +83,12 @@ final class ProcessGroup {
      * The JDK cannot signal a process group, so this uses the shell's {@code kill}. It has no effect if the group no
      * longer exists.
      */
-    private static Optional<Process> startSignal(String name, Process leader) {
+    private static Optional<Process> startKillCommand(String signal, Process groupLeader) {
         if (!HAS_SETSID) {
             return Optional.empty();
         }
-        String group = "-" + leader.pid();
-        ProcessBuilder kill = new ProcessBuilder("/bin/sh", "-c", "kill -s \"$1\" -- \"$2\"", "sh", name, group);
+        String group = "-" + groupLeader.pid();
+        ProcessBuilder kill = new ProcessBuilder("/bin/sh", "-c", "kill -s \"$1\" -- \"$2\"", "sh", signal, group);
         kill.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         try {
             return Optional.of(ProcessStarter.start(kill, GRACE_PERIOD));

@@ -5,18 +5,18 @@ package io.quorate.hooks;
  * stays one word and is never interpreted as code.
  */
 enum Quoting {
-    BARE,
+    UNQUOTED,
     /**
      * After a backslash. The reference starts with a line break, which turns the backslash into a harmless line
      * continuation.
      */
-    BARE_ESCAPED,
-    DOUBLE,
-    DOUBLE_ESCAPED,
-    SINGLE,
+    UNQUOTED_ESCAPED,
+    DOUBLE_QUOTED,
+    DOUBLE_QUOTED_ESCAPED,
+    SINGLE_QUOTED,
     /** Within {@code $'...'}. */
-    DOLLAR_SINGLE,
-    DOLLAR_SINGLE_ESCAPED,
+    ANSI_C_QUOTED,
+    ANSI_C_QUOTED_ESCAPED,
     /** Within a here-document with a quoted delimiter, where nothing is expanded. */
     VERBATIM;
 
@@ -24,13 +24,13 @@ enum Quoting {
     String reference(String variable) {
         String expansion = "${" + variable + "}";
         return switch (this) {
-            case BARE -> '"' + expansion + '"';
-            case BARE_ESCAPED -> "\n\"" + expansion + '"';
-            case DOUBLE -> expansion;
-            case DOUBLE_ESCAPED -> "\n" + expansion;
-            case SINGLE -> "'\"" + expansion + "\"'";
-            case DOLLAR_SINGLE -> "'\"" + expansion + "\"$'";
-            case DOLLAR_SINGLE_ESCAPED -> "\\'\"" + expansion + "\"$'";
+            case UNQUOTED -> '"' + expansion + '"';
+            case UNQUOTED_ESCAPED -> "\n\"" + expansion + '"';
+            case DOUBLE_QUOTED -> expansion;
+            case DOUBLE_QUOTED_ESCAPED -> "\n" + expansion;
+            case SINGLE_QUOTED -> "'\"" + expansion + "\"'";
+            case ANSI_C_QUOTED -> "'\"" + expansion + "\"$'";
+            case ANSI_C_QUOTED_ESCAPED -> "\\'\"" + expansion + "\"$'";
             case VERBATIM -> throw new IllegalStateException("nothing is expanded in a verbatim here-document");
         };
     }

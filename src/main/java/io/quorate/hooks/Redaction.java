@@ -33,26 +33,26 @@ final class Redaction {
     /**
      * Collects the secrets to redact.
      *
-     * @param withheld the names of further environment variables that hold secrets
+     * @param secretVariables the names of further environment variables that hold secrets
      */
-    static Redaction of(Collection<String> secrets, Map<String, String> environment, Set<String> withheld) {
-        Set<String> all = new TreeSet<>();
+    static Redaction of(Collection<String> secrets, Map<String, String> environment, Set<String> secretVariables) {
+        Set<String> allSecrets = new TreeSet<>();
         environment.forEach((name, value) -> {
-            if (withheld.contains(name) || looksSecret(name)) {
-                all.add(value);
+            if (secretVariables.contains(name) || looksSecret(name)) {
+                allSecrets.add(value);
             }
         });
         // Also redact each word separately, such as the token in "Bearer <token>".
         secrets.stream()
                 .flatMap(secret -> Stream.concat(Stream.of(secret), Stream.of(secret.split("\\s+"))))
-                .forEach(all::add);
-        all.removeIf(secret -> secret.length() < MIN_LENGTH);
-        return new Redaction(all);
+                .forEach(allSecrets::add);
+        allSecrets.removeIf(secret -> secret.length() < MIN_LENGTH);
+        return new Redaction(allSecrets);
     }
 
     private static boolean looksSecret(String name) {
-        String upper = name.toUpperCase(Locale.ROOT).replace("_", "");
-        return SECRET_KEYWORDS.stream().anyMatch(upper::contains);
+        String normalizedName = name.toUpperCase(Locale.ROOT).replace("_", "");
+        return SECRET_KEYWORDS.stream().anyMatch(normalizedName::contains);
     }
 
     String of(String text) {

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param alias the cluster alias
  * @param node the node that would run the hooks
  */
-public record SampleEvent(InstanceKey failed, InstanceKey successor, String alias, String node) {
+public record SampleEvent(InstanceKey failedServer, InstanceKey successor, String alias, String node) {
 
     /** The value of the {@code {command}} placeholder in a sample event. */
     public static final String COMMAND = "hooks-test";
@@ -31,20 +31,20 @@ public record SampleEvent(InstanceKey failed, InstanceKey successor, String alia
 
     public HookValues values(HookPoint point) {
         if (point.isRoleSwap()) {
-            return new RoleSwap(UID, successor, failed);
+            return new RoleSwap(UID, successor, failedServer);
         }
         boolean isIntermediate = point == HookPoint.POST_INTERMEDIATE_FAILOVER;
         Failure failure = new Failure(
                 isIntermediate ? "DeadIntermediateMaster" : "DeadMaster",
                 "sample event for testing hooks; no server has failed",
-                failed,
+                failedServer,
                 isIntermediate ? Role.INTERMEDIATE_SOURCE : Role.PRIMARY,
                 !isIntermediate,
                 false,
                 1,
                 List.of(successor),
                 false);
-        ReplicationCluster cluster = new ReplicationCluster(failed.toString(), alias, "", true, true);
+        ReplicationCluster cluster = new ReplicationCluster(failedServer.toString(), alias, "", true, true);
         HookContext context = HookContext.of(failure, cluster, node, UID).withCommand(COMMAND);
         return hasSuccessor(point)
                 ? context.withSuccessor(new Successor(successor, "", Optional.of("binlog.000001:4")))

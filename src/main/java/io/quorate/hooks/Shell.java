@@ -15,13 +15,13 @@ import java.util.TreeMap;
  */
 record Shell(String program) {
 
-    private static final Set<String> POSIX =
+    private static final Set<String> POSIX_SHELLS =
             Set.of("sh", "bash", "dash", "ash", "ksh", "ksh93", "mksh", "oksh", "yash", "zsh", "rbash");
 
     /** Whether the program is a known POSIX shell. No quoting rules are assumed for other programs. */
     boolean isPosix() {
         Path name = Path.of(program).getFileName();
-        return name != null && POSIX.contains(name.toString());
+        return name != null && POSIX_SHELLS.contains(name.toString());
     }
 
     /** Whether the program is an executable file or is on the {@code PATH}. */
@@ -31,8 +31,8 @@ record Shell(String program) {
 
     /** Returns the script text for an unsafe value: a variable reference if possible, otherwise the sanitized value. */
     String render(Placeholder placeholder, String value, Quoting quoting) {
-        boolean expands = isPosix() && quoting != Quoting.VERBATIM;
-        return expands ? quoting.reference(placeholder.variable()) : SafeText.sanitize(value);
+        boolean canExpandVariable = isPosix() && quoting != Quoting.VERBATIM;
+        return canExpandVariable ? quoting.reference(placeholder.variable()) : SafeText.sanitize(value);
     }
 
     /**
@@ -41,15 +41,16 @@ record Shell(String program) {
      * when Quorate runs in the C locale. The assignments go on the script's first line, so that line numbers in error
      * messages do not change.
      */
-    String preamble(List<Placeholder> used, HookValues values) {
+    String preamble(List<Placeholder> usedPlaceholders, HookValues values) {
         if (!isPosix()) {
             return "";
         }
-        SortedMap<String, String> assigned = new TreeMap<>(values.environment());
-        Set<String> names = Set.copyOf(used.stream().map(Placeholder::variable).toList());
-        assigned.entrySet().removeIf(e -> !names.contains(e.getKey()) && isAscii(e.getValue()));
+        SortedMap<String, String> assignments = new TreeMap<>(values.environment());
+        Set<String> usedVariables =
+                Set.copyOf(usedPlaceholders.stream().map(Placeholder::variable).toList());
+        assignments.entrySet().removeIf(e -> !usedVariables.contains(e.getKey()) && isAscii(e.getValue()));
         StringBuilder text = new StringBuilder();
-        for (Map.Entry<String, String> variable : assigned.entrySet()) {
+        for (Map.Entry<String, String> variable : assignments.entrySet()) {
             text.append(variable.getKey())
                     .append('=')
                     .append(quoted(variable.getValue()))

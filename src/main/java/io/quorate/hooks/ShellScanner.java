@@ -13,23 +13,23 @@ import java.util.Optional;
  */
 final class ShellScanner {
 
-    private enum Kind {
+    private enum Construct {
         COMMAND,
         PARENTHESES,
         BACKQUOTES,
         ARITHMETIC,
-        PARAMETER,
-        DOUBLE,
-        SINGLE,
-        DOLLAR_SINGLE
+        PARAMETER_EXPANSION,
+        DOUBLE_QUOTES,
+        SINGLE_QUOTES,
+        ANSI_C_QUOTES
     }
 
     private final String text;
-    private final Deque<Kind> open = new ArrayDeque<>();
+    private final Deque<Construct> openConstructs = new ArrayDeque<>();
     private final HereDocuments hereDocuments = new HereDocuments();
     private int position;
     private boolean escaped;
-    private boolean comment;
+    private boolean inComment;
     /**
      * The nesting depth at the start of the current here-document. Constructs opened inside the document are scanned
      * normally.
@@ -38,7 +38,7 @@ final class ShellScanner {
 
     ShellScanner(String text) {
         this.text = text;
-        open.push(Kind.COMMAND);
+        openConstructs.push(Construct.COMMAND);
     }
 
     int position() {
@@ -51,20 +51,22 @@ final class ShellScanner {
 
     Quoting quoting() {
         if (isInHereDocument()) {
-            return hereDocuments.isVerbatim() ? Quoting.VERBATIM : escaped ? Quoting.DOUBLE_ESCAPED : Quoting.DOUBLE;
+            return hereDocuments.isVerbatim()
+                    ? Quoting.VERBATIM
+                    : escaped ? Quoting.DOUBLE_QUOTED_ESCAPED : Quoting.DOUBLE_QUOTED;
         }
-        return switch (top()) {
-            case SINGLE -> Quoting.SINGLE;
-            case DOLLAR_SINGLE -> escaped ? Quoting.DOLLAR_SINGLE_ESCAPED : Quoting.DOLLAR_SINGLE;
-            case DOUBLE -> escaped ? Quoting.DOUBLE_ESCAPED : Quoting.DOUBLE;
-            case PARAMETER -> isWithinDouble() ? Quoting.DOUBLE : Quoting.BARE;
-            case COMMAND, PARENTHESES, BACKQUOTES, ARITHMETIC -> escaped ? Quoting.BARE_ESCAPED : Quoting.BARE;
+        return switch (innermostConstruct()) {
+            case SINGLE_QUOTES -> Quoting.SINGLE_QUOTED;
+            case ANSI_C_QUOTES -> escaped ? Quoting.ANSI_C_QUOTED_ESCAPED : Quoting.ANSI_C_QUOTED;
+            case DOUBLE_QUOTES -> escaped ? Quoting.DOUBLE_QUOTED_ESCAPED : Quoting.DOUBLE_QUOTED;
+            case PARAMETER_EXPANSION -> isWithinDoubleQuotes() ? Quoting.DOUBLE_QUOTED : Quoting.UNQUOTED;
+            case COMMAND, PARENTHESES, BACKQUOTES, ARITHMETIC -> escaped ? Quoting.UNQUOTED_ESCAPED : Quoting.UNQUOTED;
         };
     }
 
     /** Whether a quote, substitution or here-document is unclosed. At the end of the script, that is a syntax error. */
-    boolean isOpen() {
-        return open.size() > 1 || hereDocuments.isInside();
+    boolean hasUnclosedConstruct() {
+        return openConstructs.size() > 1 || hereDocuments.isInsideDocument();
     }
 
     /** Skips characters that are not shell syntax, such as a placeholder. */
@@ -79,7 +81,7 @@ final class ShellScanner {
         if (escaped) {
             escaped = false;
             position++;
-        } else if (comment && c != '\n') {
+        } else if (inComment && c != '\n') {
             position++;
         } else if (c == '\n' && isReadingCommands()) {
             endLine();
@@ -91,39 +93,39 @@ final class ShellScanner {
     }
 
     private void advance(char c) {
-        switch (top()) {
-            case SINGLE -> closeOn(c, '\'');
-            case DOLLAR_SINGLE -> {
+        switch (innermostConstruct()) {
+            case SINGLE_QUOTES -> advanceOrClose(c, '\'');
+            case ANSI_C_QUOTES -> {
                 escaped = c == '\\';
-                closeOn(c, '\'');
+                advanceOrClose(c, '\'');
             }
-            case DOUBLE -> {
+            case DOUBLE_QUOTES -> {
                 if (c == '"') {
-                    closeOn(c, '"');
+                    advanceOrClose(c, '"');
                 } else {
                     advanceInExpandingText(c);
                 }
             }
-            case COMMAND, PARENTHESES, BACKQUOTES, ARITHMETIC, PARAMETER -> advanceInCommand(c);
+            case COMMAND, PARENTHESES, BACKQUOTES, ARITHMETIC, PARAMETER_EXPANSION -> advanceInCommand(c);
         }
     }
 
     private void advanceInCommand(char c) {
-        boolean literalQuote = top() == Kind.PARAMETER && isWithinDouble();
-        if (closes(c)) {
-            close();
-        } else if (c == '\'' && !literalQuote) {
-            openConstruct(Kind.SINGLE, 1);
+        boolean isSingleQuoteLiteral = innermostConstruct() == Construct.PARAMETER_EXPANSION && isWithinDoubleQuotes();
+        if (closesConstruct(c)) {
+            closeConstruct();
+        } else if (c == '\'' && !isSingleQuoteLiteral) {
+            openConstruct(Construct.SINGLE_QUOTES, 1);
         } else if (c == '"') {
-            openConstruct(Kind.DOUBLE, 1);
-        } else if (text.startsWith("$'", position) && !literalQuote) {
-            openConstruct(Kind.DOLLAR_SINGLE, 2);
-        } else if (text.startsWith("((", position) && top() != Kind.PARAMETER) {
-            openConstruct(Kind.ARITHMETIC, 2);
-        } else if (c == '(' && top() != Kind.PARAMETER) {
-            openConstruct(Kind.PARENTHESES, 1);
+            openConstruct(Construct.DOUBLE_QUOTES, 1);
+        } else if (text.startsWith("$'", position) && !isSingleQuoteLiteral) {
+            openConstruct(Construct.ANSI_C_QUOTES, 2);
+        } else if (text.startsWith("((", position) && innermostConstruct() != Construct.PARAMETER_EXPANSION) {
+            openConstruct(Construct.ARITHMETIC, 2);
+        } else if (c == '(' && innermostConstruct() != Construct.PARAMETER_EXPANSION) {
+            openConstruct(Construct.PARENTHESES, 1);
         } else if (c == '#' && startsComment()) {
-            comment = true;
+            inComment = true;
             position++;
         } else if (text.startsWith("<<", position) && isReadingCommands()) {
             position = hereDocuments.readRedirection(text, position);
@@ -138,13 +140,13 @@ final class ShellScanner {
             escaped = true;
             position++;
         } else if (text.startsWith("$((", position)) {
-            openConstruct(Kind.ARITHMETIC, 3);
+            openConstruct(Construct.ARITHMETIC, 3);
         } else if (text.startsWith("$(", position)) {
-            openConstruct(Kind.PARENTHESES, 2);
+            openConstruct(Construct.PARENTHESES, 2);
         } else if (text.startsWith("${", position)) {
-            openConstruct(Kind.PARAMETER, 2);
+            openConstruct(Construct.PARAMETER_EXPANSION, 2);
         } else if (c == '`') {
-            openConstruct(Kind.BACKQUOTES, 1);
+            openConstruct(Construct.BACKQUOTES, 1);
         } else {
             position++;
         }
@@ -161,39 +163,39 @@ final class ShellScanner {
     }
 
     private void endLine() {
-        comment = false;
-        if (hereDocuments.isInside()) {
+        inComment = false;
+        if (hereDocuments.isInsideDocument()) {
             position++;
         } else {
-            position = hereDocuments.begin(text, position);
-            documentDepth = open.size();
+            position = hereDocuments.beginDocument(text, position);
+            documentDepth = openConstructs.size();
         }
     }
 
-    private boolean closes(char c) {
-        return switch (top()) {
+    private boolean closesConstruct(char c) {
+        return switch (innermostConstruct()) {
             case PARENTHESES -> c == ')';
             case ARITHMETIC -> text.startsWith("))", position);
             case BACKQUOTES -> c == '`';
-            case PARAMETER -> c == '}';
-            case COMMAND, DOUBLE, SINGLE, DOLLAR_SINGLE -> false;
+            case PARAMETER_EXPANSION -> c == '}';
+            case COMMAND, DOUBLE_QUOTES, SINGLE_QUOTES, ANSI_C_QUOTES -> false;
         };
     }
 
-    private void closeOn(char c, char end) {
-        if (c == end) {
-            close();
+    private void advanceOrClose(char c, char closingQuote) {
+        if (c == closingQuote) {
+            closeConstruct();
         } else {
             position++;
         }
     }
 
-    private void close() {
-        position += open.pop() == Kind.ARITHMETIC ? 2 : 1;
+    private void closeConstruct() {
+        position += openConstructs.pop() == Construct.ARITHMETIC ? 2 : 1;
     }
 
-    private void openConstruct(Kind kind, int length) {
-        open.push(kind);
+    private void openConstruct(Construct construct, int length) {
+        openConstructs.push(construct);
         position += length;
     }
 
@@ -203,20 +205,24 @@ final class ShellScanner {
 
     /** Whether the position is in command context, where line breaks, comments and {@code <<} are significant. */
     private boolean isReadingCommands() {
-        return !isInHereDocument() && (top() == Kind.COMMAND || top() == Kind.PARENTHESES || top() == Kind.BACKQUOTES);
+        return !isInHereDocument()
+                && (innermostConstruct() == Construct.COMMAND
+                        || innermostConstruct() == Construct.PARENTHESES
+                        || innermostConstruct() == Construct.BACKQUOTES);
     }
 
     private boolean isInHereDocument() {
-        return hereDocuments.isInside() && open.size() == documentDepth;
+        return hereDocuments.isInsideDocument() && openConstructs.size() == documentDepth;
     }
 
-    private boolean isWithinDouble() {
-        Optional<Kind> enclosing =
-                open.stream().filter(kind -> kind != Kind.PARAMETER).findFirst();
-        return enclosing.filter(Kind.DOUBLE::equals).isPresent();
+    private boolean isWithinDoubleQuotes() {
+        Optional<Construct> enclosing = openConstructs.stream()
+                .filter(construct -> construct != Construct.PARAMETER_EXPANSION)
+                .findFirst();
+        return enclosing.filter(Construct.DOUBLE_QUOTES::equals).isPresent();
     }
 
-    private Kind top() {
-        return open.element();
+    private Construct innermostConstruct() {
+        return openConstructs.element();
     }
 }

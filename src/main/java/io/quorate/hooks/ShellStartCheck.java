@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 final class ShellStartCheck {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final InstanceKey NO_SERVER = new InstanceKey("localhost", 3306);
+    private static final InstanceKey DUMMY_SERVER = new InstanceKey("localhost", 3306);
 
     /**
      * The script is a comment in shells and common scripting languages. It is not empty, so the check also fails if the
      * disk is full.
      */
-    private static final Hook HOOK = HookSettings.of(
+    private static final Hook NO_OP_HOOK = HookSettings.of(
                     Map.of(HookPoint.POST_TAKE_PRIMARY, List.of("# Quorate checks that it can start hooks")),
                     "sh",
                     TIMEOUT,
@@ -27,7 +27,7 @@ final class ShellStartCheck {
             .get(0);
 
     /** The exit statuses of {@code setsid} for a program that cannot be executed or found. */
-    private static final Set<Integer> NOT_EXECUTED = Set.of(126, 127);
+    private static final Set<Integer> CANNOT_EXECUTE_STATUSES = Set.of(126, 127);
 
     private ShellStartCheck() {}
 
@@ -38,24 +38,27 @@ final class ShellStartCheck {
     }
 
     /** Blocks, and returns why hooks cannot start; empty if they can. */
-    static Optional<String> failure(HookSettings settings) {
+    static Optional<String> findStartFailure(HookSettings settings) {
         HookOutcome outcome = new HookProcess(
-                        HOOK, (Hook.Program) HOOK.action(), new RoleSwap("", NO_SERVER, NO_SERVER), settings)
+                        NO_OP_HOOK,
+                        (Hook.Program) NO_OP_HOOK.action(),
+                        new RoleSwap("", DUMMY_SERVER, DUMMY_SERVER),
+                        settings)
                 .run(TIMEOUT)
                 .redactedBy(settings.redaction());
         // A program that is not a known POSIX shell may reject this script and still run the hooks written for it. Any
         // exit status except "cannot execute" is therefore accepted.
         boolean hasStarted = outcome.isSuccess()
-                || outcome.ending()
+                || outcome.termination()
                         .fold(
-                                exit -> !settings.shell().isPosix() && !NOT_EXECUTED.contains(exit.status()),
-                                other -> false);
+                                exit -> !settings.shell().isPosix() && !CANNOT_EXECUTE_STATUSES.contains(exit.status()),
+                                otherTermination -> false);
         if (hasStarted) {
             return Optional.empty();
         }
         String output = outcome.outputTail().strip();
         return Optional.of("the hooks' shell '" + settings.shell().program() + "' "
-                + outcome.ending().describe() + (output.isEmpty() ? "" : " (" + output + ")")
+                + outcome.termination().describe() + (output.isEmpty() ? "" : " (" + output + ")")
                 + "; check ProcessesShellCommand, the temporary directory and the process limits, and restart the node"
                 + " if its Java runtime was replaced");
     }

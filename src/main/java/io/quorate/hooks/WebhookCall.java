@@ -1,6 +1,6 @@
 package io.quorate.hooks;
 
-import io.quorate.hooks.HookOutcome.Ending;
+import io.quorate.hooks.HookOutcome.Termination;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpRequest;
@@ -28,22 +28,24 @@ final class WebhookCall {
 
     /** Blocks until the response has been read or the timeout expires. */
     HookOutcome run(Duration timeout) {
-        long start = System.nanoTime();
-        CompletableFuture<HttpResponse<String>> pending =
+        long startNanos = System.nanoTime();
+        CompletableFuture<HttpResponse<String>> pendingResponse =
                 target.client().sendAsync(request(timeout), response -> new BoundedBody(OutputTail.MAX_BYTES));
         try {
-            HttpResponse<String> response = pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return outcome(new HookOutcome.HttpStatus(response.statusCode()), start, response.body());
+            HttpResponse<String> response = pendingResponse.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return outcome(new HookOutcome.HttpStatus(response.statusCode()), startNanos, response.body());
         } catch (TimeoutException e) {
-            pending.cancel(true);
+            pendingResponse.cancel(true);
             return outcome(
-                    new HookOutcome.NoResponse("no response within " + timeout.toMillis() / 1000.0 + " s"), start, "");
+                    new HookOutcome.NoResponse("no response within " + timeout.toMillis() / 1000.0 + " s"),
+                    startNanos,
+                    "");
         } catch (InterruptedException e) {
-            pending.cancel(true);
+            pendingResponse.cancel(true);
             Thread.currentThread().interrupt();
-            return outcome(new HookOutcome.Interrupted(), start, "");
+            return outcome(new HookOutcome.Interrupted(), startNanos, "");
         } catch (ExecutionException | CancellationException e) {
-            return outcome(new HookOutcome.NoResponse(reason(e)), start, "");
+            return outcome(new HookOutcome.NoResponse(failureReason(e)), startNanos, "");
         }
     }
 
@@ -58,7 +60,7 @@ final class WebhookCall {
                 .build();
     }
 
-    private static String reason(Exception failure) {
+    private static String failureReason(Exception failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         while (cause.getMessage() == null && cause.getCause() != null && !(cause instanceof ConnectException)) {
             cause = cause.getCause();
@@ -67,11 +69,12 @@ final class WebhookCall {
             // The JDK omits the operating system's error message.
             return "connection refused or host unreachable";
         }
-        String kind = cause instanceof IOException ? "" : cause.getClass().getSimpleName() + ": ";
-        return cause.getMessage() == null ? cause.getClass().getSimpleName() : kind + cause.getMessage();
+        String exceptionTypePrefix =
+                cause instanceof IOException ? "" : cause.getClass().getSimpleName() + ": ";
+        return cause.getMessage() == null ? cause.getClass().getSimpleName() : exceptionTypePrefix + cause.getMessage();
     }
 
-    private HookOutcome outcome(Ending ending, long start, String tail) {
-        return new HookOutcome(hook, ending, Duration.ofNanos(System.nanoTime() - start), tail);
+    private HookOutcome outcome(Termination termination, long startNanos, String responseBody) {
+        return new HookOutcome(hook, termination, Duration.ofNanos(System.nanoTime() - startNanos), responseBody);
     }
 }

@@ -20,13 +20,13 @@ public final class WebhookTarget implements Hook.Action {
     private final HttpClient client;
 
     /** The TLS context is requested once, and only for an HTTPS URI. */
-    WebhookTarget(URI uri, SortedMap<String, Secret> headers, Supplier<SSLContext> trust) {
+    WebhookTarget(URI uri, SortedMap<String, Secret> headers, Supplier<SSLContext> sslContextSupplier) {
         this.uri = uri;
         this.headers = headers;
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(Version.HTTP_1_1).followRedirects(Redirect.NEVER);
         if ("https".equalsIgnoreCase(uri.getScheme())) {
-            builder.sslContext(trust.get());
+            builder.sslContext(sslContextSupplier.get());
         }
         this.client = builder.build();
     }
@@ -46,8 +46,8 @@ public final class WebhookTarget implements Hook.Action {
     /** Returns only the scheme, host and port, because the path or query may contain a secret. */
     static String redact(URI uri) {
         String port = uri.getPort() < 0 ? "" : ":" + uri.getPort();
-        boolean hasMore = uri.getRawPath().length() > 1 || uri.getRawQuery() != null;
-        return uri.getScheme() + "://" + uri.getHost() + port + (hasMore ? "/…" : "/");
+        boolean hasPathOrQuery = uri.getRawPath().length() > 1 || uri.getRawQuery() != null;
+        return uri.getScheme() + "://" + uri.getHost() + port + (hasPathOrQuery ? "/…" : "/");
     }
 
     @Override

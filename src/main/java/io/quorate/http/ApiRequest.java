@@ -21,8 +21,8 @@ public final class ApiRequest implements Requester {
 
     private static final long MAX_PAGE = 1_000_000;
 
-    private static final Pattern DRY_RUN = Pattern.compile("(?i)dry[-_]?run");
-    private static final Pattern OFF = Pattern.compile("(?i)false|no|off|0");
+    private static final Pattern DRY_RUN_NAME = Pattern.compile("(?i)dry[-_]?run");
+    private static final Pattern FALSE_VALUE = Pattern.compile("(?i)false|no|off|0");
     private static final Pattern INTEGER = Pattern.compile("-?\\d{1,18}");
 
     private final HttpRequest http;
@@ -53,7 +53,7 @@ public final class ApiRequest implements Requester {
         return path;
     }
 
-    public boolean has(String name) {
+    public boolean hasPathParameter(String name) {
         return path.containsKey(name);
     }
 
@@ -74,8 +74,8 @@ public final class ApiRequest implements Requester {
      */
     public void rejectMisspeltDryRun() {
         for (Pair<String, String> parameter : parsedQuery().toList()) {
-            if (DRY_RUN.matcher(parameter.first()).matches()
-                    && !OFF.matcher(parameter.second()).matches()
+            if (DRY_RUN_NAME.matcher(parameter.first()).matches()
+                    && !FALSE_VALUE.matcher(parameter.second()).matches()
                     && !isDryRun()) {
                 throw new BadRequest("Invalid " + parameter.first() + "=" + parameter.second()
                         + ": expected dryRun=true or dryRun=false; nothing was changed");
@@ -89,22 +89,21 @@ public final class ApiRequest implements Requester {
     }
 
     private Query parsedQuery() {
-        Optional<Query> cached = query;
-        if (cached.isPresent()) {
-            return cached.get();
+        Optional<Query> cachedQuery = query;
+        if (cachedQuery.isPresent()) {
+            return cachedQuery.get();
         }
         try {
-            Query parsed = http.getUri().query(StandardCharsets.UTF_8, Uri.RELAXED);
-            query = Optional.of(parsed);
-            return parsed;
+            Query newQuery = http.getUri().query(StandardCharsets.UTF_8, Uri.RELAXED);
+            query = Optional.of(newQuery);
+            return newQuery;
         } catch (IllegalUriException e) {
-            throw new BadRequest(
-                    "The query string cannot be parsed; encode it as application/x-www-form-urlencoded");
+            throw new BadRequest("The query string cannot be parsed; encode it as application/x-www-form-urlencoded");
         }
     }
 
     /** Parses a path parameter as a whole number. */
-    public long integer(String name) {
+    public long integerPathParameter(String name) {
         return asInteger(path(name))
                 .orElseThrow(() -> new BadRequest("Invalid " + name + ": '" + path(name) + "' is not a whole number"));
     }
@@ -130,7 +129,7 @@ public final class ApiRequest implements Requester {
 
     /** The requested page number. A negative or non-numeric value selects the first page. */
     public long page() {
-        long page = has("page") ? asInteger(path("page")).orElse(0L) : 0;
+        long page = hasPathParameter("page") ? asInteger(path("page")).orElse(0L) : 0;
         return Math.max(0, Math.min(page, MAX_PAGE));
     }
 
@@ -157,7 +156,7 @@ public final class ApiRequest implements Requester {
     }
 
     /** A query parameter from 1 to {@code max}; empty if it is absent. */
-    public Optional<Long> positive(String name, long max) {
+    public Optional<Long> positiveQueryParameter(String name, long max) {
         String text = query(name);
         Optional<Long> number = asInteger(text).filter(n -> n > 0 && n <= max);
         if (number.isEmpty() && !text.isEmpty()) {

@@ -41,18 +41,20 @@ public final class ApiResponse {
     }
 
     /** JSON without an envelope, with status 200. */
-    public static ApiResponse bare(Json.Body body) {
+    public static ApiResponse withoutEnvelope(Json.Body body) {
         return withStatus(200, body);
     }
 
     public static ApiResponse withStatus(int status, Json.Body body) {
         return new ApiResponse(
-                HttpResponse.create().withStatus(code(status)).withEntity(HttpEntities.create(JSON, Json.bytes(body))),
+                HttpResponse.create()
+                        .withStatus(statusCode(status))
+                        .withEntity(HttpEntities.create(JSON, Json.bytes(body))),
                 "");
     }
 
     /** Also accepts non-standard status codes, because a caller of {@code leader-check} may choose any status. */
-    private static StatusCode code(int status) {
+    private static StatusCode statusCode(int status) {
         return StatusCodes.lookup(status).orElseGet(() -> StatusCodes.custom(status, "Custom", ""));
     }
 
@@ -60,7 +62,7 @@ public final class ApiResponse {
      * API v1's envelope ({@code Code}, {@code Message} and {@code Details}) with the code {@code OK} and status 200.
      */
     public static ApiResponse ok(String message, Json.Body details) {
-        return bare(Envelope.ok(message, details)).withMessage(message);
+        return withoutEnvelope(Envelope.ok(message, details)).withMessage(message);
     }
 
     /** The envelope with {@code ERROR} and status 500, the only error status that orchestrator's clients know. */
@@ -122,15 +124,16 @@ public final class ApiResponse {
     }
 
     private HttpResponse compress() {
-        if (!(response.entity() instanceof HttpEntity.Strict strict)
-                || strict.getData().size() < MIN_COMPRESSED_BYTES) {
+        if (!(response.entity() instanceof HttpEntity.Strict strictEntity)
+                || strictEntity.getData().size() < MIN_COMPRESSED_BYTES) {
             return response;
         }
         return withWeakEtag(response)
                 .addHeader(RawHeader.create("Content-Encoding", "gzip"))
                 .addHeader(RawHeader.create("Vary", "Accept-Encoding"))
                 .withEntity(HttpEntities.create(
-                        strict.getContentType(), gzip(strict.getData().toArray())));
+                        strictEntity.getContentType(),
+                        gzip(strictEntity.getData().toArray())));
     }
 
     /**
@@ -143,10 +146,10 @@ public final class ApiResponse {
                 .orElse(response);
     }
 
-    private static byte[] gzip(byte[] plain) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(plain.length / 4);
+    private static byte[] gzip(byte[] uncompressed) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(uncompressed.length / 4);
         try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
-            gzip.write(plain);
+            gzip.write(uncompressed);
         } catch (IOException e) {
             throw new UncheckedIOException("failed to compress the response in memory", e);
         }

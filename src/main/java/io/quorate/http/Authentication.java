@@ -42,16 +42,16 @@ public record Authentication(
          * Every caller may read and none may write, which is how orchestrator's unfinished {@code oauth} method
          * behaves.
          */
-        NO_WRITER;
+        READ_ONLY;
 
         /** An unknown value means no authentication, as in orchestrator. */
-        public static Method of(String word) {
-            return switch (word.toLowerCase(Locale.ROOT)) {
+        public static Method of(String configValue) {
+            return switch (configValue.toLowerCase(Locale.ROOT)) {
                 case "basic" -> BASIC;
                 case "multi" -> MULTI;
                 case "proxy" -> PROXY;
                 case "token" -> TOKEN;
-                case "oauth" -> NO_WRITER;
+                case "oauth" -> READ_ONLY;
                 default -> NONE;
             };
         }

@@ -23,14 +23,14 @@ public final class BodyBudget {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Materializer materializer;
-    private final Executor threads;
-    private final long limit;
-    private final AtomicLong used = new AtomicLong();
+    private final Executor executor;
+    private final long limitBytes;
+    private final AtomicLong usedBytes = new AtomicLong();
 
-    public BodyBudget(ActorSystem<?> system, long limit) {
+    public BodyBudget(ActorSystem<?> system, long limitBytes) {
         this.materializer = HttpThreads.materializer(system);
-        this.threads = HttpThreads.requests(system);
-        this.limit = limit;
+        this.executor = HttpThreads.requestExecutor(system);
+        this.limitBytes = limitBytes;
     }
 
     /**
@@ -40,27 +40,27 @@ public final class BodyBudget {
     public <T> CompletionStage<T> read(
             HttpRequest request, int maxBytes, Function<ByteString, CompletionStage<T>> handler) {
         Body body = new Body();
-        CompletionStage<T> answer;
-        if (request.entity() instanceof HttpEntity.Strict strict
-                && strict.getData().size() <= maxBytes) {
-            body.append(strict.getData());
-            answer = CompletableFuture.completedFuture(body)
+        CompletionStage<T> result;
+        if (request.entity() instanceof HttpEntity.Strict strictEntity
+                && strictEntity.getData().size() <= maxBytes) {
+            body.append(strictEntity.getData());
+            result = CompletableFuture.completedFuture(body)
                     .thenApply(Body::bytes)
                     .thenCompose(handler);
         } else {
-            answer = request.entity()
+            result = request.entity()
                     .withSizeLimit(maxBytes)
                     .getDataBytes()
                     .completionTimeout(TIMEOUT)
                     .runForeach(body::append, materializer)
-                    .exceptionallyCompose(
-                            failure -> CompletableFuture.failedFuture(translate(Failures.cause(failure), maxBytes)))
-                    .thenComposeAsync(done -> handler.apply(body.bytes()), threads);
+                    .exceptionallyCompose(failure ->
+                            CompletableFuture.failedFuture(translateFailure(Failures.cause(failure), maxBytes)))
+                    .thenComposeAsync(done -> handler.apply(body.bytes()), executor);
         }
-        return answer.whenComplete((done, failure) -> body.release());
+        return result.whenComplete((done, failure) -> body.release());
     }
 
-    private static Throwable translate(Throwable failure, int maxBytes) {
+    private static Throwable translateFailure(Throwable failure, int maxBytes) {
         if (failure instanceof TimeoutException) {
             return new BadRequest("the body did not arrive within " + TIMEOUT.toSeconds() + " s; send it again");
         }
@@ -68,8 +68,8 @@ public final class BodyBudget {
     }
 
     private final class Body {
-        private ByteArrayOutputStream received = new ByteArrayOutputStream();
-        private long reserved;
+        private ByteArrayOutputStream receivedBytes = new ByteArrayOutputStream();
+        private long reservedBytes;
         private boolean isRefused;
 
         /**
@@ -80,29 +80,29 @@ public final class BodyBudget {
             if (isRefused) {
                 return;
             }
-            reserved += chunk.size();
-            isRefused = used.addAndGet(chunk.size()) > limit;
+            reservedBytes += chunk.size();
+            isRefused = usedBytes.addAndGet(chunk.size()) > limitBytes;
             if (isRefused) {
                 release();
             } else {
-                received.writeBytes(chunk.toArrayUnsafe());
+                receivedBytes.writeBytes(chunk.toArrayUnsafe());
             }
         }
 
         synchronized ByteString bytes() {
             if (isRefused) {
-                throw new LogUnavailable(
-                        "the key writes in progress exceed " + limit + " bytes in total; retry, or send fewer concurrent writes");
+                throw new LogUnavailable("the key writes in progress exceed " + limitBytes
+                        + " bytes in total; retry, or send fewer concurrent writes");
             }
-            byte[] all = received.toByteArray();
-            received = new ByteArrayOutputStream(0);
-            return ByteString.fromArrayUnsafe(all);
+            byte[] bodyBytes = receivedBytes.toByteArray();
+            receivedBytes = new ByteArrayOutputStream(0);
+            return ByteString.fromArrayUnsafe(bodyBytes);
         }
 
         synchronized void release() {
-            used.addAndGet(-reserved);
-            reserved = 0;
-            received = new ByteArrayOutputStream(0);
+            usedBytes.addAndGet(-reservedBytes);
+            reservedBytes = 0;
+            receivedBytes = new ByteArrayOutputStream(0);
         }
     }
 }

@@ -16,35 +16,36 @@ import java.util.stream.Stream;
  */
 public final class CrossSiteCheck {
 
-    public static final String REFUSAL =
+    public static final String REFUSAL_MESSAGE =
             "Refused a browser request that does not come from this node's web UI; nothing was changed."
                     + " Use the web UI or a script, or add the page's origin to HTTPAllowedOrigins";
 
     private static final Pattern ORIGIN = Pattern.compile("(https?)://[^/?#]+");
 
-    private final boolean allowsAll;
-    private final List<String> allowed;
+    private final boolean allowsAllOrigins;
+    private final List<String> normalizedAllowedOrigins;
 
     public CrossSiteCheck(List<String> allowedOrigins) {
-        this.allowsAll = allowedOrigins.contains("*");
-        this.allowed =
+        this.allowsAllOrigins = allowedOrigins.contains("*");
+        this.normalizedAllowedOrigins =
                 allowedOrigins.stream().flatMap(url -> originOf(url).stream()).toList();
     }
 
     public boolean forbidsChange(HttpRequest request) {
-        Optional<String> site = header(request, "Sec-Fetch-Site");
+        Optional<String> fetchSite = header(request, "Sec-Fetch-Site");
         Optional<String> originHeader = header(request, "Origin");
-        if (allowsAll || (site.isEmpty() && originHeader.isEmpty() && !isBrowser(request))) {
+        if (allowsAllOrigins || (fetchSite.isEmpty() && originHeader.isEmpty() && !isBrowser(request))) {
             return false;
         }
         Optional<String> origin =
                 originHeader.or(() -> header(request, "Referer")).flatMap(CrossSiteCheck::originOf);
-        if (origin.filter(allowed::contains).isPresent()) {
+        if (origin.filter(normalizedAllowedOrigins::contains).isPresent()) {
             return false;
         }
-        return site.map(value -> !value.equals("same-origin") && !value.equals("none"))
-                .orElseGet(
-                        () -> origin.filter(page -> isSameOrigin(page, request)).isEmpty());
+        return fetchSite
+                .map(value -> !value.equals("same-origin") && !value.equals("none"))
+                .orElseGet(() -> origin.filter(pageOrigin -> isSameOrigin(pageOrigin, request))
+                        .isEmpty());
     }
 
     /**

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventBuffers {
 
-    private static final Duration HEARTBEAT = Duration.ofSeconds(5);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
     /**
      * Events are sent in chunks of at most this size. This limits how much memory a stalled connection holds in
@@ -42,18 +42,18 @@ public final class EventBuffers {
      */
     private static final int CHUNK_BYTES = 8 * 1024;
 
-    private static final int EVENT_OVERHEAD = 160;
+    private static final int EVENT_OVERHEAD_BYTES = 160;
     private static final int REFERENCE_BYTES = 8;
 
-    private final long limit;
-    private final Executor threads;
+    private final long limitBytes;
+    private final Executor executor;
     private final Map<Object, Event> events = new HashMap<>();
     private final Set<Client> clients = new HashSet<>();
-    private long used;
+    private long bufferedBytes;
 
-    public EventBuffers(long limit, Executor threads) {
-        this.limit = limit;
-        this.threads = threads;
+    public EventBuffers(long limitBytes, Executor executor) {
+        this.limitBytes = limitBytes;
+        this.executor = executor;
     }
 
     /** A stream for one client; {@code onStart} runs before the greeting is sent. */
@@ -61,11 +61,14 @@ public final class EventBuffers {
             ByteString greeting, Supplier<ByteString> heartbeat, Consumer<Client> onStart, Consumer<Client> onEnd) {
         Client client = new Client(heartbeat);
         Source<ByteString, ?> body = Source.<Client, ByteString>unfoldAsync(
-                        client, same -> same.next().thenApply(chunk -> chunk.map(bytes -> Pair.create(same, bytes))))
-                .watchTermination((notUsed, ended) -> {
+                        client,
+                        currentClient -> currentClient
+                                .nextChunk()
+                                .thenApply(chunk -> chunk.map(bytes -> Pair.create(currentClient, bytes))))
+                .watchTermination((notUsed, termination) -> {
                     add(client);
                     onStart.accept(client);
-                    return ended.whenComplete((done, failure) -> {
+                    return termination.whenComplete((done, failure) -> {
                         remove(client);
                         onEnd.accept(client);
                     });
@@ -78,12 +81,12 @@ public final class EventBuffers {
     }
 
     /** Includes dropped clients whose connection is still open. */
-    public synchronized int connections() {
+    public synchronized int connectionCount() {
         return clients.size();
     }
 
     synchronized long usedBytes() {
-        return used;
+        return bufferedBytes;
     }
 
     private synchronized void add(Client client) {
@@ -96,31 +99,31 @@ public final class EventBuffers {
     }
 
     private void enforceLimit() {
-        while (used > limit) {
-            Collections.max(clients, Comparator.comparingLong(client -> client.backlog))
+        while (bufferedBytes > limitBytes) {
+            Collections.max(clients, Comparator.comparingLong(client -> client.backlogBytes))
                     .drop();
         }
     }
 
     private static final class Event {
         final Object key;
-        final int estimate;
+        final int estimatedBytes;
         final Supplier<ByteString> renderer;
-        long charged;
-        int readers;
-        private @Nullable ByteString rendered;
+        long accountedBytes;
+        int waitingClients;
+        private @Nullable ByteString renderedBytes;
 
-        Event(Object key, int estimate, Supplier<ByteString> renderer) {
+        Event(Object key, int estimatedBytes, Supplier<ByteString> renderer) {
             this.key = key;
-            this.estimate = estimate;
+            this.estimatedBytes = estimatedBytes;
             this.renderer = renderer;
         }
 
         synchronized ByteString bytes() {
-            if (rendered == null) {
-                rendered = renderer.get();
+            if (renderedBytes == null) {
+                renderedBytes = renderer.get();
             }
-            return rendered;
+            return renderedBytes;
         }
     }
 
@@ -128,9 +131,9 @@ public final class EventBuffers {
     public final class Client {
         private final Supplier<ByteString> heartbeat;
         private Deque<Event> queue = new ArrayDeque<>();
-        private CompletableFuture<Boolean> wakeUp = CompletableFuture.completedFuture(true);
-        private long backlog;
-        private int sentOfFirst;
+        private CompletableFuture<Boolean> wakeUpSignal = CompletableFuture.completedFuture(true);
+        private long backlogBytes;
+        private int firstEventBytesSent;
         private boolean isClosed;
 
         private Client(Supplier<ByteString> heartbeat) {
@@ -151,13 +154,14 @@ public final class EventBuffers {
                 if (isClosed) {
                     return false;
                 }
-                Event event = events.computeIfAbsent(key, absent -> new Event(key, EVENT_OVERHEAD + size, renderer));
-                event.readers++;
+                Event event =
+                        events.computeIfAbsent(key, newKey -> new Event(key, EVENT_OVERHEAD_BYTES + size, renderer));
+                event.waitingClients++;
                 queue.add(event);
-                backlog += event.estimate;
-                used += REFERENCE_BYTES;
-                charge(event, event.estimate);
-                wakeUp.complete(true);
+                backlogBytes += event.estimatedBytes;
+                bufferedBytes += REFERENCE_BYTES;
+                accountForSize(event, event.estimatedBytes);
+                wakeUpSignal.complete(true);
                 return !isClosed;
             }
         }
@@ -166,32 +170,32 @@ public final class EventBuffers {
         public void close() {
             synchronized (EventBuffers.this) {
                 isClosed = true;
-                wakeUp.complete(true);
+                wakeUpSignal.complete(true);
             }
         }
 
-        private void charge(Event event, long size) {
-            used += Math.max(0, size - event.charged);
-            event.charged = Math.max(size, event.charged);
+        private void accountForSize(Event event, long size) {
+            bufferedBytes += Math.max(0, size - event.accountedBytes);
+            event.accountedBytes = Math.max(size, event.accountedBytes);
             enforceLimit();
         }
 
         private void drop() {
             while (!queue.isEmpty()) {
-                releaseFirst();
+                releaseFirstEvent();
             }
             queue = new ArrayDeque<>();
             close();
         }
 
-        private void releaseFirst() {
+        private void releaseFirstEvent() {
             Event event = queue.remove();
-            sentOfFirst = 0;
-            backlog -= event.estimate;
-            used -= REFERENCE_BYTES;
-            if (--event.readers == 0) {
+            firstEventBytesSent = 0;
+            backlogBytes -= event.estimatedBytes;
+            bufferedBytes -= REFERENCE_BYTES;
+            if (--event.waitingClients == 0) {
                 events.remove(event.key);
-                used -= event.charged;
+                bufferedBytes -= event.accountedBytes;
             }
         }
 
@@ -199,37 +203,41 @@ public final class EventBuffers {
          * Returns the next chunk, or empty at the end of the stream. A heartbeat is sent only between events, never
          * between the chunks of one event.
          */
-        private CompletionStage<Optional<ByteString>> next() {
-            Event first;
+        private CompletionStage<Optional<ByteString>> nextChunk() {
+            Event firstEvent;
             synchronized (EventBuffers.this) {
-                first = queue.peek();
-                if (first == null) {
+                firstEvent = queue.peek();
+                if (firstEvent == null) {
                     return isClosed ? CompletableFuture.completedFuture(Optional.empty()) : awaitEvent();
                 }
             }
-            return CompletableFuture.completedFuture(chunkOf(first, first.bytes()));
+            return CompletableFuture.completedFuture(chunkOf(firstEvent, firstEvent.bytes()));
         }
 
         private CompletionStage<Optional<ByteString>> awaitEvent() {
-            wakeUp = new CompletableFuture<Boolean>().completeOnTimeout(false, HEARTBEAT.toSeconds(), TimeUnit.SECONDS);
-            return wakeUp.thenComposeAsync(
-                    woken -> woken ? next() : CompletableFuture.completedFuture(Optional.of(heartbeat.get())), threads);
+            wakeUpSignal = new CompletableFuture<Boolean>()
+                    .completeOnTimeout(false, HEARTBEAT_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+            return wakeUpSignal.thenComposeAsync(
+                    wasSignalled -> wasSignalled
+                            ? nextChunk()
+                            : CompletableFuture.completedFuture(Optional.of(heartbeat.get())),
+                    executor);
         }
 
-        private Optional<ByteString> chunkOf(Event first, ByteString bytes) {
+        private Optional<ByteString> chunkOf(Event firstEvent, ByteString bytes) {
             synchronized (EventBuffers.this) {
                 if (queue.isEmpty()) {
                     // The client was dropped while the event was being rendered.
                     return Optional.empty();
                 }
                 // A copy, because a slice would keep the whole event in memory.
-                byte[] chunk =
-                        bytes.slice(sentOfFirst, sentOfFirst + CHUNK_BYTES).toArray();
-                sentOfFirst += chunk.length;
-                if (sentOfFirst == bytes.size()) {
-                    releaseFirst();
+                byte[] chunk = bytes.slice(firstEventBytesSent, firstEventBytesSent + CHUNK_BYTES)
+                        .toArray();
+                firstEventBytesSent += chunk.length;
+                if (firstEventBytesSent == bytes.size()) {
+                    releaseFirstEvent();
                 } else {
-                    charge(first, (long) EVENT_OVERHEAD + bytes.size());
+                    accountForSize(firstEvent, (long) EVENT_OVERHEAD_BYTES + bytes.size());
                 }
                 return Optional.of(ByteString.fromArrayUnsafe(chunk));
             }

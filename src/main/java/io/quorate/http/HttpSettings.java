@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  * @param statusEndpoint an additional path for the status check, without the prefix applied; {@code /api/status} is
  *     always served ({@code StatusEndpoint})
  * @param defaultPort the port of a server that is named without one ({@code DefaultInstancePort})
- * @param forgetFor how long a forgotten server is not rediscovered through its source or replicas
+ * @param rediscoveryDelay how long a forgotten server is not rediscovered through its source or replicas
  * @param policy the defaults for clusters without overrides
  * @param identity the node name that is prepended to API v1 messages, if any ({@code PrependMessagesWithOrcIdentity})
  */
@@ -33,7 +33,7 @@ public record HttpSettings(
         Authentication authentication,
         Thresholds thresholds,
         int defaultPort,
-        Duration forgetFor,
+        Duration rediscoveryDelay,
         Filters filters,
         ConfiguredPolicy policy,
         RegistrationSettings registration,
@@ -42,14 +42,15 @@ public record HttpSettings(
         WebUi webUi) {
 
     /** The default path of the status check, relative to {@code URLPrefix}. */
-    public static final String STATUS = "/api/status";
+    public static final String DEFAULT_STATUS_PATH = "/api/status";
 
     public HttpSettings {
         if (listenPort < 0 || listenPort > 65_535) {
             throw new IllegalArgumentException("ListenAddress: port " + listenPort + " is not between 0 and 65535");
         }
         if (!urlPrefix.isEmpty() && (!urlPrefix.startsWith("/") || urlPrefix.endsWith("/"))) {
-            throw new IllegalArgumentException("URLPrefix: '" + urlPrefix + "' must start with a slash and must not end with one");
+            throw new IllegalArgumentException(
+                    "URLPrefix: '" + urlPrefix + "' must start with a slash and must not end with one");
         }
     }
 
@@ -123,7 +124,7 @@ public record HttpSettings(
         }
 
         /** The HTTPS settings of the listener. Empty on a Unix socket, even if HTTPS is configured. */
-        public Optional<HttpsSettings> encryptionOfListener() {
+        public Optional<HttpsSettings> listenerHttpsSettings() {
             return socket.isPresent() ? Optional.empty() : httpsSettings;
         }
     }
@@ -138,7 +139,7 @@ public record HttpSettings(
         return policy.forCluster(cluster.settings()).recoversIntermediate(cluster.name(), cluster.alias());
     }
 
-    public HttpSettings with(Transport other) {
+    public HttpSettings with(Transport replacement) {
         return new HttpSettings(
                 listenHost,
                 listenPort,
@@ -147,35 +148,35 @@ public record HttpSettings(
                 authentication,
                 thresholds,
                 defaultPort,
-                forgetFor,
+                rediscoveryDelay,
                 filters,
                 policy,
                 registration,
-                other,
+                replacement,
                 identity,
                 webUi);
     }
 
-    public Services.Options forServices() {
+    public Services.Options serviceOptions() {
         return new Services.Options(
-                defaultPort, forgetFor, registration.poolExpiry(), registration.keyPrefix(), policy);
+                defaultPort, rediscoveryDelay, registration.poolExpiry(), registration.keyPrefix(), policy);
     }
 
     /** The full path of the status check, including any URL prefix. */
     public String statusPath() {
-        return statusEndpoint.equals(STATUS) ? urlPrefix + STATUS : statusEndpoint;
+        return statusEndpoint.equals(DEFAULT_STATUS_PATH) ? urlPrefix + DEFAULT_STATUS_PATH : statusEndpoint;
     }
 
-    public HttpSettings with(Authentication other) {
+    public HttpSettings with(Authentication replacement) {
         return new HttpSettings(
                 listenHost,
                 listenPort,
                 urlPrefix,
                 statusEndpoint,
-                other,
+                replacement,
                 thresholds,
                 defaultPort,
-                forgetFor,
+                rediscoveryDelay,
                 filters,
                 policy,
                 registration,
@@ -193,7 +194,7 @@ public record HttpSettings(
                 authentication,
                 thresholds,
                 defaultPort,
-                forgetFor,
+                rediscoveryDelay,
                 filters,
                 policy,
                 registration,
@@ -211,7 +212,7 @@ public record HttpSettings(
                 authentication,
                 thresholds,
                 defaultPort,
-                forgetFor,
+                rediscoveryDelay,
                 filters,
                 policy,
                 registration,
@@ -226,7 +227,7 @@ public record HttpSettings(
                 "127.0.0.1",
                 port,
                 "",
-                STATUS,
+                DEFAULT_STATUS_PATH,
                 Authentication.NONE,
                 Thresholds.DEFAULTS,
                 InstanceKey.DEFAULT_PORT,

@@ -10,15 +10,15 @@ import java.util.concurrent.Executor;
 /** The dispatchers for HTTP work. They share no threads with Raft, probes or recoveries. */
 public final class HttpThreads {
 
-    private static final String REQUESTS = "quorate.http";
+    private static final String REQUEST_DISPATCHER = "quorate.http";
 
     private HttpThreads() {}
 
-    public static Executor requests(ActorSystem<?> system) {
-        return system.dispatchers().lookup(DispatcherSelector.fromConfig(REQUESTS));
+    public static Executor requestExecutor(ActorSystem<?> system) {
+        return system.dispatchers().lookup(DispatcherSelector.fromConfig(REQUEST_DISPATCHER));
     }
 
-    public static Executor blocking(ActorSystem<?> system) {
+    public static Executor blockingExecutor(ActorSystem<?> system) {
         return system.dispatchers().lookup(DispatcherSelector.fromConfig("quorate.http-io"));
     }
 
@@ -29,7 +29,7 @@ public final class HttpThreads {
     @SuppressWarnings("deprecation") // Akka 2.8 has no other way to give a materializer a dispatcher.
     public static Materializer materializer(ActorSystem<?> system) {
         return ActorMaterializer.create(
-                ActorMaterializerSettings.create(system.classicSystem()).withDispatcher(REQUESTS),
+                ActorMaterializerSettings.create(system.classicSystem()).withDispatcher(REQUEST_DISPATCHER),
                 system.classicSystem(),
                 "http");
     }

@@ -18,15 +18,15 @@ public record HttpsSettings(
         Path privateKey,
         Optional<Path> caFile,
         boolean skipsVerification,
-        Optional<OrganizationalUnits> units) {
+        Optional<OrganizationalUnits> organizationalUnits) {
 
     /**
-     * @param valid a client certificate must have one of these organizational units ({@code SSLValidOUs})
-     * @param checksStatus whether the status endpoint also requires a certificate ({@code StatusOUVerify})
+     * @param allowedNames a client certificate must have one of these organizational units ({@code SSLValidOUs})
+     * @param appliesToStatusEndpoint whether the status endpoint also requires a certificate ({@code StatusOUVerify})
      */
-    public record OrganizationalUnits(List<String> valid, boolean checksStatus) {
+    public record OrganizationalUnits(List<String> allowedNames, boolean appliesToStatusEndpoint) {
         public OrganizationalUnits {
-            valid = List.copyOf(valid);
+            allowedNames = List.copyOf(allowedNames);
         }
     }
 }

@@ -57,7 +57,7 @@ public final class OrchestratorPhrases {
                     case "move-equivalent" -> "attempt to move an instance below itself %s";
                     default -> "instance cannot replicate from itself: %s";
                 };
-            case DESCENDANT -> "%s is a descendant of %s";
+            case TARGET_IS_DESCENDANT -> "%s is a descendant of %s";
             case NOT_SIBLINGS -> "instances are not siblings: %s, %s";
             case NO_BINARY_LOG -> "instance does not have binary logs enabled: %s";
             case NO_REPLICA_UPDATES -> "instance does not have log_slave_updates enabled: %s";
@@ -72,7 +72,7 @@ public final class OrchestratorPhrases {
             case NO_EQUIVALENT_COORDINATES -> "No equivalent coordinates found for %s";
             case NO_MOVE_METHOD -> "Relocating %s below %s turns to be too complex";
             case BINLOG_SERVER_BEHIND -> "binlog server %s is not sufficiently up to date";
-            case NONE_MOVABLE -> "Error on all %s operations";
+            case NO_MOVABLE_REPLICA -> "Error on all %s operations";
             case NO_REPLICAS -> "No replicas found for %s";
             case NO_CANDIDATE -> "no candidate replica found";
             case ALREADY_CO_PRIMARY -> "instance %s is already co master of %s";
@@ -89,7 +89,7 @@ public final class OrchestratorPhrases {
             case GTID_ALREADY_OFF -> "%s is not using GTID";
             case CANNOT_ENABLE_GTID -> "Cannot enable GTID on %s";
             case CANNOT_DISABLE_GTID -> "Cannot disable GTID on %s";
-            case NO_ERRANT ->
+            case NO_ERRANT_GTIDS ->
                 operation.startsWith("gtid-errant-")
                         ? operation + " will not operate on %s because no errant GTID is found"
                         : "locate-errant-gtid: no errant-gtid on %s";
@@ -97,7 +97,7 @@ public final class OrchestratorPhrases {
                 operation.equals("gtid-errant-reset-master")
                         ? "gtid-errant-reset-master requested for %s but it is not using oracle-gtid"
                         : "does not support oracle-gtid";
-            case ERRANT_PURGED -> "is already purged on %s";
+            case ERRANT_GTIDS_PURGED -> "is already purged on %s";
             case HAS_REPLICAS -> "gtid-errant-reset-master will not operate on %s because it has %s replicas";
             case NO_WRITABLE_PRIMARY -> "gtid-errant-inject-empty found no writabel master";
             case NO_PSEUDO_GTID_PATTERN -> "PseudoGTIDPattern not configured";
@@ -111,8 +111,8 @@ public final class OrchestratorPhrases {
             case NO_SINGLE_PRIMARY -> "Cannot deduce cluster master for %s";
             case PRIMARY_WITHOUT_REPLICAS -> "Master %s doesn't seem to have replicas";
             case NO_TAKEOVER_CANDIDATE -> "failed to auto-detect candidate replica for master %s";
-            case TARGET_NOT_DIRECT -> "%s must be directly replicating from the master";
-            case FORCED_TARGET_NOT_DIRECT -> "You may only promote a direct child of the master %s";
+            case TARGET_NOT_DIRECT_REPLICA -> "%s must be directly replicating from the master";
+            case FORCED_TARGET_NOT_DIRECT_REPLICA -> "You may only promote a direct child of the master %s";
             case TARGET_BANNED -> "designated instance %s cannot be promoted due to promotion rule";
             case TARGET_LAGS -> "Desginated instance %s seems to be lagging too much";
             case SIBLING_NOT_MOVABLE -> "Desginated instance %s cannot take over all of its siblings";

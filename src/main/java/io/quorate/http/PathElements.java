@@ -13,21 +13,21 @@ public final class PathElements {
 
     private PathElements() {}
 
-    /** @param encoded the path as sent, with a leading slash */
-    public static List<String> of(String encoded) {
+    /** @param encodedPath the path as sent, with a leading slash */
+    public static List<String> of(String encodedPath) {
         List<String> elements = new ArrayList<>();
         int start = 1;
-        while (start < encoded.length()) {
-            int slash = encoded.indexOf('/', start);
-            int end = slash < 0 ? encoded.length() : slash;
-            elements.add(decoded(encoded.substring(start, end)));
+        while (start < encodedPath.length()) {
+            int slash = encodedPath.indexOf('/', start);
+            int end = slash < 0 ? encodedPath.length() : slash;
+            elements.add(decode(encodedPath.substring(start, end)));
             start = end + 1;
         }
         return elements;
     }
 
     /** Unlike in a query, a plus sign in a path does not stand for a space. */
-    public static String decoded(String element) {
+    public static String decode(String element) {
         return element.indexOf('%') < 0
                 ? element
                 : URLDecoder.decode(element.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -26,10 +26,10 @@ public final class RequestBodies {
 
     /** Reads the whole body. Fails with {@link TooLong} if it exceeds {@code maxBytes}. */
     public static CompletionStage<ByteString> read(HttpRequest request, int maxBytes, ActorSystem<?> system) {
-        if (request.entity() instanceof HttpEntity.Strict strict) {
-            return strict.getData().size() > maxBytes
+        if (request.entity() instanceof HttpEntity.Strict strictEntity) {
+            return strictEntity.getData().size() > maxBytes
                     ? CompletableFuture.failedFuture(new TooLong(maxBytes))
-                    : CompletableFuture.completedFuture(strict.getData());
+                    : CompletableFuture.completedFuture(strictEntity.getData());
         }
         // Long.MAX_VALUE lifts Akka's own 8 MiB limit in toStrict, which would fail with a different exception.
         return request.entity()

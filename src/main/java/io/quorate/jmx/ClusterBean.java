@@ -65,7 +65,7 @@ record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, J
                 .map(ReadinessDocument::summary)
                 .map(summary -> new ReadinessRow(
                         summary.state().name().toLowerCase(Locale.ROOT),
-                        summary.sentence(),
+                        summary.description(),
                         summary.remedy().orElse(null),
                         summary.successor().orElse(null)))
                 .orElse(null);
@@ -74,26 +74,27 @@ record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, J
     @Override
     public List<ServerRow> getServers() {
         ClusterView cluster = cluster();
-        List<Member> leftBehind =
-                ClusterMetrics.leftBehind(ports.readModel().view()).getOrDefault(cluster.name(), List.of());
+        List<Member> leftBehindMembers = ClusterMetrics.leftBehindServersByCluster(
+                        ports.readModel().view())
+                .getOrDefault(cluster.name(), List.of());
         return Stream.concat(
                         cluster.topology().members().stream().map(member -> server(member, false)),
-                        leftBehind.stream().map(member -> server(member, true)))
+                        leftBehindMembers.stream().map(member -> server(member, true)))
                 .toList();
     }
 
     @Override
     public List<DiagnosisRow> getDiagnoses() {
         return cluster().diagnoses().stream()
-                .filter(found -> !found.isIgnored() && found.code() != DiagnosisCode.NO_PROBLEM)
-                .map(found ->
-                        new DiagnosisRow(found.key().toString(), found.code().apiName(), found.description()))
+                .filter(diagnosis -> !diagnosis.isIgnored() && diagnosis.code() != DiagnosisCode.NO_PROBLEM)
+                .map(diagnosis -> new DiagnosisRow(
+                        diagnosis.key().toString(), diagnosis.code().apiName(), diagnosis.description()))
                 .toList();
     }
 
     @Override
     public List<RecoveryRow> getRecoveries() {
-        return ClusterMetrics.recoveries(ports.readModel().view())
+        return ClusterMetrics.recoveriesByCluster(ports.readModel().view())
                 .getOrDefault(cluster().name(), List.of())
                 .stream()
                 .map(ClusterBean::recovery)
@@ -109,7 +110,7 @@ record ClusterBean(String alias, Ports ports, Supplier<Thresholds> thresholds, J
         return new ServerRow(
                 member.key().toString(),
                 member.observation().upstream().map(Object::toString).orElse(null),
-                member.place().dataCenter(),
+                member.location().dataCenter(),
                 member.isLastCheckValid(),
                 member.instance().map(Instance::isReadOnly).orElse(null),
                 member.isLastCheckValid() && member.isReplicating(),

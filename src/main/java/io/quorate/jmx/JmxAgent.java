@@ -48,15 +48,15 @@ public final class JmxAgent implements AutoCloseable {
     private final Supplier<Thresholds> thresholds;
     private final JmxOperations operations;
     private final Notifications notifications = new Notifications();
-    private final Map<String, ObjectName> clusters = new HashMap<>();
+    private final Map<String, ObjectName> clusterBeanNames = new HashMap<>();
     private final List<ObjectName> nodeBeanNames = new ArrayList<>();
     private final ReadModel.Subscription subscription;
-    private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
+    private final ScheduledExecutorService executor = new ScheduledThreadPoolExecutor(
             1,
             task -> {
-                Thread created = new Thread(task, "quorate-jmx");
-                created.setDaemon(true);
-                return created;
+                Thread daemonThread = new Thread(task, "quorate-jmx");
+                daemonThread.setDaemon(true);
+                return daemonThread;
             },
             new ThreadPoolExecutor.DiscardPolicy());
 
@@ -69,18 +69,19 @@ public final class JmxAgent implements AutoCloseable {
         this.ports = ports;
         this.thresholds = thresholds;
         this.operations = operations;
-        thread.execute(logged(this::registerNode));
-        var unused = thread.scheduleWithFixedDelay(
-                logged(this::refreshClusters), 0, REFRESH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        executor.execute(loggingFailures(this::registerNode));
+        var unused = executor.scheduleWithFixedDelay(
+                loggingFailures(this::refreshClusters), 0, REFRESH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         subscription = ports.readModel()
                 .subscribe(new NewEventFilter(
                         ports.readModel(),
-                        event -> thread.execute(logged(() -> notifications.publish(name("Node"), event)))));
+                        event -> executor.execute(
+                                loggingFailures(() -> notifications.publish(objectName("Node"), event)))));
     }
 
     private void registerNode() throws JMException {
         synchronized (JmxAgent.class) {
-            for (int instance = 2; server.get().isRegistered(name("Node")); instance++) {
+            for (int instance = 2; server.get().isRegistered(objectName("Node")); instance++) {
                 suffix = ",instance=" + instance;
             }
             nodeBeanNames.add(register(
@@ -100,37 +101,37 @@ public final class JmxAgent implements AutoCloseable {
         FleetView view = ports.readModel().view();
         Set<String> aliases =
                 ClusterMetrics.clusters(view).stream().map(ClusterView::alias).collect(Collectors.toSet());
-        keepOnly(alias -> aliases.contains(alias) || view.isRecordedAlias(alias));
+        unregisterClustersExcept(alias -> aliases.contains(alias) || view.isRecordedAlias(alias));
         for (String alias : aliases) {
-            if (!clusters.containsKey(alias)) {
-                String value = alias.matches("[\\w.-]+") ? alias : ObjectName.quote(alias);
-                clusters.put(
+            if (!clusterBeanNames.containsKey(alias)) {
+                String nameProperty = alias.matches("[\\w.-]+") ? alias : ObjectName.quote(alias);
+                clusterBeanNames.put(
                         alias,
                         register(
-                                "Cluster,name=" + value,
+                                "Cluster,name=" + nameProperty,
                                 new NamedBean(
                                         new ClusterBean(alias, ports, thresholds, operations), ClusterMXBean.class)));
             }
         }
     }
 
-    private void keepOnly(Predicate<String> isKept) throws JMException {
-        for (String alias : List.copyOf(clusters.keySet())) {
-            if (!isKept.test(alias)) {
-                server.get().unregisterMBean(clusters.remove(alias));
+    private void unregisterClustersExcept(Predicate<String> shouldKeep) throws JMException {
+        for (String alias : List.copyOf(clusterBeanNames.keySet())) {
+            if (!shouldKeep.test(alias)) {
+                server.get().unregisterMBean(clusterBeanNames.remove(alias));
             }
         }
     }
 
     private ObjectName register(String type, NamedBean bean) throws JMException {
-        return server.get().registerMBean(bean, name(type)).getObjectName();
+        return server.get().registerMBean(bean, objectName(type)).getObjectName();
     }
 
-    private ObjectName name(String type) throws MalformedObjectNameException {
+    private ObjectName objectName(String type) throws MalformedObjectNameException {
         return new ObjectName(DOMAIN + ":type=" + type + suffix);
     }
 
-    private static Runnable logged(Task task) {
+    private static Runnable loggingFailures(Task task) {
         return () -> {
             try {
                 task.run();
@@ -147,9 +148,9 @@ public final class JmxAgent implements AutoCloseable {
     @Override
     public void close() {
         subscription.close();
-        thread.execute(logged(() -> {
-            thread.shutdown();
-            keepOnly(alias -> false);
+        executor.execute(loggingFailures(() -> {
+            executor.shutdown();
+            unregisterClustersExcept(alias -> false);
             for (ObjectName name : nodeBeanNames) {
                 server.get().unregisterMBean(name);
             }

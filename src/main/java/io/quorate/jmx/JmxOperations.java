@@ -34,88 +34,88 @@ public final class JmxOperations {
 
     void setRecoveriesEnabled(boolean isEnabled) {
         String verb = isEnabled ? "enable" : "disable";
-        call(service -> service.audited(
+        callAndWait(service -> service.runAudited(
                 verb + "-global-recoveries",
                 Optional.empty(),
                 RemoteAccess.caller(),
                 "Recoveries " + verb + "d",
-                by -> service.recoveries().setEnabled(by, isEnabled)));
+                requester -> service.recoveries().setEnabled(requester, isEnabled)));
     }
 
     void acknowledgeRecovery(String uid, String comment) {
         Acknowledgements.Note note = note(comment);
-        require("uid", uid);
-        call(service -> service.audited(
+        requireNonBlank("uid", uid);
+        callAndWait(service -> service.runAudited(
                 "ack-recovery",
                 Optional.empty(),
                 RemoteAccess.caller(),
                 "Acknowledged recovery " + uid,
-                by -> service.acknowledgements().recovery(by, uid, note)));
+                requester -> service.acknowledgements().acknowledgeRecovery(requester, uid, note)));
     }
 
     void acknowledgeCluster(String alias, String comment) {
         Acknowledgements.Note note = note(comment);
-        call(service -> service.audited(
+        callAndWait(service -> service.runAudited(
                 "ack-recovery",
                 Optional.empty(),
                 RemoteAccess.caller(),
                 "Acknowledged the recoveries of " + alias,
-                by -> service.acknowledgements().cluster(by, alias, note)));
+                requester -> service.acknowledgements().acknowledgeCluster(requester, alias, note)));
     }
 
     void beginDowntime(String server, String reason, int minutes) {
-        require("reason", reason);
+        requireNonBlank("reason", reason);
         if (minutes <= 0) {
             throw new IllegalArgumentException("minutes must be at least 1");
         }
-        InstanceKey key = key(server);
+        InstanceKey key = resolveKey(server);
         String user = RemoteAccess.caller();
-        call(service -> service.audited(
+        callAndWait(service -> service.runAudited(
                 "begin-downtime",
                 Optional.of(key),
                 user,
                 "Downtime begun: " + reason,
-                by -> service.downtimes()
-                        .begin(by, key, service.downtimes().period(user, reason, Duration.ofMinutes(minutes)))));
+                requester -> service.downtimes()
+                        .begin(requester, key, service.downtimes().period(user, reason, Duration.ofMinutes(minutes)))));
     }
 
     void endDowntime(String server) {
-        InstanceKey key = key(server);
-        call(service -> service.audited(
+        InstanceKey key = resolveKey(server);
+        callAndWait(service -> service.runAudited(
                 "end-downtime",
                 Optional.of(key),
                 RemoteAccess.caller(),
                 "Downtime ended",
-                by -> service.downtimes().end(by, key)));
+                requester -> service.downtimes().end(requester, key)));
     }
 
-    String transferLeadership(LocalMember local, @Nullable String member) {
+    String transferLeadership(LocalMember localMember, @Nullable String member) {
         Optional<String> target = Optional.ofNullable(member).filter(name -> !name.isBlank());
-        return call(service -> service.audited(
+        return callAndWait(service -> service.runAudited(
                 "raft-yield",
                 Optional.empty(),
                 RemoteAccess.caller(),
                 "Leadership transferred",
-                by -> new Membership(local).transfer(target)));
+                requester -> new Membership(localMember).transferLeadership(target)));
     }
 
-    private InstanceKey key(String server) {
-        require("server", server);
-        return call(service -> service.fleet().key(server));
+    private InstanceKey resolveKey(String server) {
+        requireNonBlank("server", server);
+        return callAndWait(service -> service.fleet().resolveKey(server));
     }
 
     private static Acknowledgements.Note note(String comment) {
-        require("comment", comment);
+        requireNonBlank("comment", comment);
         return new Acknowledgements.Note(RemoteAccess.caller(), comment);
     }
 
-    private static void require(String name, @Nullable String value) {
+    private static void requireNonBlank(String name, @Nullable String value) {
         if (value == null || value.isBlank()) {
             throw new IllegalArgumentException(name + " is required");
         }
     }
 
-    private <T> T call(Function<Services, CompletionStage<T>> operation) {
+    private <T> T callAndWait(Function<Services, CompletionStage<T>> operation) {
         if (isReadOnly.getAsBoolean()) {
             throw new SecurityException("This node refuses changes, because ReadOnly is set");
         }

@@ -45,7 +45,7 @@ record NodeBean(ReadModel model, JmxOperations operations) implements NodeMXBean
 
     @Override
     public boolean isRecoveriesEnabled() {
-        return !model.state().recoveries().areDisabled();
+        return !model.state().recoveries().areRecoveriesDisabled();
     }
 
     @Override
@@ -55,7 +55,7 @@ record NodeBean(ReadModel model, JmxOperations operations) implements NodeMXBean
 
     @Override
     public int getServerCount() {
-        return model.view().keys().size();
+        return model.view().serverKeys().size();
     }
 
     @Override

@@ -22,15 +22,15 @@ import javax.management.openmbean.SimpleType;
 final class Notifications extends NotificationBroadcasterSupport {
 
     private static final String DETECTION = "quorate.detection";
-    private static final String STARTED = "quorate.recovery.started";
-    private static final String ENDED = "quorate.recovery.ended";
-    private static final String LEADER = "quorate.leader.changed";
+    private static final String RECOVERY_STARTED = "quorate.recovery.started";
+    private static final String RECOVERY_ENDED = "quorate.recovery.ended";
+    private static final String LEADER_CHANGED = "quorate.leader.changed";
 
     private final AtomicLong sequence = new AtomicLong();
 
     Notifications() {
         super(new MBeanNotificationInfo(
-                new String[] {DETECTION, STARTED, ENDED, LEADER},
+                new String[] {DETECTION, RECOVERY_STARTED, RECOVERY_ENDED, LEADER_CHANGED},
                 Notification.class.getName(),
                 "Detections, recoveries and leader changes"));
     }
@@ -40,16 +40,17 @@ final class Notifications extends NotificationBroadcasterSupport {
             FailureSummary failure = detected.detection().failure();
             send(source, DETECTION, "Detected " + describe(failure), details(failure));
         } else if (event instanceof FleetEvent.RecoveryStarted started) {
-            recovery(source, STARTED, started.recovery());
+            sendRecoveryNotification(source, RECOVERY_STARTED, started.recovery());
         } else if (event instanceof FleetEvent.RecoveryEnded ended) {
-            recovery(source, ENDED, ended.recovery());
+            sendRecoveryNotification(source, RECOVERY_ENDED, ended.recovery());
         } else if (event instanceof FleetEvent.LeadershipChanged changed) {
             Optional<String> leader = changed.leadership().leader();
-            send(source, LEADER, "Leader: " + leader.orElse("none"), Map.of("leader", leader.orElse("")));
+            send(source, LEADER_CHANGED, "Leader: " + leader.orElse("none"), Map.of("leader", leader.orElse("")));
         }
     }
 
-    private void recovery(ObjectName source, String type, RecoveryRecord recovery) throws OpenDataException {
+    private void sendRecoveryNotification(ObjectName source, String type, RecoveryRecord recovery)
+            throws OpenDataException {
         Map<String, String> details = new TreeMap<>(details(recovery.failure()));
         details.put("uid", recovery.uid());
         details.put("state", ClusterBean.state(recovery));

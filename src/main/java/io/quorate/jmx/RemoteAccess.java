@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 record RemoteAccess(MBeanServer server, String user, boolean isReadOnly) implements InvocationHandler {
 
     private static final ThreadLocal<String> CALLER = ThreadLocal.withInitial(() -> "jmx");
-    private static final Pattern READS =
+    private static final Pattern READ_METHODS =
             Pattern.compile("(get|query|is).*|(add|remove)NotificationListener|equals|hashCode|toString");
 
     /** The read-only operations that JConsole's Threads tab calls. */
-    private static final Set<String> THREAD_READS =
+    private static final Set<String> THREAD_READ_OPERATIONS =
             Set.of("getThreadInfo", "dumpAllThreads", "findDeadlockedThreads", "findMonitorDeadlockedThreads");
 
     /** The name of the current caller, for the audit log. */
@@ -30,7 +30,7 @@ record RemoteAccess(MBeanServer server, String user, boolean isReadOnly) impleme
         return CALLER.get();
     }
 
-    MBeanServer guarded() {
+    MBeanServer guardedServer() {
         return (MBeanServer)
                 Proxy.newProxyInstance(RemoteAccess.class.getClassLoader(), new Class<?>[] {MBeanServer.class}, this);
     }
@@ -39,7 +39,7 @@ record RemoteAccess(MBeanServer server, String user, boolean isReadOnly) impleme
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         boolean isAllowed = method.getName().equals("invoke")
                 ? mayInvoke((ObjectName) arguments[0], (String) arguments[1])
-                : READS.matcher(method.getName()).matches();
+                : READ_METHODS.matcher(method.getName()).matches();
         if (!isAllowed) {
             throw new SecurityException(
                     isReadOnly
@@ -60,6 +60,6 @@ record RemoteAccess(MBeanServer server, String user, boolean isReadOnly) impleme
         return name.getDomain().equals(JmxAgent.DOMAIN)
                 ? !isReadOnly
                 : (name.getCanonicalName().equals(ManagementFactory.THREAD_MXBEAN_NAME)
-                        && THREAD_READS.contains(operation));
+                        && THREAD_READ_OPERATIONS.contains(operation));
     }
 }

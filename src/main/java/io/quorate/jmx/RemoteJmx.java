@@ -60,8 +60,9 @@ public final class RemoteJmx implements AutoCloseable {
                 .orElseGet(ServerSocketFactory::getDefault)
                 .createServerSocket(listener.port(), 0, address);
         port = socket.getLocalPort();
-        RMIServerSocketFactory sockets = ignored -> socket;
-        RMIClientSocketFactory clients = listener.tls().isPresent() ? new SslRMIClientSocketFactory() : null;
+        RMIServerSocketFactory serverSocketFactory = ignored -> socket;
+        RMIClientSocketFactory clientSocketFactory =
+                listener.tls().isPresent() ? new SslRMIClientSocketFactory() : null;
         Map<String, Object> environment = Map.of(
                 JMXConnectorServer.AUTHENTICATOR,
                 (JMXAuthenticator) credentials -> authenticate(listener, credentials),
@@ -69,24 +70,24 @@ public final class RemoteJmx implements AutoCloseable {
                 "maxarray=16;java.lang.String;!*",
                 RMIConnectorServer.SERIAL_FILTER_PATTERN,
                 ARGUMENT_CLASSES);
-        RMIJRMPServerImpl rmi = new RMIJRMPServerImpl(port, clients, sockets, environment);
-        registry = LocateRegistry.createRegistry(port, clients, sockets);
+        RMIJRMPServerImpl rmi = new RMIJRMPServerImpl(port, clientSocketFactory, serverSocketFactory, environment);
+        registry = LocateRegistry.createRegistry(port, clientSocketFactory, serverSocketFactory);
         connector = new RMIConnectorServer(
                 new JMXServiceURL("rmi", "localhost", port),
                 environment,
                 rmi,
-                new RemoteAccess(server, listener.user(), listener.isReadOnly()).guarded());
+                new RemoteAccess(server, listener.user(), listener.isReadOnly()).guardedServer());
         connector.start();
         registry.rebind("jmxrmi", rmi.toStub());
         LOG.info("Remote JMX listens on {}:{}", listener.host(), port);
     }
 
     private static Subject authenticate(Listener listener, @Nullable Object credentials) {
-        if (credentials instanceof String[] pair
-                && pair.length == 2
-                && pair[1] != null
-                && listener.password().equals(Secret.of(pair[1]))
-                && listener.user().equals(pair[0])) {
+        if (credentials instanceof String[] userAndPassword
+                && userAndPassword.length == 2
+                && userAndPassword[1] != null
+                && listener.password().equals(Secret.of(userAndPassword[1]))
+                && listener.user().equals(userAndPassword[0])) {
             return new Subject(true, Set.of(new JMXPrincipal(listener.user())), Set.of(), Set.of());
         }
         throw new SecurityException("Authentication failed; log in with JmxUser and JmxPassword");

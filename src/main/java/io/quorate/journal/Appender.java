@@ -28,14 +28,14 @@ final class Appender {
      * One actor's writes, in order. Each write gets its own result: empty if stored, or else the reason for its
      * rejection.
      */
-    record Request(List<AtomicEvents> writes, CompletableFuture<List<Optional<Exception>>> answer) {
+    record Request(List<AtomicEvents> writes, CompletableFuture<List<Optional<Exception>>> result) {
         long size() {
             return writes.stream().mapToLong(AtomicEvents::size).sum();
         }
     }
 
     /** A write that passed the sequence check, with the state of its persistence ID just before the write. */
-    private record CheckedWrite(AtomicEvents write, StreamState before) {}
+    private record CheckedWrite(AtomicEvents write, StreamState stateBefore) {}
 
     private final JournalStore store;
     private final EventTable events;
@@ -49,89 +49,91 @@ final class Appender {
 
     /** Writes the batch and completes every request's future. Does not throw. */
     void append(List<Request> batch) {
-        Map<String, StreamState> changed = new LinkedHashMap<>();
-        List<Runnable> answers;
+        Map<String, StreamState> changedStates = new LinkedHashMap<>();
+        List<Runnable> completions;
         try {
             store.open();
-            answers = store.write(session -> stage(session, batch, changed));
+            completions = store.write(session -> stage(session, batch, changedStates));
         } catch (RuntimeException e) {
             for (Request request : batch) {
                 request.writes().forEach(write -> cache.remove(write.persistenceId()));
-                request.answer().completeExceptionally(e);
+                request.result().completeExceptionally(e);
             }
             return;
         }
-        cache.putAll(changed);
-        answers.forEach(Runnable::run);
+        cache.putAll(changedStates);
+        completions.forEach(Runnable::run);
     }
 
     /** Adds the batch to the transaction. Returns the actions that complete the requests after the commit. */
-    private List<Runnable> stage(Session session, List<Request> batch, Map<String, StreamState> changed)
+    private List<Runnable> stage(Session session, List<Request> batch, Map<String, StreamState> changedStates)
             throws SQLException {
         cache.clearIfConnectionChanged(session.connection());
-        List<Runnable> answers = new ArrayList<>();
+        List<Runnable> completions = new ArrayList<>();
         for (Request request : batch) {
             try {
-                List<Optional<Exception>> results = stage(session, request, changed);
-                answers.add(() -> request.answer().complete(results));
+                List<Optional<Exception>> results = stage(session, request, changedStates);
+                completions.add(() -> request.result().complete(results));
             } catch (SequenceRefusedException e) {
-                answers.add(() -> request.answer().completeExceptionally(e));
+                completions.add(() -> request.result().completeExceptionally(e));
             }
         }
         events.flush(session);
-        events.saveHighest(session, changed);
-        return answers;
+        events.saveHighestNrs(session, changedStates);
+        return completions;
     }
 
     /** Checks all writes of the request before adding any, so that a refused request leaves nothing in the batch. */
-    private List<Optional<Exception>> stage(Session session, Request request, Map<String, StreamState> changed)
+    private List<Optional<Exception>> stage(Session session, Request request, Map<String, StreamState> changedStates)
             throws SQLException {
-        Map<String, StreamState> after = new HashMap<>(changed);
-        List<CheckedWrite> checked = new ArrayList<>();
-        for (AtomicEvents requested : request.writes()) {
-            AtomicEvents write = rejectTooLarge(requested);
-            StreamState before = state(session, write.persistenceId(), after);
-            before.refusalReason(write.firstNr()).ifPresent(reason -> {
+        Map<String, StreamState> updatedStates = new HashMap<>(changedStates);
+        List<CheckedWrite> checkedWrites = new ArrayList<>();
+        for (AtomicEvents requestedWrite : request.writes()) {
+            AtomicEvents write = rejectIfTooLarge(requestedWrite);
+            StreamState stateBefore = currentState(session, write.persistenceId(), updatedStates);
+            stateBefore.refusalReason(write.firstNr()).ifPresent(reason -> {
                 throw new SequenceRefusedException(store.name(), write.persistenceId(), write.firstNr(), reason);
             });
-            checked.add(new CheckedWrite(write, before));
-            after.put(
+            checkedWrites.add(new CheckedWrite(write, stateBefore));
+            updatedStates.put(
                     write.persistenceId(),
                     write.rejection().isPresent()
-                            ? before.afterRejecting(write.lastNr())
-                            : before.afterWriting(write.lastNr()));
+                            ? stateBefore.afterRejecting(write.lastNr())
+                            : stateBefore.afterWriting(write.lastNr()));
         }
-        for (CheckedWrite item : checked) {
-            add(session, item);
+        for (CheckedWrite item : checkedWrites) {
+            addEvents(session, item);
         }
-        changed.putAll(after);
-        return checked.stream().map(item -> item.write().rejection()).toList();
+        changedStates.putAll(updatedStates);
+        return checkedWrites.stream().map(item -> item.write().rejection()).toList();
     }
 
-    private void add(Session session, CheckedWrite checked) throws SQLException {
-        long previousNr = checked.before().highestNr();
-        for (EventRow row : checked.write().events()) {
-            events.add(session, checked.before().id(), previousNr, row);
+    private void addEvents(Session session, CheckedWrite checkedWrite) throws SQLException {
+        long previousNr = checkedWrite.stateBefore().highestNr();
+        for (EventRow row : checkedWrite.write().events()) {
+            events.add(session, checkedWrite.stateBefore().id(), previousNr, row);
             previousNr = row.sequenceNr();
         }
     }
 
-    private StreamState state(Session session, String persistenceId, Map<String, StreamState> newer)
+    private StreamState currentState(Session session, String persistenceId, Map<String, StreamState> uncommittedStates)
             throws SQLException {
-        StreamState state = newer.get(persistenceId);
+        StreamState state = uncommittedStates.get(persistenceId);
         if (state != null) {
             return state;
         }
-        Optional<StreamState> cached = cache.get(persistenceId);
-        return cached.isPresent() ? cached.get() : events.findOrCreate(session, persistenceId);
+        Optional<StreamState> cachedState = cache.get(persistenceId);
+        return cachedState.isPresent() ? cachedState.get() : events.findOrCreate(session, persistenceId);
     }
 
-    private AtomicEvents rejectTooLarge(AtomicEvents write) {
+    private AtomicEvents rejectIfTooLarge(AtomicEvents write) {
         for (EventRow row : write.events()) {
             if (row.size() > store.maxPayloadBytes()) {
-                return write.rejected(new IllegalArgumentException("Event " + row.sequenceNr() + " of persistence id '"
-                        + write.persistenceId() + "' has " + row.size() + " bytes; " + store.name() + " accepts at most "
-                        + store.maxPayloadBytes() + "."));
+                return write.withRejection(
+                        new IllegalArgumentException("Event " + row.sequenceNr() + " of persistence id '"
+                                + write.persistenceId() + "' has " + row.size() + " bytes; " + store.name()
+                                + " accepts at most "
+                                + store.maxPayloadBytes() + "."));
             }
         }
         return write;

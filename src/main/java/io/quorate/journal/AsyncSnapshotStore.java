@@ -58,24 +58,24 @@ final class AsyncSnapshotStore {
 
     /** Returns the IDs of the snapshots that were replaced. */
     private List<Long> write(SnapshotRow row, SnapshotEncoding encoding) {
-        Checksum sum = row.beginChecksum(encoding.size());
-        SnapshotOutput out = new SnapshotOutput(store, table, encoding.size(), sum);
+        Checksum runningChecksum = row.beginChecksum(encoding.size());
+        SnapshotOutput out = new SnapshotOutput(store, table, encoding.size(), runningChecksum);
         encoding.writeTo(out);
         long id = out.finish();
-        long checksum = row.endChecksum(sum);
-        return store.change(session -> table.publish(session, id, row, encoding.size(), checksum))
+        long checksum = row.endChecksum(runningChecksum);
+        return store.submitWrite(session -> table.publish(session, id, row, encoding.size(), checksum))
                 .join();
     }
 
     /** Deletes all snapshots in the range, if there are any. */
     CompletionStage<Void> delete(String persistenceId, SnapshotRange range) {
-        return store.change(session -> table.unpublish(session, persistenceId, range))
+        return store.submitWrite(session -> table.unpublish(session, persistenceId, range))
                 .thenCompose(this::removeChunks);
     }
 
     private CompletableFuture<Void> removeChunks(List<Long> ids) {
         return ids.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : store.inSteps(session -> table.deleteSomeChunks(session, ids, CHUNKS_PER_TRANSACTION));
+                : store.writeInSteps(session -> table.deleteSomeChunks(session, ids, CHUNKS_PER_TRANSACTION));
     }
 }

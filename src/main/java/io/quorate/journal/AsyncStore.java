@@ -63,16 +63,16 @@ final class AsyncStore {
 
     /** The highest sequence number ever written, or 0 if there is none. Runs after all previously submitted writes. */
     CompletionStage<Long> highestNr(String persistenceId) {
-        return change(session -> highestNr(session, persistenceId));
+        return submitWrite(session -> highestNr(session, persistenceId));
     }
 
     private long highestNr(Session session, String persistenceId) throws SQLException {
-        Optional<StreamState> found = events.find(session, persistenceId, true);
-        if (found.isPresent() && !events.hasLast(session, found.get())) {
+        Optional<StreamState> storedState = events.find(session, persistenceId, true);
+        if (storedState.isPresent() && !events.hasLastEvent(session, storedState.get())) {
             throw JournalDamagedException.at(
-                    store.name(), persistenceId, found.get().highestNr(), "the last event written is missing");
+                    store.name(), persistenceId, storedState.get().highestNr(), "the last event written is missing");
         }
-        return found.map(StreamState::highestNr).orElse(0L);
+        return storedState.map(StreamState::highestNr).orElse(0L);
     }
 
     /** Passes at most {@code max} events to the sink in order, on a reader thread. Both bounds are inclusive. */
@@ -86,36 +86,38 @@ final class AsyncStore {
 
     /** First marks the events as deleted, so that later replays skip them, then deletes the rows in small steps. */
     CompletionStage<Void> deleteTo(String persistenceId, long to) {
-        return change(session -> markDeleted(session, persistenceId, to)).thenCompose(marked -> {
+        return submitWrite(session -> markDeleted(session, persistenceId, to)).thenCompose(markedStream -> {
             CompletableFuture<Void> completedFuture = CompletableFuture.completedFuture(null);
-            return marked.map(stream -> inSteps(session -> events.deleteSome(session, stream)))
+            return markedStream
+                    .map(stream -> writeInSteps(session -> events.deleteNextBatch(session, stream)))
                     .orElse(completedFuture);
         });
     }
 
     private Optional<StreamState> markDeleted(Session session, String persistenceId, long to) throws SQLException {
-        Optional<StreamState> found = events.find(session, persistenceId, true);
-        if (found.isEmpty()) {
-            return found;
+        Optional<StreamState> storedState = events.find(session, persistenceId, true);
+        if (storedState.isEmpty()) {
+            return storedState;
         }
-        StreamState after = found.get().afterDeletingTo(to);
-        events.saveDeletedTo(session, after);
-        return Optional.of(after);
+        StreamState updatedState = storedState.get().afterDeletingTo(to);
+        events.saveDeletedTo(session, updatedState);
+        return Optional.of(updatedState);
     }
 
     /** Queues a write that runs in its own transaction. */
-    <T> CompletableFuture<T> change(JournalStore.Work<T> work) {
-        return writer.submit(() -> opened().write(work));
+    <T> CompletableFuture<T> submitWrite(JournalStore.Work<T> work) {
+        return writer.submit(() -> ensureOpen().write(work));
     }
 
     /** Repeats a write while it returns true, letting other writes run in between. Then reclaims free space. */
-    CompletableFuture<Void> inSteps(JournalStore.Work<Boolean> step) {
-        return change(step).thenCompose(more -> more ? inSteps(step) : writer.submit(this::reclaimSpace));
+    CompletableFuture<Void> writeInSteps(JournalStore.Work<Boolean> step) {
+        return submitWrite(step)
+                .thenCompose(hasMore -> hasMore ? writeInSteps(step) : writer.submit(this::reclaimSpace));
     }
 
     /** Runs a read after all previously submitted writes. */
     <T> CompletableFuture<T> read(JournalStore.Work<T> work) {
-        return writer.submit(this::opened).thenCompose(open -> readers.submit(() -> open.read(work)));
+        return writer.submit(this::ensureOpen).thenCompose(openStore -> readers.submit(() -> openStore.read(work)));
     }
 
     /** Lets the store check its idle connections. A failure surfaces at the next use. */
@@ -130,7 +132,7 @@ final class AsyncStore {
     /** Commits a write that changes nothing, to check that the database is writable. */
     CompletionStage<Void> check() {
         return writer.submit(() -> {
-            opened().check();
+            ensureOpen().check();
             return null;
         });
     }
@@ -139,7 +141,7 @@ final class AsyncStore {
         return writer.close(store::close);
     }
 
-    private JournalStore opened() {
+    private JournalStore ensureOpen() {
         store.open();
         return store;
     }

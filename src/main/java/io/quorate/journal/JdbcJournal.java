@@ -39,13 +39,13 @@ public final class JdbcJournal extends AsyncWriteJournal {
     public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> messages) {
         List<AtomicEvents> writes = new ArrayList<>();
         for (AtomicWrite message : messages) {
-            requireShort(message.persistenceId());
+            checkIdLength(message.persistenceId());
             writes.add(codec.encode(message));
         }
         return ScalaFutures.of(store.append(writes).thenApply(results -> results));
     }
 
-    private static void requireShort(String persistenceId) {
+    private static void checkIdLength(String persistenceId) {
         int bytes = persistenceId.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > Schema.MAX_ID_BYTES) {
             throw new IllegalArgumentException("The persistence id '" + persistenceId.substring(0, 50) + "…' has "

@@ -39,16 +39,16 @@ public final class JdbcSnapshotStore extends SnapshotStore {
     public Future<Optional<SelectedSnapshot>> doLoadAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
         return ScalaFutures.of(snapshots
                 .newest(persistenceId, SnapshotRange.of(criteria))
-                .thenApply(found -> found.map(this::selected)));
+                .thenApply(snapshot -> snapshot.map(this::toSelectedSnapshot)));
     }
 
-    private SelectedSnapshot selected(SnapshotRow.Loaded loaded) {
-        SnapshotRow row = loaded.row();
+    private SelectedSnapshot toSelectedSnapshot(SnapshotRow.Loaded loadedSnapshot) {
+        SnapshotRow row = loadedSnapshot.row();
         Optional<Object> metadata = row.metadata().map(bytes -> decode(row, bytes));
         return SelectedSnapshot.create(
                 SnapshotMetadata.apply(
                         row.persistenceId(), row.sequenceNr(), row.createdAt(), OptionConverters.toScala(metadata)),
-                decode(row, loaded.state()));
+                decode(row, loadedSnapshot.state()));
     }
 
     private Object decode(SnapshotRow row, Encoded bytes) {

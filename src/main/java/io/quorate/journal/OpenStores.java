@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class OpenStores implements Extension {
 
     /** How long termination of the actor system waits for the last writes. */
-    private static final Duration CLOSE_WAIT = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenStores.class);
     private static final Id ID = new Id();
@@ -64,20 +64,20 @@ final class OpenStores implements Extension {
             case MEMORY -> new MemoryStore();
             case MYSQL -> new MysqlStore(settings);
         };
-        AsyncStore created = new AsyncStore(store, settings, writeExecutor, readExecutor);
+        AsyncStore asyncStore = new AsyncStore(store, settings, writeExecutor, readExecutor);
         store.renewInterval()
                 .ifPresent(interval -> system.scheduler()
-                        .scheduleWithFixedDelay(interval, interval, created::keepAlive, system.dispatcher()));
-        return created;
+                        .scheduleWithFixedDelay(interval, interval, asyncStore::keepAlive, system.dispatcher()));
+        return asyncStore;
     }
 
     private void closeAll() {
-        List<CompletableFuture<Void>> closing = new ArrayList<>();
+        List<CompletableFuture<Void>> closeFutures = new ArrayList<>();
         synchronized (this) {
-            stores.values().forEach(store -> closing.add(store.close().toCompletableFuture()));
+            stores.values().forEach(store -> closeFutures.add(store.close().toCompletableFuture()));
         }
-        CompletableFuture.allOf(closing.toArray(CompletableFuture[]::new))
-                .orTimeout(CLOSE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        CompletableFuture.allOf(closeFutures.toArray(CompletableFuture[]::new))
+                .orTimeout(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(e -> {
                     LOG.warn("A journal was not closed cleanly; it will be checked at the next start", e);
                     return null;

@@ -80,12 +80,12 @@ final class PayloadCodec {
         if (snapshot instanceof StreamedSnapshot streamed) {
             return streamed;
         }
-        SnapshotEncoding whole = SnapshotEncoding.of(encode(snapshot).bytes());
-        return () -> whole;
+        SnapshotEncoding encoding = SnapshotEncoding.of(encode(snapshot).bytes());
+        return () -> encoding;
     }
 
-    PersistentRepr decode(String store, EventRow row) {
-        Object payload = decode(store, row.persistenceId(), row.sequenceNr(), row.event());
+    PersistentRepr decode(String storeName, EventRow row) {
+        Object payload = decode(storeName, row.persistenceId(), row.sequenceNr(), row.event());
         PersistentRepr repr = PersistentRepr.apply(
                         payload,
                         row.sequenceNr(),
@@ -96,7 +96,7 @@ final class PayloadCodec {
                         row.writer())
                 .withTimestamp(row.writtenAt());
         return row.metadata()
-                .map(bytes -> decode(store, row.persistenceId(), row.sequenceNr(), bytes))
+                .map(bytes -> decode(storeName, row.persistenceId(), row.sequenceNr(), bytes))
                 .map(repr::withMetadata)
                 .orElse(repr);
     }
@@ -105,14 +105,14 @@ final class PayloadCodec {
      * Deserializes stored bytes. They have already passed their checksum, so a failure means that this version cannot
      * read them. The error gives their location.
      */
-    Object decode(String store, String persistenceId, long sequenceNr, Encoded encoded) {
+    Object decode(String storeName, String persistenceId, long sequenceNr, Encoded encoded) {
         try {
             return serialization
                     .deserialize(encoded.bytes(), encoded.serializerId(), encoded.manifest())
                     .get();
         } catch (Exception e) {
             throw new JournalException(
-                    "Persistence id '" + persistenceId + "', sequence number " + sequenceNr + " in " + store
+                    "Persistence id '" + persistenceId + "', sequence number " + sequenceNr + " in " + storeName
                             + " was written with serializer " + encoded.serializerId() + ", manifest '"
                             + encoded.manifest() + "', which this program cannot read: " + e
                             + ". Start the program version that wrote it, or add that serializer.",

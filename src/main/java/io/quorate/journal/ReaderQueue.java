@@ -16,9 +16,9 @@ final class ReaderQueue {
     private final int maxConcurrent;
 
     /** Guarded by this. */
-    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private final Deque<Runnable> waitingReads = new ArrayDeque<>();
 
-    private int running;
+    private int runningCount;
 
     ReaderQueue(Executor executor, int maxConcurrent) {
         this.executor = executor;
@@ -26,31 +26,31 @@ final class ReaderQueue {
     }
 
     <T> CompletableFuture<T> submit(Supplier<T> work) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> result = new CompletableFuture<>();
         Runnable task = () -> {
             try {
-                WriterQueue.complete(answer, work);
+                WriterQueue.complete(result, work);
             } finally {
-                next();
+                startNext();
             }
         };
         synchronized (this) {
-            if (running == maxConcurrent) {
-                waiting.add(task);
-                return answer;
+            if (runningCount == maxConcurrent) {
+                waitingReads.add(task);
+                return result;
             }
-            running++;
+            runningCount++;
         }
         executor.execute(task);
-        return answer;
+        return result;
     }
 
-    private void next() {
+    private void startNext() {
         Runnable task;
         synchronized (this) {
-            task = waiting.poll();
+            task = waitingReads.poll();
             if (task == null) {
-                running--;
+                runningCount--;
                 return;
             }
         }

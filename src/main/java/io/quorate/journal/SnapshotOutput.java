@@ -15,8 +15,8 @@ final class SnapshotOutput extends OutputStream {
     private final int size;
     private final byte[] buffer;
 
-    private int buffered;
-    private long stored;
+    private int bufferedBytes;
+    private long storedBytes;
     private long id;
 
     /** @param checksum receives every byte */
@@ -37,36 +37,40 @@ final class SnapshotOutput extends OutputStream {
     @Override
     public void write(byte[] bytes, int offset, int length) {
         checksum.addPart(bytes, offset, length);
-        int done = 0;
-        while (done < length) {
-            if (buffered == buffer.length) {
+        int copiedBytes = 0;
+        while (copiedBytes < length) {
+            if (bufferedBytes == buffer.length) {
                 commit();
             }
-            int part = Math.min(length - done, buffer.length - buffered);
-            System.arraycopy(bytes, offset + done, buffer, buffered, part);
-            buffered += part;
-            done += part;
+            int partLength = Math.min(length - copiedBytes, buffer.length - bufferedBytes);
+            System.arraycopy(bytes, offset + copiedBytes, buffer, bufferedBytes, partLength);
+            bufferedBytes += partLength;
+            copiedBytes += partLength;
         }
     }
 
     /** Stores the rest, and returns the ID of the chunks. */
     long finish() {
         commit();
-        if (stored != size) {
-            throw new IllegalStateException("a snapshot declared " + size + " bytes but wrote " + stored);
+        if (storedBytes != size) {
+            throw new IllegalStateException("a snapshot declared " + size + " bytes but wrote " + storedBytes);
         }
         return id;
     }
 
     private void commit() {
-        id = store.change(session -> {
-                    long snapshotId = stored == 0 ? table.nextId(session) : id;
+        id = store.submitWrite(session -> {
+                    long snapshotId = storedBytes == 0 ? table.nextId(session) : id;
                     table.writeChunks(
-                            session, snapshotId, (int) (stored / SnapshotTable.CHUNK_BYTES), buffer, buffered);
+                            session,
+                            snapshotId,
+                            (int) (storedBytes / SnapshotTable.CHUNK_BYTES),
+                            buffer,
+                            bufferedBytes);
                     return snapshotId;
                 })
                 .join();
-        stored += buffered;
-        buffered = 0;
+        storedBytes += bufferedBytes;
+        bufferedBytes = 0;
     }
 }

@@ -28,8 +28,8 @@ final class StreamCache {
         return Optional.ofNullable(states.get(persistenceId));
     }
 
-    void putAll(Map<String, StreamState> newer) {
-        states.putAll(newer);
+    void putAll(Map<String, StreamState> updatedStates) {
+        states.putAll(updatedStates);
     }
 
     /**

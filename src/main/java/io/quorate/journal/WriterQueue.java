@@ -22,17 +22,17 @@ import org.slf4j.LoggerFactory;
  */
 final class WriterQueue {
 
-    private sealed interface Job permits Append, Step {}
+    private sealed interface Job permits Append, Task {}
 
     private record Append(Appender.Request request) implements Job {}
 
-    private record Step(Runnable work) implements Job {}
+    private record Task(Runnable work) implements Job {}
 
     private static final Logger LOG = LoggerFactory.getLogger(WriterQueue.class);
 
     private final Executor executor;
     private final Appender appender;
-    private final String store;
+    private final String storeName;
     private final int maxQueued;
     private final long maxBatchBytes;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -40,34 +40,34 @@ final class WriterQueue {
     /** This and the following fields are guarded by this. */
     private final Deque<Job> queue = new ArrayDeque<>();
 
-    private boolean running;
-    private Optional<Runnable> closing = Optional.empty();
+    private boolean isRunning;
+    private Optional<Runnable> pendingCloseAction = Optional.empty();
 
-    WriterQueue(Executor executor, Appender appender, String store, int maxQueued, long maxBatchBytes) {
+    WriterQueue(Executor executor, Appender appender, String storeName, int maxQueued, long maxBatchBytes) {
         this.executor = executor;
         this.appender = appender;
-        this.store = store;
+        this.storeName = storeName;
         this.maxQueued = maxQueued;
         this.maxBatchBytes = maxBatchBytes;
     }
 
     CompletableFuture<List<Optional<Exception>>> append(List<AtomicEvents> writes) {
         Appender.Request request = new Appender.Request(writes, new CompletableFuture<>());
-        enqueue(new Append(request), request.answer());
-        return request.answer();
+        enqueue(new Append(request), request.result());
+        return request.result();
     }
 
     <T> CompletableFuture<T> submit(Supplier<T> work) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        enqueue(new Step(() -> complete(answer, work)), answer);
-        return answer;
+        CompletableFuture<T> result = new CompletableFuture<>();
+        enqueue(new Task(() -> complete(result, work)), result);
+        return result;
     }
 
-    static <T> void complete(CompletableFuture<T> answer, Supplier<T> work) {
+    static <T> void complete(CompletableFuture<T> result, Supplier<T> work) {
         try {
-            answer.complete(work.get());
+            result.complete(work.get());
         } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
+            result.completeExceptionally(e);
         }
     }
 
@@ -77,57 +77,57 @@ final class WriterQueue {
      */
     CompletableFuture<Void> close(Runnable closeAction) {
         synchronized (this) {
-            if (closing.isPresent()) {
+            if (pendingCloseAction.isPresent()) {
                 return closed;
             }
-            closing = Optional.of(closeAction);
-            if (running) {
+            pendingCloseAction = Optional.of(closeAction);
+            if (isRunning) {
                 return closed;
             }
         }
-        finish(closeAction);
+        completeClose(closeAction);
         return closed;
     }
 
-    private void enqueue(Job job, CompletableFuture<?> answer) {
+    private void enqueue(Job job, CompletableFuture<?> result) {
         synchronized (this) {
-            if (closing.isPresent()) {
-                answer.completeExceptionally(new JournalException("The journal in " + store + " is closed."));
+            if (pendingCloseAction.isPresent()) {
+                result.completeExceptionally(new JournalException("The journal in " + storeName + " is closed."));
                 return;
             }
             if (queue.size() >= maxQueued) {
-                answer.completeExceptionally(new JournalException("The journal in " + store + " cannot keep up: "
+                result.completeExceptionally(new JournalException("The journal in " + storeName + " cannot keep up: "
                         + maxQueued + " requests are waiting to be written. Find out why its disk or server is slow."));
                 return;
             }
             queue.add(job);
-            if (running) {
+            if (isRunning) {
                 return;
             }
-            running = true;
+            isRunning = true;
         }
-        start();
+        scheduleNext();
     }
 
-    private void start() {
+    private void scheduleNext() {
         try {
             executor.execute(this::runNext);
         } catch (RejectedExecutionException e) {
             // The executor is shutting down with the actor system, so write the remaining jobs on this thread.
-            while (workOnce()) {
-                LOG.trace("Flushing pending writes [{}]", store);
+            while (runNextBatch()) {
+                LOG.trace("Flushing pending writes [{}]", storeName);
             }
         }
     }
 
     private void runNext() {
-        if (workOnce()) {
-            start();
+        if (runNextBatch()) {
+            scheduleNext();
         }
     }
 
     /** Runs the next job or batch, and returns whether more jobs are queued. */
-    private boolean workOnce() {
+    private boolean runNextBatch() {
         List<Job> batch;
         synchronized (this) {
             batch = takeBatch();
@@ -138,14 +138,14 @@ final class WriterQueue {
             if (!queue.isEmpty()) {
                 return true;
             }
-            running = false;
-            closeAction = closing;
+            isRunning = false;
+            closeAction = pendingCloseAction;
         }
-        closeAction.ifPresent(this::finish);
+        closeAction.ifPresent(this::completeClose);
         return false;
     }
 
-    private void finish(Runnable closeAction) {
+    private void completeClose(Runnable closeAction) {
         WriterQueue.<Void>complete(closed, () -> {
             closeAction.run();
             return null;
@@ -167,7 +167,7 @@ final class WriterQueue {
             }
             Job job = queue.remove();
             batch.add(job);
-            if (job instanceof Step) {
+            if (job instanceof Task) {
                 return batch;
             }
         }
@@ -175,8 +175,8 @@ final class WriterQueue {
     }
 
     private void run(List<Job> batch) {
-        if (batch.get(0) instanceof Step step) {
-            step.work().run();
+        if (batch.get(0) instanceof Task task) {
+            task.work().run();
             return;
         }
         List<Appender.Request> requests = new ArrayList<>();

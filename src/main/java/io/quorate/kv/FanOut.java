@@ -36,7 +36,7 @@ final class FanOut implements KeyValueStore {
 
     @Override
     public WriteOutcome write(Publication publication) throws StoreException {
-        update(catalog.destinations());
+        updateDestinations(catalog.destinations());
         queues().forEach(queue -> queue.offer(publication));
         return new WriteOutcome.Unchanged();
     }
@@ -45,26 +45,26 @@ final class FanOut implements KeyValueStore {
         return List.copyOf(queues.values());
     }
 
-    private synchronized void update(List<KeyValueStore> destinations) {
+    private synchronized void updateDestinations(List<KeyValueStore> destinations) {
         if (isClosed) {
             return;
         }
-        Map<String, StoreQueue> former = new TreeMap<>(queues);
+        Map<String, StoreQueue> previousQueues = new TreeMap<>(queues);
         queues.clear();
         for (KeyValueStore destination : destinations) {
-            StoreQueue queue = former.remove(destination.name());
+            StoreQueue queue = previousQueues.remove(destination.name());
             if (queue == null) {
                 queue = new StoreQueue(destination, listener, clock);
                 queue.start();
             }
             queues.put(destination.name(), queue);
         }
-        former.values().forEach(StoreQueue::close);
+        previousQueues.values().forEach(StoreQueue::close);
     }
 
     @Override
     public synchronized void close() {
-        update(List.of());
+        updateDestinations(List.of());
         isClosed = true;
     }
 }

@@ -52,12 +52,13 @@ public final class HttpStoreClient {
         /** The status and the start of the body, for error messages. */
         public String excerpt() {
             String line = text.strip().replaceAll("\\s+", " ");
-            String shortened = line.length() > MAX_EXCERPT_LENGTH ? line.substring(0, MAX_EXCERPT_LENGTH) + "…" : line;
-            return "status " + status + (shortened.isEmpty() ? "" : ": " + shortened);
+            String truncatedLine =
+                    line.length() > MAX_EXCERPT_LENGTH ? line.substring(0, MAX_EXCERPT_LENGTH) + "…" : line;
+            return "status " + status + (truncatedLine.isEmpty() ? "" : ": " + truncatedLine);
         }
     }
 
-    private final Optional<SSLSocketFactory> sockets;
+    private final Optional<SSLSocketFactory> socketFactory;
 
     /**
      * Creates a client.
@@ -65,7 +66,7 @@ public final class HttpStoreClient {
      * @param tls the trusted CAs and the client certificate; empty for the JDK's defaults
      */
     public HttpStoreClient(Optional<SSLContext> tls) {
-        this.sockets = tls.map(SSLContext::getSocketFactory);
+        this.socketFactory = tls.map(SSLContext::getSocketFactory);
     }
 
     /**
@@ -88,7 +89,7 @@ public final class HttpStoreClient {
             int status = connection.getResponseCode();
             try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
                 String text = in == null ? "" : read(in);
-                return new Response(status, parsed(text), text);
+                return new Response(status, parseJson(text), text);
             }
         } catch (IOException e) {
             String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
@@ -100,7 +101,7 @@ public final class HttpStoreClient {
             throws IOException, StoreException {
         HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
         if (connection instanceof HttpsURLConnection https) {
-            sockets.ifPresent(https::setSSLSocketFactory);
+            socketFactory.ifPresent(https::setSSLSocketFactory);
         }
         connection.setRequestMethod(method);
         connection.setInstanceFollowRedirects(false);
@@ -109,7 +110,7 @@ public final class HttpStoreClient {
         connection.setRequestProperty("Accept", "application/json");
         try {
             headers.forEach(connection::setRequestProperty);
-        } catch (IllegalArgumentException quotesTheToken) {
+        } catch (IllegalArgumentException e) {
             // Do not attach the cause, because its message contains the token.
             throw new StoreException("the token for " + uri.getAuthority() + " contains a line break; remove it");
         }
@@ -130,7 +131,7 @@ public final class HttpStoreClient {
         return body.toString(StandardCharsets.UTF_8);
     }
 
-    private static JsonNode parsed(String text) {
+    private static JsonNode parseJson(String text) {
         try {
             return JSON.readTree(text);
         } catch (JsonProcessingException e) {

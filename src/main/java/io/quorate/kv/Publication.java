@@ -18,31 +18,31 @@ import java.util.TreeMap;
 public record Publication(String base, SortedMap<String, String> pairs, Stamp stamp) {
 
     /** The key suffixes of a publication. The first is empty and stands for the base key itself. */
-    public static final List<String> PARTS = List.of("", "/hostname", "/port", "/ipv4", "/ipv6");
+    public static final List<String> KEY_SUFFIXES = List.of("", "/hostname", "/port", "/ipv4", "/ipv6");
 
-    private static final String STAMP = "/revision";
+    private static final String STAMP_SUFFIX = "/revision";
 
     public Publication {
         pairs = Collections.unmodifiableSortedMap(new TreeMap<>(pairs));
     }
 
-    /** Strips a suffix in {@link #PARTS} from the key, if it has one. */
+    /** Strips a suffix in {@link #KEY_SUFFIXES} from the key, if it has one. */
     public static String baseOf(String key) {
-        return PARTS.stream()
-                .filter(part -> !part.isEmpty() && key.endsWith(part))
-                .map(part -> key.substring(0, key.length() - part.length()))
+        return KEY_SUFFIXES.stream()
+                .filter(suffix -> !suffix.isEmpty() && key.endsWith(suffix))
+                .map(suffix -> key.substring(0, key.length() - suffix.length()))
                 .findFirst()
                 .orElse(key);
     }
 
     public String stampKey() {
-        return base + STAMP;
+        return base + STAMP_SUFFIX;
     }
 
     /** The keys that have no value in this publication, and must be deleted if an older publication set them. */
     public List<String> absentKeys() {
-        return PARTS.stream()
-                .map(part -> base + part)
+        return KEY_SUFFIXES.stream()
+                .map(suffix -> base + suffix)
                 .filter(key -> !pairs.containsKey(key))
                 .toList();
     }
@@ -50,21 +50,23 @@ public record Publication(String base, SortedMap<String, String> pairs, Stamp st
     /** All keys that a publication can set, including the stamp key. */
     public List<String> keys() {
         List<String> keys = new java.util.ArrayList<>(
-                PARTS.stream().map(part -> base + part).toList());
+                KEY_SUFFIXES.stream().map(suffix -> base + suffix).toList());
         keys.add(stampKey());
         return keys;
     }
 
     /** The outcome if the store already has this publication or a newer one; empty if it must be written. */
-    public Optional<WriteOutcome> outcomeWithoutWrite(Map<String, String> stored) {
+    public Optional<WriteOutcome> outcomeWithoutWrite(Map<String, String> storedPairs) {
         Optional<Stamp> storedStamp =
-                Optional.ofNullable(stored.get(stampKey())).flatMap(Stamp::parse);
-        if (storedStamp.filter(newer -> newer.isNewerThan(stamp)).isPresent()) {
+                Optional.ofNullable(storedPairs.get(stampKey())).flatMap(Stamp::parse);
+        if (storedStamp
+                .filter(existingStamp -> existingStamp.isNewerThan(stamp))
+                .isPresent()) {
             return Optional.of(new WriteOutcome.Superseded(storedStamp.get()));
         }
         boolean isSame = storedStamp.equals(Optional.of(stamp))
-                && pairs.entrySet().stream().allMatch(pair -> pair.getValue().equals(stored.get(pair.getKey())))
-                && absentKeys().stream().noneMatch(stored::containsKey);
+                && pairs.entrySet().stream().allMatch(pair -> pair.getValue().equals(storedPairs.get(pair.getKey())))
+                && absentKeys().stream().noneMatch(storedPairs::containsKey);
         return isSame ? Optional.of(new WriteOutcome.Unchanged()) : Optional.empty();
     }
 

@@ -15,14 +15,14 @@ public final class Publisher implements AutoCloseable {
     /** Receives the results of writes on the publisher's threads. Must be quick and must not throw. */
     public interface Listener {
 
-        void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration took);
+        void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration elapsed);
 
         /**
          * Reports a failed write.
          *
-         * @param isFirst false if the store was already failing
+         * @param isFirstFailure false if the store was already failing
          */
-        void onFailed(String store, Publication publication, String reason, boolean isFirst);
+        void onFailed(String store, Publication publication, String reason, boolean isFirstFailure);
     }
 
     private final List<StoreQueue> queues;
@@ -66,9 +66,9 @@ public final class Publisher implements AutoCloseable {
     }
 
     /** Discards the pending publications, because another node is now responsible for them. */
-    public void drop() {
-        queues.forEach(StoreQueue::drop);
-        discoveredQueues().forEach(StoreQueue::drop);
+    public void discardPending() {
+        queues.forEach(StoreQueue::discardPending);
+        discoveredQueues().forEach(StoreQueue::discardPending);
     }
 
     /** Waits until all publications are written. Returns false if any are still pending after the timeout. */

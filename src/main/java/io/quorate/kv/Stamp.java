@@ -14,17 +14,17 @@ import java.util.regex.Pattern;
  */
 public record Stamp(String series, long revision) {
 
-    private static final Pattern TEXT = Pattern.compile("([A-Za-z0-9-]+):(\\d{1,18})");
+    private static final Pattern STORED_FORM = Pattern.compile("([A-Za-z0-9-]+):(\\d{1,18})");
 
     public Stamp {
-        if (!TEXT.matcher(series + ":" + revision).matches()) {
+        if (!STORED_FORM.matcher(series + ":" + revision).matches()) {
             throw new IllegalArgumentException("invalid stamp: " + series + ":" + revision);
         }
     }
 
     /** Parses the stored form; empty if the text is not a valid stamp. */
     public static Optional<Stamp> parse(String text) {
-        Matcher matcher = TEXT.matcher(text.strip());
+        Matcher matcher = STORED_FORM.matcher(text.strip());
         return matcher.matches()
                 ? Optional.of(new Stamp(matcher.group(1), Long.parseLong(matcher.group(2))))
                 : Optional.empty();

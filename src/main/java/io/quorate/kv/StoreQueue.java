@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreQueue implements AutoCloseable {
 
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-    private static final Duration MAX_PAUSE = Duration.ofSeconds(3);
+    private static final Duration INITIAL_BACKOFF = Duration.ofMillis(250);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(3);
 
     private final KeyValueStore store;
     private final Publisher.Listener listener;
@@ -32,14 +32,14 @@ final class StoreQueue implements AutoCloseable {
     private final Map<String, Publication> pending = new LinkedHashMap<>();
 
     /** Base keys of the pending publications that have failed at least once. */
-    private final Set<String> retries = new HashSet<>();
+    private final Set<String> keysToRetry = new HashSet<>();
 
     private @Nullable Publication inFlight;
     private boolean isClosed;
     /** Whether a wait for this queue has timed out since the last successful write. */
-    private boolean isOverdue;
+    private boolean hasWaitTimedOut;
 
-    private Duration pause = FIRST_PAUSE;
+    private Duration backoff = INITIAL_BACKOFF;
     private Optional<Instant> lastWritten = Optional.empty();
     private Optional<Instant> failingSince = Optional.empty();
     private Optional<String> error = Optional.empty();
@@ -48,7 +48,7 @@ final class StoreQueue implements AutoCloseable {
         this.store = store;
         this.listener = listener;
         this.clock = clock;
-        this.thread = new Thread(this::work, "kv-" + store.name());
+        this.thread = new Thread(this::writeUntilClosed, "kv-" + store.name());
         thread.setDaemon(true);
     }
 
@@ -58,23 +58,25 @@ final class StoreQueue implements AutoCloseable {
 
     /** Queues the publication, unless the same or a newer one is pending. A new publication ends any backoff pause. */
     synchronized void offer(Publication publication) {
-        Publication waiting = pending.get(publication.base());
-        if (waiting != null && (waiting.equals(publication) || waiting.stamp().isNewerThan(publication.stamp()))) {
+        Publication queuedPublication = pending.get(publication.base());
+        if (queuedPublication != null
+                && (queuedPublication.equals(publication)
+                        || queuedPublication.stamp().isNewerThan(publication.stamp()))) {
             return;
         }
         pending.put(publication.base(), publication);
-        retries.remove(publication.base());
+        keysToRetry.remove(publication.base());
         notifyAll();
     }
 
     /** Discards the pending publications. A write in progress may still complete. */
-    synchronized void drop() {
+    synchronized void discardPending() {
         pending.clear();
-        retries.clear();
+        keysToRetry.clear();
         failingSince = Optional.empty();
         error = Optional.empty();
-        pause = FIRST_PAUSE;
-        isOverdue = false;
+        backoff = INITIAL_BACKOFF;
+        hasWaitTimedOut = false;
         notifyAll();
     }
 
@@ -89,20 +91,20 @@ final class StoreQueue implements AutoCloseable {
      */
     synchronized boolean awaitEmpty(long deadlineNanos, boolean includeFailing) throws InterruptedException {
         while (!pending.isEmpty() || inFlight != null) {
-            if (!includeFailing && (failingSince.isPresent() || isOverdue)) {
+            if (!includeFailing && (failingSince.isPresent() || hasWaitTimedOut)) {
                 return false;
             }
-            long left = (deadlineNanos - System.nanoTime()) / 1_000_000;
-            if (left <= 0) {
-                isOverdue = true;
+            long remainingMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;
+            if (remainingMillis <= 0) {
+                hasWaitTimedOut = true;
                 return false;
             }
-            wait(left);
+            wait(remainingMillis);
         }
         return true;
     }
 
-    private void work() {
+    private void writeUntilClosed() {
         try {
             while (true) {
                 Optional<Publication> next = awaitNext();
@@ -124,28 +126,29 @@ final class StoreQueue implements AutoCloseable {
         if (isClosed) {
             return Optional.empty();
         }
-        Publication first = pending.values().stream()
-                .filter(publication -> !retries.contains(publication.base()))
+        Publication selected = pending.values().stream()
+                .filter(publication -> !keysToRetry.contains(publication.base()))
                 .max(Comparator.comparingLong(publication -> publication.stamp().revision()))
                 .orElseGet(() -> pending.values().iterator().next());
-        inFlight = first;
-        return Optional.of(first);
+        inFlight = selected;
+        return Optional.of(selected);
     }
 
     private void write(Publication publication) throws InterruptedException {
-        long start = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
             WriteOutcome writeOutcome = store.write(publication);
             onWritten(publication);
-            listener.onWritten(store.name(), publication, writeOutcome, Duration.ofNanos(System.nanoTime() - start));
+            listener.onWritten(
+                    store.name(), publication, writeOutcome, Duration.ofNanos(System.nanoTime() - startNanos));
         } catch (StoreException | RuntimeException e) {
             String reason = e instanceof StoreException ? String.valueOf(e.getMessage()) : e.toString();
-            boolean isFirst = onFailed(publication, reason);
+            boolean isFirstFailure = onFailed(publication, reason);
             if (isClosed()) {
                 return;
             }
-            listener.onFailed(store.name(), publication, reason, isFirst);
-            backOff(start);
+            listener.onFailed(store.name(), publication, reason, isFirstFailure);
+            backOff(startNanos);
         }
     }
 
@@ -156,11 +159,11 @@ final class StoreQueue implements AutoCloseable {
     private synchronized void onWritten(Publication publication) {
         pending.remove(publication.base(), publication);
         inFlight = null;
-        pause = FIRST_PAUSE;
-        isOverdue = false;
+        backoff = INITIAL_BACKOFF;
+        hasWaitTimedOut = false;
         lastWritten = Optional.of(clock.instant());
-        retries.remove(publication.base());
-        if (retries.isEmpty()) {
+        keysToRetry.remove(publication.base());
+        if (keysToRetry.isEmpty()) {
             failingSince = Optional.empty();
             error = Optional.empty();
         }
@@ -174,14 +177,14 @@ final class StoreQueue implements AutoCloseable {
     private synchronized boolean onFailed(Publication publication, String reason) {
         if (pending.remove(publication.base(), publication)) {
             pending.put(publication.base(), publication);
-            retries.add(publication.base());
+            keysToRetry.add(publication.base());
         }
         inFlight = null;
-        boolean isFirst = failingSince.isEmpty();
+        boolean isFirstFailure = failingSince.isEmpty();
         failingSince = failingSince.or(() -> Optional.of(clock.instant()));
         error = Optional.of(reason);
         notifyAll();
-        return isFirst;
+        return isFirstFailure;
     }
 
     /**
@@ -189,12 +192,12 @@ final class StoreQueue implements AutoCloseable {
      * is repeated at once.
      */
     private synchronized void backOff(long attemptStart) throws InterruptedException {
-        long until = attemptStart + pause.toNanos();
-        long left = (until - System.nanoTime()) / 1_000_000;
-        pause = pause.multipliedBy(2).compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : pause.multipliedBy(2);
-        while (!isClosed && pending.size() == retries.size() && left > 0) {
-            wait(left);
-            left = (until - System.nanoTime()) / 1_000_000;
+        long retryAtNanos = attemptStart + backoff.toNanos();
+        long remainingMillis = (retryAtNanos - System.nanoTime()) / 1_000_000;
+        backoff = backoff.multipliedBy(2).compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : backoff.multipliedBy(2);
+        while (!isClosed && pending.size() == keysToRetry.size() && remainingMillis > 0) {
+            wait(remainingMillis);
+            remainingMillis = (retryAtNanos - System.nanoTime()) / 1_000_000;
         }
     }
 

@@ -12,7 +12,7 @@ public sealed interface WriteOutcome {
     /**
      * The store has a newer publication, which was left unchanged.
      *
-     * @param by the stamp of the newer publication
+     * @param newerStamp the stamp of the newer publication
      */
-    record Superseded(Stamp by) implements WriteOutcome {}
+    record Superseded(Stamp newerStamp) implements WriteOutcome {}
 }

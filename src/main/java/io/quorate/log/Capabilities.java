@@ -9,39 +9,39 @@ import java.util.Map;
 record Capabilities(List<Member> members) {
 
     /** The label for the newest of the {@link Formats} that a node supports. */
-    static final String FORMAT = "format";
+    static final String FORMAT_LABEL = "format";
 
     /** The label for a node's {@link StoreQuota}, in bytes. */
-    static final String QUOTA = "storeQuota";
+    static final String QUOTA_LABEL = "storeQuota";
 
     /** The labels of this node. */
     static Map<String, String> labels(StoreQuota quota) {
-        return Map.of(FORMAT, Integer.toString(Formats.CURRENT), QUOTA, Long.toString(quota.keyBytes()));
+        return Map.of(FORMAT_LABEL, Integer.toString(Formats.CURRENT), QUOTA_LABEL, Long.toString(quota.keyBytes()));
     }
 
     /**
      * The smallest quota of any member. It applies to the whole Raft cluster, because every member holds the whole
      * state.
      */
-    StoreQuota quota(StoreQuota own) {
-        long smallest = own.keyBytes();
+    StoreQuota quota(StoreQuota localQuota) {
+        long smallestBytes = localQuota.keyBytes();
         for (Member member : members) {
-            smallest = Math.min(smallest, number(member, QUOTA, smallest));
+            smallestBytes = Math.min(smallestBytes, numericLabel(member, QUOTA_LABEL, smallestBytes));
         }
-        return new StoreQuota(smallest);
+        return new StoreQuota(smallestBytes);
     }
 
     /** The newest format that every member supports. */
     int format() {
-        int common = members.isEmpty() ? Formats.V1 : Formats.CURRENT;
+        int commonFormat = members.isEmpty() ? Formats.V1 : Formats.CURRENT;
         for (Member member : members) {
-            common = Math.min(common, formatOf(member));
+            commonFormat = Math.min(commonFormat, formatOf(member));
         }
-        return common;
+        return commonFormat;
     }
 
     /** The IDs of the members that do not support a format. */
-    List<String> lacking(int format) {
+    List<String> membersWithoutFormat(int format) {
         return members.stream()
                 .filter(member -> formatOf(member) < format)
                 .map(member -> member.id().text())
@@ -49,10 +49,10 @@ record Capabilities(List<Member> members) {
     }
 
     private static int formatOf(Member member) {
-        return (int) Math.min(Formats.CURRENT, number(member, FORMAT, Formats.V1));
+        return (int) Math.min(Formats.CURRENT, numericLabel(member, FORMAT_LABEL, Formats.V1));
     }
 
-    private static long number(Member member, String label, long defaultValue) {
+    private static long numericLabel(Member member, String label, long defaultValue) {
         String text = member.labels().get(label);
         try {
             return text == null ? defaultValue : Math.max(1, Long.parseLong(text));

@@ -17,9 +17,9 @@ public final class ChangeBatch {
 
     private final long nowMillis;
     private final List<Object> events = new ArrayList<>();
-    private Kept state;
+    private JournalState state;
 
-    public ChangeBatch(Kept state, long nowMillis) {
+    public ChangeBatch(JournalState state, long nowMillis) {
         this.state = state;
         this.nowMillis = nowMillis;
     }
@@ -27,17 +27,18 @@ public final class ChangeBatch {
     /**
      * Applies the change and returns its encoded result. The result is valid only once the batch's events are durable.
      */
-    public Bytes add(Change change, Optional<RequestId> request) {
-        Optional<Bytes> previousResult = request.flatMap(state::resultOf);
+    public Bytes add(Change change, Optional<RequestId> requestId) {
+        Optional<Bytes> previousResult = requestId.flatMap(state::resultOf);
         if (previousResult.isPresent()) {
             return previousResult.get();
         }
         Transition transition = change.applyTo(state.state());
-        if (request.isPresent() || transition.outcome().isDone()) {
-            Object event = request.<Object>map(id -> new Requested(id, change, nowMillis))
+        if (requestId.isPresent() || transition.outcome().isDone()) {
+            Object event = requestId
+                    .<Object>map(id -> new RequestedChange(id, change, nowMillis))
                     .orElse(change);
             events.add(event);
-            state = state.with(event, transition);
+            state = state.applyEvent(event, transition);
         }
         return Results.encode(transition.outcome());
     }
@@ -47,7 +48,7 @@ public final class ChangeBatch {
     }
 
     /** The state after the events. */
-    public Kept state() {
+    public JournalState state() {
         return state;
     }
 }

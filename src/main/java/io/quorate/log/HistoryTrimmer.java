@@ -24,9 +24,9 @@ final class HistoryTrimmer {
 
     private final ReplicatedLog log;
     private final InstantSource clock;
-    private final AtomicLong unchecked = new AtomicLong();
+    private final AtomicLong bytesSinceCheck = new AtomicLong();
     private final AtomicBoolean isChecking = new AtomicBoolean();
-    private volatile long checkEveryBytes = new StoreQuota(0).historyBytes() / CHECKS_PER_LIMIT;
+    private volatile long checkIntervalBytes = new StoreQuota(0).historyBytes() / CHECKS_PER_LIMIT;
 
     HistoryTrimmer(ReplicatedLog log, InstantSource clock) {
         this.log = log;
@@ -37,30 +37,30 @@ final class HistoryTrimmer {
      * Counts the bytes of a change that this node proposed, and starts a background check of the histories if one is
      * due. Does not block.
      */
-    void written(int bytes, Supplier<StoreQuota> quota) {
-        if (unchecked.addAndGet(bytes) < checkEveryBytes
+    void recordWrite(int bytes, Supplier<StoreQuota> quota) {
+        if (bytesSinceCheck.addAndGet(bytes) < checkIntervalBytes
                 || !log.supports(Formats.V2)
                 || !isChecking.compareAndSet(false, true)) {
             return;
         }
-        unchecked.set(0);
+        bytesSinceCheck.set(0);
         var unused = CompletableFuture.runAsync(() -> trim(quota.get().historyBytes()))
                 .whenComplete((done, failure) -> {
                     isChecking.set(false);
                     if (failure != null) {
                         LOG.error("Failed to check the size of the stored histories", failure);
                     }
-                    written(0, quota);
+                    recordWrite(0, quota);
                 });
     }
 
     /** Proposes to trim each history that exceeds the limit. If a proposal fails, the next check repeats it. */
     private void trim(long maxBytes) {
-        checkEveryBytes = maxBytes / CHECKS_PER_LIMIT;
+        checkIntervalBytes = maxBytes / CHECKS_PER_LIMIT;
         for (History history : History.values()) {
             history.cutoff(log.state(), maxBytes)
-                    .ifPresent(before ->
-                            log.propose(new HousekeepingChange.TrimHistory(history, before, clock.instant())));
+                    .ifPresent(cutoffTime ->
+                            log.propose(new HousekeepingChange.TrimHistory(history, cutoffTime, clock.instant())));
         }
     }
 }

@@ -48,9 +48,9 @@ public final class LeasedLog implements ReplicatedLog {
 
     @Override
     public Leadership leadership() {
-        Leadership reported = log.leadership();
-        boolean isLeader = reported.isLeader() && nodeCluster.leadsNow();
-        return new Leadership(isLeader, reported.epoch(), reported.leader());
+        Leadership reportedLeadership = log.leadership();
+        boolean isLeader = reportedLeadership.isLeader() && nodeCluster.holdsLeaderLease();
+        return new Leadership(isLeader, reportedLeadership.epoch(), reportedLeadership.leader());
     }
 
     @Override

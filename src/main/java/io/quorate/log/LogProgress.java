@@ -5,10 +5,10 @@ import java.util.Optional;
 /**
  * How far a node has applied its log.
  *
- * @param expected the index that the node should apply soon. On a working node it
+ * @param expectedIndex the index that the node should apply soon. On a working node it
  *     exceeds {@code appliedIndex} only briefly
  */
-public record LogProgress(long applied, long expected) {
+public record LogProgress(long appliedIndex, long expectedIndex) {
 
     /**
      * Derives the progress from a node's status. Uncommitted entries are expected only while the node is in contact
@@ -20,7 +20,9 @@ public record LogProgress(long applied, long expected) {
                 .flatMap(member -> member.matchIndex().stream())
                 .findFirst()
                 .orElse(0L);
-        long appended = status.leader().equals(Optional.of(status.self())) ? status.lastIndex() : leaderMatchIndex;
-        return new LogProgress(status.appliedIndex(), Math.max(status.commitIndex(), status.healthy() ? appended : 0));
+        long leaderLastIndex =
+                status.leader().equals(Optional.of(status.self())) ? status.lastIndex() : leaderMatchIndex;
+        return new LogProgress(
+                status.appliedIndex(), Math.max(status.commitIndex(), status.healthy() ? leaderLastIndex : 0));
     }
 }

@@ -24,7 +24,7 @@ public interface NodeCluster {
      * Whether this node is certain to be the only leader at this instant. Sends no message. The answer can change at
      * any time, so call this immediately before responding to a request.
      */
-    boolean leadsNow();
+    boolean holdsLeaderLease();
 
     /**
      * Completes when {@link ReplicatedLog#state()} on this node includes every write that any node acknowledged before
@@ -49,18 +49,18 @@ public interface NodeCluster {
     CompletionStage<Void> remove(String id);
 
     /** Sets a node's priority for leadership, from 0 to 100. */
-    CompletionStage<Void> prefer(String id, int priority);
+    CompletionStage<Void> setPriority(String id, int priority);
 
     /**
      * Transfers leadership to the given node, or else to the most up-to-date one. Completes with the new leader's ID.
      */
-    CompletionStage<String> transfer(Optional<String> to);
+    CompletionStage<String> transferLeadership(Optional<String> to);
 
     /**
      * Sets the nodes that this node avoids when it picks a transfer target automatically. Replaces the previous set.
      */
-    default void avoid(Set<String> ids) {}
+    default void avoidAsTransferTargets(Set<String> ids) {}
 
     /** Takes a snapshot of this node's state now; completes with its index. */
-    CompletionStage<Long> snapshot();
+    CompletionStage<Long> takeSnapshot();
 }

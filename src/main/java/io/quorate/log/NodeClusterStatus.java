@@ -19,9 +19,9 @@ import java.util.Optional;
  * @param lastContact the time since the leader's last message; zero on the leader, and empty if there was none
  * @param pendingProposals the entries that this leader has appended but not yet applied or stored
  * @param disk this node's append latency; empty if it is not measured
- * @param removed explains that this node was removed from the Raft cluster, and what to do; empty for a
+ * @param removalMessage explains that this node was removed from the Raft cluster, and what to do; empty for a
  *     member
- * @param notReady why the Raft cluster cannot rely on this node yet; empty for a leader and for a voter that has caught
+ * @param notReadyReason why the Raft cluster cannot rely on this node yet; empty for a leader and for a voter that has caught
  *     up
  */
 public record NodeClusterStatus(
@@ -43,9 +43,9 @@ public record NodeClusterStatus(
         long snapshotTerm,
         Optional<Duration> lastContact,
         int pendingProposals,
-        Optional<Disk> disk,
-        Optional<String> removed,
-        Optional<String> notReady) {
+        Optional<AppendLatency> disk,
+        Optional<String> removalMessage,
+        Optional<String> notReadyReason) {
 
     /** Creates a status without a {@code notReadyReason}. */
     public NodeClusterStatus(
@@ -67,8 +67,8 @@ public record NodeClusterStatus(
             long snapshotTerm,
             Optional<Duration> lastContact,
             int pendingProposals,
-            Optional<Disk> disk,
-            Optional<String> removed) {
+            Optional<AppendLatency> disk,
+            Optional<String> removalMessage) {
         this(
                 clusterId,
                 self,
@@ -89,7 +89,7 @@ public record NodeClusterStatus(
                 lastContact,
                 pendingProposals,
                 disk,
-                removed,
+                removalMessage,
                 Optional.empty());
     }
 
@@ -102,10 +102,10 @@ public record NodeClusterStatus(
      *
      * @param lastAppend the duration of the last append; empty before the first
      * @param slowAppends the number of appends since the node started that took 500 ms or more
-     * @param slowest the duration of the slowest append since appends became slow; empty again after a minute without a
+     * @param slowestAppend the duration of the slowest append since appends became slow; empty again after a minute without a
      *     slow append
      */
-    public record Disk(Optional<Duration> lastAppend, long slowAppends, Optional<Duration> slowest) {}
+    public record AppendLatency(Optional<Duration> lastAppend, long slowAppends, Optional<Duration> slowestAppend) {}
 
     /**
      * The status of one member.

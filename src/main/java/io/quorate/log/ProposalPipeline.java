@@ -29,14 +29,14 @@ public final class ProposalPipeline {
     private final ReplicatedLog log;
     private final Committer committer;
     private final Supplier<StoreQuota> quota;
-    private final QuotaGuard guard;
+    private final QuotaGuard quotaGuard;
     private final HistoryTrimmer trimmer;
 
     public ProposalPipeline(ReplicatedLog log, Committer committer, Supplier<StoreQuota> quota, InstantSource clock) {
         this.log = log;
         this.committer = committer;
         this.quota = quota;
-        this.guard = new QuotaGuard(log::state);
+        this.quotaGuard = new QuotaGuard(log::state);
         this.trimmer = new HistoryTrimmer(log, clock);
     }
 
@@ -54,12 +54,12 @@ public final class ProposalPipeline {
     public CompletionStage<Outcome> proposeForClient(Change change, Optional<String> requestId) {
         Optional<RequestId> request = requestId.map(RequestId::new);
         try {
-            ValidatedChange valid = ValidatedChange.of(change, log.state());
-            QuotaGuard.Reservation reservation =
-                    guard.reserve(valid.change(), valid.encoded().size(), quota.get());
+            ValidatedChange validatedChange = ValidatedChange.of(change, log.state());
+            QuotaGuard.Reservation reservation = quotaGuard.reserve(
+                    validatedChange.change(), validatedChange.encoded().size(), quota.get());
             // Return a copy, so that the reservation is released even if the caller cancels the returned stage.
-            return commit(valid, request)
-                    .whenComplete((outcome, failure) -> guard.release(reservation))
+            return commit(validatedChange, request)
+                    .whenComplete((outcome, failure) -> quotaGuard.release(reservation))
                     .toCompletableFuture()
                     .copy();
         } catch (ChangeRejected | LogUnavailable e) {
@@ -67,12 +67,12 @@ public final class ProposalPipeline {
         }
     }
 
-    private CompletionStage<Outcome> commit(ValidatedChange valid, Optional<RequestId> request) {
-        Bytes encoded = valid.encoded();
-        boolean mayGrowHistory = !(valid.change() instanceof KeyValueChange);
-        return committer.commit(valid, request).thenApply(result -> {
+    private CompletionStage<Outcome> commit(ValidatedChange validatedChange, Optional<RequestId> request) {
+        Bytes encoded = validatedChange.encoded();
+        boolean mayGrowHistory = !(validatedChange.change() instanceof KeyValueChange);
+        return committer.commit(validatedChange, request).thenApply(result -> {
             if (mayGrowHistory) {
-                trimmer.written(encoded.size(), quota);
+                trimmer.recordWrite(encoded.size(), quota);
             }
             return Results.decode(result, encoded);
         });

@@ -32,9 +32,9 @@ final class QuotaGuard {
     private static final long REMEASURE_NANOS = Duration.ofMillis(250).toNanos();
 
     private final Supplier<ReplicatedState> state;
-    private final AtomicLong pending = new AtomicLong();
-    private final AtomicLong pendingKeys = new AtomicLong();
-    private final AtomicLong pendingMetadata = new AtomicLong();
+    private final AtomicLong pendingBytes = new AtomicLong();
+    private final AtomicLong pendingKeyBytes = new AtomicLong();
+    private final AtomicLong pendingMetadataBytes = new AtomicLong();
 
     /**
      * The metadata size at the last measurement, plus the size of all writes admitted since. With this estimate, most
@@ -42,7 +42,7 @@ final class QuotaGuard {
      */
     private long metadataEstimate;
 
-    private long measuredAt = System.nanoTime() - REMEASURE_NANOS;
+    private long measuredAtNanos = System.nanoTime() - REMEASURE_NANOS;
 
     QuotaGuard(Supplier<ReplicatedState> state) {
         this.state = state;
@@ -53,46 +53,46 @@ final class QuotaGuard {
      * @throws LogUnavailable if too many writes are pending
      */
     synchronized Reservation reserve(Change change, int encodedBytes, StoreQuota quota) {
-        long keys = 0;
-        long metadata = 0;
+        long keyGrowth = 0;
+        long metadataGrowth = 0;
         if (change instanceof KeyValueChange write) {
-            keys = admitKeys(write, quota);
+            keyGrowth = admitKeys(write, quota);
         } else {
-            metadata = admitMetadata(change, quota);
+            metadataGrowth = admitMetadata(change, quota);
         }
-        long size = Math.max(encodedBytes, keys + metadata);
+        long size = Math.max(encodedBytes, keyGrowth + metadataGrowth);
         // Other changes get twice the limit, so that an operator's commands still succeed while key writes use up their
         // limit.
         long limit = quota.pendingBytes() * (change instanceof KeyValueChange ? 1 : 2);
-        if (pending.get() >= limit) {
+        if (pendingBytes.get() >= limit) {
             throw new LogUnavailable("more than " + limit + " bytes of writes are waiting on this node; retry shortly");
         }
-        pending.addAndGet(size);
-        pendingKeys.addAndGet(keys);
-        pendingMetadata.addAndGet(metadata);
-        return new Reservation(size, keys, metadata);
+        pendingBytes.addAndGet(size);
+        pendingKeyBytes.addAndGet(keyGrowth);
+        pendingMetadataBytes.addAndGet(metadataGrowth);
+        return new Reservation(size, keyGrowth, metadataGrowth);
     }
 
     /** Releases a reservation. Takes no lock, because the log's own threads call this method and must not block. */
     void release(Reservation reservation) {
-        pending.addAndGet(-reservation.size());
-        pendingKeys.addAndGet(-reservation.keyGrowth());
-        pendingMetadata.addAndGet(-reservation.metadataGrowth());
+        pendingBytes.addAndGet(-reservation.size());
+        pendingKeyBytes.addAndGet(-reservation.keyGrowth());
+        pendingMetadataBytes.addAndGet(-reservation.metadataGrowth());
     }
 
     private long admitKeys(KeyValueChange write, StoreQuota quota) {
         // Read the reservations before the state, so that a write that completes in between is counted twice rather
         // than missed.
-        long reserved = pendingKeys.get();
+        long reservedBytes = pendingKeyBytes.get();
         KeyValues store = state.get().keyValues();
-        return admit("keys", store.bytes() + reserved, store.growth(write.puts()), quota.keyBytes());
+        return admit("keys", store.bytes() + reservedBytes, store.byteGrowth(write.puts()), quota.keyBytes());
     }
 
     private long admitMetadata(Change change, StoreQuota quota) {
-        long reserved = pendingMetadata.get();
-        ReplicatedState before = state.get();
+        long reservedBytes = pendingMetadataBytes.get();
+        ReplicatedState currentState = state.get();
         if (change instanceof FleetChange.Forget forget
-                && before.fleet().known().containsAll(forget.keys())) {
+                && currentState.fleet().known().containsAll(forget.keys())) {
             // Forgetting known servers is always allowed, although it leaves temporary tombstones that are larger than
             // the entries that it removes.
             return 0;
@@ -100,14 +100,14 @@ final class QuotaGuard {
         // Overestimate the growth, because the state may hold a string twice: as a map key and inside the value.
         long growth = 4 * Footprint.of(change);
         long now = System.nanoTime();
-        if (now - measuredAt >= REMEASURE_NANOS || metadataEstimate + growth > quota.metadataBytes()) {
-            long used = metadataBytes(before);
-            measuredAt = now;
-            metadataEstimate = used + reserved;
+        if (now - measuredAtNanos >= REMEASURE_NANOS || metadataEstimate + growth > quota.metadataBytes()) {
+            long usedBytes = metadataBytes(currentState);
+            measuredAtNanos = now;
+            metadataEstimate = usedBytes + reservedBytes;
             growth = admit(
                     "metadata (tags, downtimes, aliases, policies, pools, attributes)",
                     metadataEstimate,
-                    metadataBytes(change.applyTo(before).state()) - used,
+                    metadataBytes(change.applyTo(currentState).state()) - usedBytes,
                     quota.metadataBytes());
         }
         metadataEstimate += growth;
@@ -115,16 +115,16 @@ final class QuotaGuard {
     }
 
     static long metadataBytes(ReplicatedState state) {
-        return Footprint.of(List.of(state.fleet(), state.notes(), state.registrations(), state.clusters()));
+        return Footprint.of(List.of(state.fleet(), state.metadata(), state.registrations(), state.clusters()));
     }
 
-    private static long admit(String part, long used, long growth, long limit) {
-        if (growth > 0 && used + growth > limit) {
+    private static long admit(String part, long usedBytes, long growth, long limit) {
+        if (growth > 0 && usedBytes + growth > limit) {
             throw new ChangeRejected(
                     Reason.STORE_FULL,
-                    "the store is full: the limit for " + part + " is " + limit + " bytes, " + used
+                    "the store is full: the limit for " + part + " is " + limit + " bytes, " + usedBytes
                             + " are in use and this write needs " + growth + " more; delete entries, or raise "
-                            + StoreQuota.KEY + " and the heap on every node");
+                            + StoreQuota.CONFIG_KEY + " and the heap on every node");
         }
         return Math.max(0, growth);
     }

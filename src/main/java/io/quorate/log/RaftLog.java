@@ -52,8 +52,8 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
     }
 
     @Override
-    public void avoid(Set<String> ids) {
-        node.avoid(ids.stream().map(NodeId::new).collect(Collectors.toSet()));
+    public void avoidAsTransferTargets(Set<String> ids) {
+        node.avoidAsTransferTargets(ids.stream().map(NodeId::new).collect(Collectors.toSet()));
     }
 
     /**
@@ -66,7 +66,7 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
 
     /** Completes with the state when the journal has been replayed, or fails with the reason. */
     public CompletionStage<ReplicatedState> ready() {
-        return translated(node.ready().toCompletableFuture());
+        return translateFailures(node.ready().toCompletableFuture());
     }
 
     /** Completes with the reason if the log stops unexpectedly. */
@@ -75,8 +75,8 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
     }
 
     /** Gives up leadership, if this node has it, and starts no election for the given time. */
-    public void abstain(Duration time) {
-        node.abstain(time);
+    public void suspendCandidacy(Duration duration) {
+        node.abstainFromLeadership(duration);
     }
 
     @Override
@@ -94,14 +94,14 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
         return pipeline.proposeForClient(change, requestId);
     }
 
-    private CompletionStage<Bytes> commit(ValidatedChange valid, Optional<RequestId> request) {
-        int format = valid.change().format();
+    private CompletionStage<Bytes> commit(ValidatedChange validatedChange, Optional<RequestId> request) {
+        int format = validatedChange.change().format();
         if (!supports(format)) {
             return CompletableFuture.failedFuture(new LogUnavailable("this change needs log format " + format
-                    + "; upgrade or remove these nodes first: " + capabilities().lacking(format)));
+                    + "; upgrade or remove these nodes first: " + capabilities().membersWithoutFormat(format)));
         }
         activateCommonFormat();
-        return translated(node.propose(valid.encoded(), request));
+        return translateFailures(node.propose(validatedChange.encoded(), request));
     }
 
     /**
@@ -109,11 +109,13 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
      * active; duplicates have no effect.
      */
     private void activateCommonFormat() {
-        int active = state().format();
-        int common = active == Formats.CURRENT ? active : capabilities().format();
-        if (common > active) {
+        int activeFormat = state().format();
+        int commonFormat =
+                activeFormat == Formats.CURRENT ? activeFormat : capabilities().format();
+        if (commonFormat > activeFormat) {
             var unused = node.propose(
-                    Bytes.owning(StateCodec.encode(new HousekeepingChange.ActivateFormat(common))), Optional.empty());
+                    Bytes.wrap(StateCodec.encode(new HousekeepingChange.ActivateFormat(commonFormat))),
+                    Optional.empty());
         }
     }
 
@@ -123,7 +125,7 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
     }
 
     private Capabilities capabilities() {
-        return new Capabilities(node.raft()
+        return new Capabilities(node.raftState()
                 .flatMap(RaftState::configuration)
                 .map(c -> c.members())
                 .orElse(List.of()));
@@ -151,8 +153,8 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
 
     @Override
     public Subscription onLeadership(Consumer<Leadership> listener) {
-        Consumer<Leadership> guarded = new GuardedListener<>(listener);
-        return node.onLeaderChange(leaderInfo -> guarded.accept(leadership(leaderInfo)))::run;
+        Consumer<Leadership> guardedListener = new GuardedListener<>(listener);
+        return node.onLeaderChange(leaderInfo -> guardedListener.accept(leadership(leaderInfo)))::run;
     }
 
     @Override
@@ -161,13 +163,13 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
     }
 
     @Override
-    public boolean leadsNow() {
-        return node.leadsNow();
+    public boolean holdsLeaderLease() {
+        return node.holdsLeaderLease();
     }
 
     @Override
     public CompletionStage<Void> readBarrier() {
-        return translated(node.readBarrier());
+        return translateFailures(node.readBarrier());
     }
 
     @Override
@@ -182,9 +184,10 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
                     + "'; expected host:port, where host is an IP address or a host name. A host name may contain"
                     + " letters, digits, dots and hyphens, and its last part must begin with a letter"));
         }
-        TreeMap<String, String> all = new TreeMap<>(labels);
-        all.put(RaftNodeSettings.ADDRESS, address);
-        return changeMembership(new MembershipChange.AddLearner(new Member(nodeId, Optional.empty(), Suffrage.LEARNER, 0, all)));
+        TreeMap<String, String> allLabels = new TreeMap<>(labels);
+        allLabels.put(RaftNodeSettings.ADDRESS, address);
+        return changeMembership(
+                new MembershipChange.AddLearner(new Member(nodeId, Optional.empty(), Suffrage.LEARNER, 0, allLabels)));
     }
 
     @Override
@@ -192,61 +195,63 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
         NodeId nodeId = new NodeId(id);
         return member(nodeId).filter(Member::isVoter).isPresent()
                 ? CompletableFuture.failedFuture(new IllegalArgumentException("node " + id + " is already a voter"))
-                : changeOfMember(id, new MembershipChange.Promote(nodeId));
+                : changeExistingMember(id, new MembershipChange.Promote(nodeId));
     }
 
     @Override
     public CompletionStage<Void> remove(String id) {
-        return changeOfMember(id, new MembershipChange.Remove(new NodeId(id)));
+        return changeExistingMember(id, new MembershipChange.Remove(new NodeId(id)));
     }
 
     @Override
-    public CompletionStage<Void> prefer(String id, int priority) {
+    public CompletionStage<Void> setPriority(String id, int priority) {
         if (priority < 0 || priority > 100) {
             return CompletableFuture.failedFuture(
                     new IllegalArgumentException("invalid priority " + priority + "; expected 0 to 100"));
         }
-        return changeOfMember(id, new MembershipChange.Prefer(new NodeId(id), priority));
+        return changeExistingMember(id, new MembershipChange.SetPriority(new NodeId(id), priority));
     }
 
-    private CompletionStage<Void> changeOfMember(String id, MembershipChange change) {
-        return member(change.node()).isPresent() ? changeMembership(change) : CompletableFuture.failedFuture(unknown(id));
+    private CompletionStage<Void> changeExistingMember(String id, MembershipChange change) {
+        return member(change.node()).isPresent()
+                ? changeMembership(change)
+                : CompletableFuture.failedFuture(unknownNodeError(id));
     }
 
     private CompletionStage<Void> changeMembership(MembershipChange change) {
-        return translated(node.change(change));
+        return translateFailures(node.changeMembership(change));
     }
 
     private Optional<Member> member(NodeId id) {
-        return node.raft().flatMap(RaftState::configuration).flatMap(c -> c.member(id));
+        return node.raftState().flatMap(RaftState::configuration).flatMap(c -> c.member(id));
     }
 
-    private static IllegalArgumentException unknown(String id) {
+    private static IllegalArgumentException unknownNodeError(String id) {
         return new IllegalArgumentException("node " + id + " is not a member of the Raft cluster");
     }
 
     @Override
-    public CompletionStage<String> transfer(Optional<String> to) {
+    public CompletionStage<String> transferLeadership(Optional<String> to) {
         Optional<NodeId> target = to.map(NodeId::new);
         if (target.isPresent() && member(target.get()).isEmpty()) {
-            return CompletableFuture.failedFuture(unknown(to.get()));
+            return CompletableFuture.failedFuture(unknownNodeError(to.get()));
         }
-        return translated(node.transfer(target).thenApply(NodeId::text));
+        return translateFailures(node.transferLeadership(target).thenApply(NodeId::text));
     }
 
     @Override
-    public CompletionStage<Long> snapshot() {
-        return translated(node.snapshot());
+    public CompletionStage<Long> takeSnapshot() {
+        return translateFailures(node.takeSnapshot());
     }
 
-    private static <T> CompletionStage<T> translated(CompletableFuture<T> answer) {
-        return answer.exceptionally(e -> {
+    private static <T> CompletionStage<T> translateFailures(CompletableFuture<T> future) {
+        return future.exceptionally(e -> {
             Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
             if (cause instanceof NotProposed notProposed) {
                 throw new LogUnavailable(String.valueOf(notProposed.getMessage()));
             }
-            if (cause instanceof OutcomeUnclear unclear) {
-                throw new OutcomeUnknown(String.valueOf(unclear.getMessage()), unclear);
+            if (cause instanceof OutcomeUnclear outcomeUnclear) {
+                throw new OutcomeUnknown(String.valueOf(outcomeUnclear.getMessage()), outcomeUnclear);
             }
             if (cause instanceof RefusedByLeader refusedByLeader) {
                 throw new IllegalArgumentException(refusedByLeader.getMessage(), refusedByLeader);

@@ -27,7 +27,7 @@ public final class ReplicatedStateMachine implements StateMachine<ReplicatedStat
         return new Applied<>(
                 transition.state(),
                 change instanceof KeyValueChange && state.format() >= Formats.V2
-                        ? Results.fingerprinted(transition.outcome(), command)
+                        ? Results.encodeWithFingerprint(transition.outcome(), command)
                         : Results.encode(transition.outcome()));
     }
 

@@ -26,7 +26,7 @@ final class Results {
         return encode(outcome, new byte[0]);
     }
 
-    static Bytes fingerprinted(Outcome outcome, Bytes command) {
+    static Bytes encodeWithFingerprint(Outcome outcome, Bytes command) {
         return encode(
                 outcome,
                 ByteBuffer.allocate(1 + Long.BYTES)
@@ -39,7 +39,7 @@ final class Results {
         byte[] body = outcome.fold(
                 id -> ByteBuffer.allocate(Long.BYTES).putLong(id).array(),
                 reason -> reason.getBytes(StandardCharsets.UTF_8));
-        return Bytes.owning(ByteBuffer.allocate(prefix.length + 1 + body.length)
+        return Bytes.wrap(ByteBuffer.allocate(prefix.length + 1 + body.length)
                 .put(prefix)
                 .put(outcome.isDone() ? DONE : REFUSED)
                 .put(body)

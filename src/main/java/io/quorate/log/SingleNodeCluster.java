@@ -17,11 +17,11 @@ final class SingleNodeCluster implements NodeCluster {
             "this node is not part of a Raft cluster: set RaftEnabled and RaftNodes on all nodes,"
                     + " then restart them";
 
-    private final String node;
+    private final String nodeName;
     private final SingleNodeLog log;
 
-    SingleNodeCluster(String node, SingleNodeLog log) {
-        this.node = node;
+    SingleNodeCluster(String nodeName, SingleNodeLog log) {
+        this.nodeName = nodeName;
         this.log = log;
     }
 
@@ -30,15 +30,15 @@ final class SingleNodeCluster implements NodeCluster {
         boolean isLeader = log.leadership().isLeader();
         return new NodeClusterStatus(
                 Optional.empty(),
-                node,
+                nodeName,
                 isLeader ? "Leader" : "Candidate",
                 log.leadership().epoch(),
                 log.leadership().leader(),
                 Optional.empty(),
                 isLeader,
                 List.of(new NodeClusterStatus.MemberStatus(
-                        node,
-                        node,
+                        nodeName,
+                        nodeName,
                         Optional.empty(),
                         true,
                         true,
@@ -62,46 +62,48 @@ final class SingleNodeCluster implements NodeCluster {
     }
 
     @Override
-    public boolean leadsNow() {
+    public boolean holdsLeaderLease() {
         return log.leadership().isLeader();
     }
 
     @Override
     public CompletionStage<Void> readBarrier() {
-        return leadsNow() ? CompletableFuture.completedFuture(null) : refused("the log of this node is not running");
+        return holdsLeaderLease()
+                ? CompletableFuture.completedFuture(null)
+                : failWithUnavailable("the log of this node is not running");
     }
 
     @Override
     public CompletionStage<Void> add(String id, String address, Map<String, String> labels) {
-        return refused(NOT_IN_RAFT_CLUSTER);
+        return failWithUnavailable(NOT_IN_RAFT_CLUSTER);
     }
 
     @Override
     public CompletionStage<Void> promote(String id) {
-        return refused(NOT_IN_RAFT_CLUSTER);
+        return failWithUnavailable(NOT_IN_RAFT_CLUSTER);
     }
 
     @Override
     public CompletionStage<Void> remove(String id) {
-        return refused(NOT_IN_RAFT_CLUSTER);
+        return failWithUnavailable(NOT_IN_RAFT_CLUSTER);
     }
 
     @Override
-    public CompletionStage<Void> prefer(String id, int priority) {
-        return refused(NOT_IN_RAFT_CLUSTER);
+    public CompletionStage<Void> setPriority(String id, int priority) {
+        return failWithUnavailable(NOT_IN_RAFT_CLUSTER);
     }
 
     @Override
-    public CompletionStage<String> transfer(Optional<String> to) {
-        return refused(NOT_IN_RAFT_CLUSTER);
+    public CompletionStage<String> transferLeadership(Optional<String> to) {
+        return failWithUnavailable(NOT_IN_RAFT_CLUSTER);
     }
 
     @Override
-    public CompletionStage<Long> snapshot() {
-        return refused("a standalone node takes a snapshot automatically every 1000 changes");
+    public CompletionStage<Long> takeSnapshot() {
+        return failWithUnavailable("a standalone node takes a snapshot automatically every 1000 changes");
     }
 
-    private static <T> CompletionStage<T> refused(String reason) {
+    private static <T> CompletionStage<T> failWithUnavailable(String reason) {
         return CompletableFuture.failedFuture(new LogUnavailable(reason));
     }
 }

@@ -59,7 +59,7 @@ public final class SingleNodeLog implements ReplicatedLog {
     private static final int MAX_BATCH_SIZE = 200;
 
     private static final int SNAPSHOT_EVERY_CHANGES = 1_000;
-    private static final int KEPT_SNAPSHOTS = 2;
+    private static final int RETAINED_SNAPSHOTS = 2;
 
     /**
      * A snapshot is also taken after this many bytes of changes, because a replay may hold all events since the last
@@ -67,16 +67,16 @@ public final class SingleNodeLog implements ReplicatedLog {
      */
     private static final long SNAPSHOT_EVERY_BYTES = 16 * 1024 * 1024;
 
-    private final String node;
+    private final String nodeName;
     private final InstantSource clock;
     private final ProposalPipeline pipeline;
     private final CompletableFuture<ReplicatedState> ready = new CompletableFuture<>();
     private final CompletableFuture<String> failed = new CompletableFuture<>();
     private final List<Consumer<ReplicatedState>> stateListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Leadership>> leadershipListeners = new CopyOnWriteArrayList<>();
-    private final ConcurrentMap<Long, CompletableFuture<Bytes>> inFlight = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Long, CompletableFuture<Bytes>> pendingResults = new ConcurrentHashMap<>();
     private final AtomicLong proposalCounter = new AtomicLong();
-    private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Proposal> queuedProposals = new ConcurrentLinkedQueue<>();
 
     /** Whether a {@code Drain} was sent that the actor has not processed yet. */
     private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
@@ -87,24 +87,24 @@ public final class SingleNodeLog implements ReplicatedLog {
 
     // Guarded by this.
     private boolean isRunning;
-    private boolean mayLead = true;
+    private boolean isLeadershipAllowed = true;
     private long lastEpoch;
 
     /**
      * Creates the log.
      *
-     * @param node the name under which this node is reported as the leader
+     * @param nodeName the name under which this node is reported as the leader
      * @param clock provides the epoch numbers; each start of the node begins a new epoch
      */
-    public SingleNodeLog(String node, InstantSource clock, StoreQuota quota) {
-        this.node = node;
+    public SingleNodeLog(String nodeName, InstantSource clock, StoreQuota quota) {
+        this.nodeName = nodeName;
         this.clock = clock;
         this.pipeline = new ProposalPipeline(this, this::commit, () -> quota, clock);
     }
 
     /** Uses the default quota. */
-    public SingleNodeLog(String node, InstantSource clock) {
-        this(node, clock, StoreQuota.configured(0));
+    public SingleNodeLog(String nodeName, InstantSource clock) {
+        this(nodeName, clock, StoreQuota.configured(0));
     }
 
     /** The actor that owns the journal. Spawn it once, then pass it to {@link #attach}. */
@@ -113,8 +113,8 @@ public final class SingleNodeLog implements ReplicatedLog {
     }
 
     /** Sets the actor that receives proposals. */
-    public void attach(ActorRef<Command> ref) {
-        actor = Optional.of(ref);
+    public void attach(ActorRef<Command> actorRef) {
+        actor = Optional.of(actorRef);
     }
 
     /** Completes with the state when the journal has been replayed, or fails with the reason. */
@@ -142,27 +142,28 @@ public final class SingleNodeLog implements ReplicatedLog {
         return pipeline.proposeForClient(change, requestId);
     }
 
-    private CompletionStage<Bytes> commit(ValidatedChange valid, Optional<RequestId> request) {
-        CompletableFuture<Bytes> answer = new CompletableFuture<>();
-        ActorRef<Command> ref = actor.orElse(null);
-        if (ref == null || failed.isDone()) {
-            answer.completeExceptionally(new LogUnavailable("the log of this node is not running"));
-            return answer;
+    private CompletionStage<Bytes> commit(ValidatedChange validatedChange, Optional<RequestId> request) {
+        CompletableFuture<Bytes> resultFuture = new CompletableFuture<>();
+        ActorRef<Command> actorRef = actor.orElse(null);
+        if (actorRef == null || failed.isDone()) {
+            resultFuture.completeExceptionally(new LogUnavailable("the log of this node is not running"));
+            return resultFuture;
         }
         long number = proposalCounter.incrementAndGet();
-        inFlight.put(number, answer);
-        waiting.add(new Proposal(number, valid.change(), valid.encoded().size(), request));
-        scheduleDrain(ref);
+        pendingResults.put(number, resultFuture);
+        queuedProposals.add(new Proposal(
+                number, validatedChange.change(), validatedChange.encoded().size(), request));
+        scheduleDrain(actorRef);
         if (failed.isDone()) {
             // The actor stopped concurrently and may have missed this proposal.
-            failInFlight();
+            failPendingResults();
         }
-        return answer;
+        return resultFuture;
     }
 
-    private void scheduleDrain(ActorRef<Command> ref) {
+    private void scheduleDrain(ActorRef<Command> actorRef) {
         if (isDrainScheduled.compareAndSet(false, true)) {
-            ref.tell(Drain.INSTANCE);
+            actorRef.tell(Drain.INSTANCE);
         }
     }
 
@@ -178,28 +179,29 @@ public final class SingleNodeLog implements ReplicatedLog {
 
     @Override
     public Subscription onApplied(Consumer<ReplicatedState> listener) {
-        Consumer<ReplicatedState> guarded = new GuardedListener<>(listener);
-        stateListeners.add(guarded);
-        return () -> stateListeners.remove(guarded);
+        Consumer<ReplicatedState> guardedListener = new GuardedListener<>(listener);
+        stateListeners.add(guardedListener);
+        return () -> stateListeners.remove(guardedListener);
     }
 
     @Override
     public Subscription onLeadership(Consumer<Leadership> listener) {
-        Consumer<Leadership> guarded = new GuardedListener<>(listener);
-        leadershipListeners.add(guarded);
-        return () -> leadershipListeners.remove(guarded);
+        Consumer<Leadership> guardedListener = new GuardedListener<>(listener);
+        leadershipListeners.add(guardedListener);
+        return () -> leadershipListeners.remove(guardedListener);
     }
 
-    private void failInFlight() {
-        inFlight.values()
-                .forEach(answer -> answer.completeExceptionally(new OutcomeUnknown(
+    private void failPendingResults() {
+        pendingResults
+                .values()
+                .forEach(resultFuture -> resultFuture.completeExceptionally(new OutcomeUnknown(
                         "the log stopped before it confirmed the change", new IllegalStateException("stopped"))));
-        inFlight.clear();
+        pendingResults.clear();
     }
 
     /** Suspends or resumes leadership. Resuming begins a new epoch; proposals are accepted either way. */
-    public synchronized void allowLeading(boolean isAllowed) {
-        mayLead = isAllowed;
+    public synchronized void setLeadershipAllowed(boolean isAllowed) {
+        isLeadershipAllowed = isAllowed;
         updateLeadership();
     }
 
@@ -209,10 +211,10 @@ public final class SingleNodeLog implements ReplicatedLog {
     }
 
     private void updateLeadership() {
-        boolean isLeader = isRunning && mayLead;
+        boolean isLeader = isRunning && isLeadershipAllowed;
         if (isLeader && !leadership.isLeader()) {
             lastEpoch = Math.max(lastEpoch + 1, clock.millis());
-            publishLeadership(new Leadership(true, lastEpoch, Optional.of(node)));
+            publishLeadership(new Leadership(true, lastEpoch, Optional.of(nodeName)));
         } else if (!isLeader && leadership.isLeader()) {
             publishLeadership(Leadership.NONE);
         }
@@ -225,16 +227,16 @@ public final class SingleNodeLog implements ReplicatedLog {
 
     /** The progress of the log, counted in proposals since this node started. */
     public LogProgress progress() {
-        long proposed = proposalCounter.get();
-        return new LogProgress(proposed - inFlight.size(), proposed);
+        long proposalCount = proposalCounter.get();
+        return new LogProgress(proposalCount - pendingResults.size(), proposalCount);
     }
 
     public NodeCluster nodeCluster() {
-        return new SingleNodeCluster(node, this);
+        return new SingleNodeCluster(nodeName, this);
     }
 
     /** The event-sourced actor. Its events are changes, wrapped with the request ID if the client supplied one. */
-    private final class Writer extends EventSourcedBehavior<Command, Object, Kept> {
+    private final class Writer extends EventSourcedBehavior<Command, Object, JournalState> {
 
         private long bytesSinceSnapshot;
 
@@ -243,88 +245,88 @@ public final class SingleNodeLog implements ReplicatedLog {
         }
 
         @Override
-        public Kept emptyState() {
-            return Kept.EMPTY;
+        public JournalState emptyState() {
+            return JournalState.EMPTY;
         }
 
         @Override
-        public CommandHandler<Command, Object, Kept> commandHandler() {
+        public CommandHandler<Command, Object, JournalState> commandHandler() {
             return newCommandHandlerBuilder()
                     .forAnyState()
-                    .onCommand(Drain.class, (current, drain) -> onDrain(current))
+                    .onCommand(Drain.class, (currentState, drain) -> onDrain(currentState))
                     .build();
         }
 
         /** Writes the proposals that arrived during the previous write as one batch. */
-        private Effect<Object, Kept> onDrain(Kept current) {
+        private Effect<Object, JournalState> onDrain(JournalState currentState) {
             isDrainScheduled.set(false);
-            ChangeBatch batch = new ChangeBatch(current, clock.millis());
+            ChangeBatch batch = new ChangeBatch(currentState, clock.millis());
             Map<Long, Bytes> outcomes = new LinkedHashMap<>();
-            while (outcomes.size() < MAX_BATCH_SIZE && !waiting.isEmpty()) {
-                Proposal proposal = waiting.remove();
-                int before = batch.events().size();
+            while (outcomes.size() < MAX_BATCH_SIZE && !queuedProposals.isEmpty()) {
+                Proposal proposal = queuedProposals.remove();
+                int eventCountBefore = batch.events().size();
                 outcomes.put(proposal.number(), batch.add(proposal.change(), proposal.request()));
-                if (batch.events().size() > before) {
+                if (batch.events().size() > eventCountBefore) {
                     bytesSinceSnapshot += proposal.bytes();
                 }
             }
             List<Object> events = batch.events();
-            if (!waiting.isEmpty()) {
+            if (!queuedProposals.isEmpty()) {
                 actor.ifPresent(SingleNodeLog.this::scheduleDrain);
             }
             return events.isEmpty()
                     ? Effect().none().thenRun(() -> outcomes.forEach(this::completeProposal))
-                    : Effect().persist(events).thenRun((Kept applied) -> {
-                        state = applied.state();
+                    : Effect().persist(events).thenRun((JournalState appliedState) -> {
+                        state = appliedState.state();
                         outcomes.forEach(this::completeProposal);
-                        stateListeners.forEach(listener -> listener.accept(applied.state()));
+                        stateListeners.forEach(listener -> listener.accept(appliedState.state()));
                     });
         }
 
         private void completeProposal(long number, Bytes outcome) {
-            CompletableFuture<Bytes> answer = inFlight.remove(number);
-            if (answer != null) {
-                answer.complete(outcome);
+            CompletableFuture<Bytes> resultFuture = pendingResults.remove(number);
+            if (resultFuture != null) {
+                resultFuture.complete(outcome);
             }
         }
 
         @Override
-        public EventHandler<Kept, Object> eventHandler() {
-            return newEventHandlerBuilder().forAnyState().onAnyEvent(Kept::with);
+        public EventHandler<JournalState, Object> eventHandler() {
+            return newEventHandlerBuilder().forAnyState().onAnyEvent(JournalState::applyEvent);
         }
 
         @Override
-        public SnapshotAdapter<Kept> snapshotAdapter() {
+        public SnapshotAdapter<JournalState> snapshotAdapter() {
             return new SnapshotAdapter<>() {
                 @Override
-                public Object toJournal(Kept kept) {
-                    return kept;
+                public Object toJournal(JournalState journalState) {
+                    return journalState;
                 }
 
                 @Override
-                public Kept fromJournal(Object stored) {
-                    return Kept.fromSnapshot(stored);
+                public JournalState fromJournal(Object stored) {
+                    return JournalState.fromSnapshot(stored);
                 }
             };
         }
 
         @Override
-        public SignalHandler<Kept> signalHandler() {
+        public SignalHandler<JournalState> signalHandler() {
             return newSignalHandlerBuilder()
                     .onSignal(RecoveryCompleted.instance(), this::onReplayed)
-                    .onSignal(RecoveryFailed.class, (current, signal) -> onReplayFailed(signal))
-                    .onSignal(SnapshotCompleted.class, (current, signal) -> bytesSinceSnapshot = 0)
-                    .onSignal(PostStop.instance(), current -> onStopped())
+                    .onSignal(RecoveryFailed.class, (currentState, signal) -> onReplayFailed(signal))
+                    .onSignal(SnapshotCompleted.class, (currentState, signal) -> bytesSinceSnapshot = 0)
+                    .onSignal(PostStop.instance(), currentState -> onStopped())
                     .build();
         }
 
-        private void onReplayed(Kept kept) {
-            ReplicatedState replayed = kept.state();
-            state = replayed;
+        private void onReplayed(JournalState journalState) {
+            ReplicatedState replayedState = journalState.state();
+            state = replayedState;
             // Take leadership first, so that callers waiting on ready find a leader.
             setRunning(true);
-            ready.complete(replayed);
-            stateListeners.forEach(listener -> listener.accept(replayed));
+            ready.complete(replayedState);
+            stateListeners.forEach(listener -> listener.accept(replayedState));
         }
 
         private void onReplayFailed(RecoveryFailed signal) {
@@ -336,18 +338,20 @@ public final class SingleNodeLog implements ReplicatedLog {
         private void onStopped() {
             setRunning(false);
             failed.complete("the log has stopped");
-            failInFlight();
+            failPendingResults();
         }
 
         @Override
-        public boolean shouldSnapshot(Kept kept, Object event, long sequenceNr) {
+        public boolean shouldSnapshot(JournalState journalState, Object event, long sequenceNr) {
             return bytesSinceSnapshot
-                    >= Math.max(SNAPSHOT_EVERY_BYTES, kept.state().keyValues().bytes());
+                    >= Math.max(
+                            SNAPSHOT_EVERY_BYTES,
+                            journalState.state().keyValues().bytes());
         }
 
         @Override
         public RetentionCriteria retentionCriteria() {
-            return RetentionCriteria.snapshotEvery(SNAPSHOT_EVERY_CHANGES, KEPT_SNAPSHOTS)
+            return RetentionCriteria.snapshotEvery(SNAPSHOT_EVERY_CHANGES, RETAINED_SNAPSHOTS)
                     .withDeleteEventsOnSnapshot();
         }
     }

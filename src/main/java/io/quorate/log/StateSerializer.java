@@ -14,8 +14,8 @@ public final class StateSerializer extends SerializerWithStringManifest {
 
     private static final String CHANGE = "change";
     private static final String STATE = "state";
-    private static final String REQUESTED = "requested";
-    private static final String KEPT = "kept";
+    private static final String REQUESTED_CHANGE = "requested";
+    private static final String JOURNAL_STATE = "kept";
 
     /** Unique among serializers and stored in every row: never change it. */
     @Override
@@ -28,10 +28,10 @@ public final class StateSerializer extends SerializerWithStringManifest {
         if (value instanceof Change) {
             return CHANGE;
         }
-        if (value instanceof Requested) {
-            return REQUESTED;
+        if (value instanceof RequestedChange) {
+            return REQUESTED_CHANGE;
         }
-        return value instanceof Kept ? KEPT : STATE;
+        return value instanceof JournalState ? JOURNAL_STATE : STATE;
     }
 
     @Override
@@ -39,15 +39,15 @@ public final class StateSerializer extends SerializerWithStringManifest {
         if (value instanceof Change change) {
             return StateCodec.encode(change);
         }
-        if (value instanceof Requested requested) {
+        if (value instanceof RequestedChange requestedChange) {
             return new BinaryOut(256)
-                    .putText(requested.request().text())
-                    .putLong(requested.stampMillis())
-                    .putRaw(StateCodec.encode(requested.change()))
+                    .putText(requestedChange.requestId().text())
+                    .putLong(requestedChange.acceptedAtMillis())
+                    .putRaw(StateCodec.encode(requestedChange.change()))
                     .toArray();
         }
-        if (value instanceof Kept kept) {
-            return kept.encoding().toArray();
+        if (value instanceof JournalState journalState) {
+            return journalState.encoding().toArray();
         }
         return StateCodec.encode((ReplicatedState) value);
     }
@@ -58,14 +58,14 @@ public final class StateSerializer extends SerializerWithStringManifest {
         return switch (manifest) {
             case CHANGE -> StateCodec.decodeChange(bytes);
             case STATE -> StateCodec.decodeState(bytes);
-            case REQUESTED -> {
+            case REQUESTED_CHANGE -> {
                 RequestId request = new RequestId(in.getText());
                 long stampMillis = in.getLong();
-                yield new Requested(request, StateCodec.decodeChange(in.getRaw()), stampMillis);
+                yield new RequestedChange(request, StateCodec.decodeChange(in.getRaw()), stampMillis);
             }
-            case KEPT -> {
+            case JOURNAL_STATE -> {
                 Sessions sessions = Sessions.decode(in.getBytes());
-                yield new Kept(StateCodec.decodeState(in.getStream()), sessions);
+                yield new JournalState(StateCodec.decodeState(in.getStream()), sessions);
             }
             default -> throw new IllegalArgumentException("unknown kind of stored value: " + manifest);
         };

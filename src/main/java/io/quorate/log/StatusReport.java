@@ -18,11 +18,11 @@ import java.util.stream.Collectors;
 /** Builds a {@link NodeClusterStatus} from the state that a Raft node publishes. */
 final class StatusReport {
 
-    private static final String STOPPED = "Shutdown";
+    private static final String STOPPED_ROLE = "Shutdown";
 
     private final RaftNode<?> node;
     private final RaftState state;
-    private final long now = System.nanoTime();
+    private final long nowNanos = System.nanoTime();
 
     private StatusReport(RaftNode<?> node, RaftState state) {
         this.node = node;
@@ -30,11 +30,13 @@ final class StatusReport {
     }
 
     static NodeClusterStatus of(RaftNode<?> node) {
-        return node.raft().map(state -> new StatusReport(node, state).report()).orElseGet(() -> unknown(node));
+        return node.raftState()
+                .map(state -> new StatusReport(node, state).report())
+                .orElseGet(() -> statusWithoutRaftState(node));
     }
 
-    private static NodeClusterStatus unknown(RaftNode<?> node) {
-        String role = node.isStopped() ? STOPPED : "Candidate";
+    private static NodeClusterStatus statusWithoutRaftState(RaftNode<?> node) {
+        String role = node.isStopped() ? STOPPED_ROLE : "Candidate";
         return new NodeClusterStatus(
                 Optional.empty(),
                 node.settings().node().text(),
@@ -55,7 +57,7 @@ final class StatusReport {
                 Optional.empty(),
                 0,
                 Optional.empty(),
-                node.removed());
+                node.removalMessage());
     }
 
     private NodeClusterStatus report() {
@@ -65,7 +67,7 @@ final class StatusReport {
         Map<NodeId, MemberActivity> activity =
                 node.memberActivity().stream().collect(Collectors.toMap(MemberActivity::node, s -> s));
         return new NodeClusterStatus(
-                configuration.map(c -> c.group().toString()),
+                configuration.map(c -> c.clusterId().toString()),
                 node.settings().node().text(),
                 roleName(),
                 state.term(),
@@ -74,24 +76,24 @@ final class StatusReport {
                 isHealthy(),
                 configuration.stream()
                         .flatMap(c -> c.members().stream())
-                        .map(member -> describe(member, Optional.ofNullable(activity.get(member.id()))))
+                        .map(member -> memberStatus(member, Optional.ofNullable(activity.get(member.id()))))
                         .toList(),
                 state.configurationIndex(),
                 state.log().firstIndex(),
                 state.log().lastIndex(),
                 state.log().lastTerm(),
                 state.commitIndex(),
-                node.applied().index(),
+                node.stateAtIndex().index(),
                 state.snapshot().map(SnapshotMeta::index).orElse(0L),
                 state.snapshot().map(SnapshotMeta::term).orElse(0L),
                 lastContact(),
                 state.pendingProposals(),
-                Optional.of(new NodeClusterStatus.Disk(
-                        node.disk().last(),
-                        node.disk().slowAppends(),
-                        node.disk().slowest())),
-                node.removed(),
-                state.whyNotReady());
+                Optional.of(new NodeClusterStatus.AppendLatency(
+                        node.diskLatency().lastAppend(),
+                        node.diskLatency().slowAppends(),
+                        node.diskLatency().slowestAppend())),
+                node.removalMessage(),
+                state.notReadyReason());
     }
 
     private String roleName() {
@@ -108,9 +110,9 @@ final class StatusReport {
 
     private boolean isHealthy() {
         if (isLeader()) {
-            return node.leadsNow();
+            return node.holdsLeaderLease();
         }
-        return node.removed().isEmpty()
+        return node.removalMessage().isEmpty()
                 && state.leader().isPresent()
                 && lastContact()
                         .filter(age -> age.compareTo(
@@ -123,9 +125,9 @@ final class StatusReport {
         if (isLeader()) {
             return Optional.of(Duration.ZERO);
         }
-        return state.leaderHeardAtNanos().isPresent()
+        return state.lastLeaderContactAtNanos().isPresent()
                 ? Optional.of(Duration.ofNanos(
-                        Math.max(0, now - state.leaderHeardAtNanos().getAsLong())))
+                        Math.max(0, nowNanos - state.lastLeaderContactAtNanos().getAsLong())))
                 : Optional.empty();
     }
 
@@ -133,10 +135,11 @@ final class StatusReport {
      * Builds the status of one member. For this node's own status and for the last contact with the leader, it uses
      * local knowledge rather than the leader's report.
      */
-    private NodeClusterStatus.MemberStatus describe(Member member, Optional<MemberActivity> activity) {
+    private NodeClusterStatus.MemberStatus memberStatus(Member member, Optional<MemberActivity> activity) {
         boolean isSelf = member.id().equals(node.settings().node());
         boolean isLeader = state.leader().equals(Optional.of(member.id()));
-        Optional<Duration> age = isSelf ? Optional.of(Duration.ZERO) : activity.flatMap(MemberActivity::age);
+        Optional<Duration> age =
+                isSelf ? Optional.of(Duration.ZERO) : activity.flatMap(MemberActivity::timeSinceResponse);
         return new NodeClusterStatus.MemberStatus(
                 member.id().text(),
                 member.labels()
@@ -146,7 +149,7 @@ final class StatusReport {
                 member.incarnation().isPresent(),
                 isSelf || isLeader || activity.filter(MemberActivity::active).isPresent(),
                 isLeader ? lastContact() : age,
-                isSelf ? Optional.of(state.durableIndex()) : activity.map(MemberActivity::match),
+                isSelf ? Optional.of(state.durableIndex()) : activity.map(MemberActivity::matchIndex),
                 member.priority(),
                 member.labels());
     }

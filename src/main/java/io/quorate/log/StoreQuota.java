@@ -9,14 +9,14 @@ package io.quorate.log;
 public record StoreQuota(long keyBytes) {
 
     /** The configuration key. */
-    public static final String KEY = "StoreQuotaMegabytes";
+    public static final String CONFIG_KEY = "StoreQuotaMegabytes";
 
     private static final long MIB = 1024 * 1024;
 
     /** The upper limit for the key-value store, chosen so that a snapshot of the whole state stays below 2 GiB. */
     private static final long MAX_KEY_BYTES = 512 * MIB;
 
-    /** @param megabytes the value of {@link #KEY}; 0 for an eighth of this JVM's heap */
+    /** @param megabytes the value of {@link #CONFIG_KEY}; 0 for an eighth of this JVM's heap */
     public static StoreQuota configured(int megabytes) {
         long bytes = megabytes == 0 ? Runtime.getRuntime().maxMemory() / 8 : megabytes * MIB;
         return new StoreQuota(Math.min(MAX_KEY_BYTES, bytes));

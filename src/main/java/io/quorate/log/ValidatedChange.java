@@ -35,16 +35,16 @@ public record ValidatedChange(Change change, Bytes encoded) {
                 decoded.applyTo(state);
                 checkNames(decoded, encoded);
             }
-            return new ValidatedChange(decoded, Bytes.owning(encoded));
+            return new ValidatedChange(decoded, Bytes.wrap(encoded));
         } catch (ChangeRejected e) {
             throw e;
         } catch (RuntimeException e) {
-            ChangeRejected rejected = new ChangeRejected(
+            ChangeRejected rejection = new ChangeRejected(
                     Reason.INVALID,
                     "the change (" + change.getClass().getSimpleName() + ") cannot be stored and applied: "
                             + e.getMessage() + "; check the values in the request");
-            rejected.initCause(e);
-            throw rejected;
+            rejection.initCause(e);
+            throw rejection;
         }
     }
 
@@ -86,15 +86,15 @@ public record ValidatedChange(Change change, Bytes encoded) {
         }
         byte[] snapshot =
                 StateCodec.encode(change.applyTo(ReplicatedState.EMPTY).state());
-        int longest = Math.max(StateCodec.longestName(encoded), StateCodec.longestName(snapshot));
-        if (change instanceof ClusterChange.Follow follow) {
+        int longestNameBytes = Math.max(StateCodec.maxNameLength(encoded), StateCodec.maxNameLength(snapshot));
+        if (change instanceof ClusterChange.RenameCluster follow) {
             // This change has no effect on the empty state, so the new cluster name is checked separately.
-            longest = Math.max(longest, follow.to().getBytes(StandardCharsets.UTF_8).length);
+            longestNameBytes = Math.max(longestNameBytes, follow.to().getBytes(StandardCharsets.UTF_8).length);
         }
-        if (longest > StateCodec.MAX_NAME_BYTES) {
+        if (longestNameBytes > StateCodec.MAX_NAME_BYTES) {
             throw new ChangeRejected(
                     Reason.INVALID,
-                    "a name has " + longest + " bytes and the limit is " + StateCodec.MAX_NAME_BYTES
+                    "a name has " + longestNameBytes + " bytes and the limit is " + StateCodec.MAX_NAME_BYTES
                             + "; use a shorter name");
         }
     }

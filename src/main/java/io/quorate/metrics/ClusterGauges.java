@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /** Sets the gauges of each cluster, labelled with the cluster's alias. */
 final class ClusterGauges {
 
-    private static final List<String> HEALTH = List.of("healthy", "degraded", "failing");
+    private static final List<String> HEALTH_LEVELS = List.of("healthy", "degraded", "failing");
 
     private final Gauges gauges;
     private final MetricsSettings settings;
@@ -33,26 +33,27 @@ final class ClusterGauges {
 
     void update(FleetView view, Map<String, ReadinessSummary> readiness, Instant now) {
         List<ClusterView> clusters = ClusterMetrics.clusters(view);
-        Map<String, List<RecoveryRecord>> recoveries = ClusterMetrics.recoveries(view);
-        Map<String, List<Member>> leftBehind = ClusterMetrics.leftBehind(view);
+        Map<String, List<RecoveryRecord>> recoveries = ClusterMetrics.recoveriesByCluster(view);
+        Map<String, List<Member>> leftBehind = ClusterMetrics.leftBehindServersByCluster(view);
         Thresholds thresholds = settings.thresholds().get();
         gauges.set("clusters", "Known clusters.", clusters.size());
-        gauges.set("servers", "Known servers.", view.keys().size());
+        gauges.set("servers", "Known servers.", view.serverKeys().size());
         for (ClusterView cluster : clusters) {
             String[] labels = {"cluster", cluster.alias()};
             gauges.set(
                     "cluster.health",
                     "Cluster health: 0 is healthy, 1 is degraded, 2 is failing.",
-                    HEALTH.indexOf(ClusterHealth.of(cluster, thresholds, now)),
+                    HEALTH_LEVELS.indexOf(ClusterHealth.of(cluster, thresholds, now)),
                     labels);
-            List<Member> left = leftBehind.getOrDefault(cluster.name(), List.of());
-            servers(cluster, left, now, labels);
-            diagnoses(cluster);
+            List<Member> leftBehindServers = leftBehind.getOrDefault(cluster.name(), List.of());
+            setServerSummaryGauges(cluster, leftBehindServers, now, labels);
+            setDiagnosisGauges(cluster);
             setRecoveryGauges(recoveries.getOrDefault(cluster.name(), List.of()), labels);
-            Optional.ofNullable(readiness.get(cluster.alias())).ifPresent(summary -> setReadinessGauges(summary, labels));
+            Optional.ofNullable(readiness.get(cluster.alias()))
+                    .ifPresent(summary -> setReadinessGauges(summary, labels));
             if (settings.isPerServer()) {
-                Stream.concat(cluster.topology().members().stream(), left.stream())
-                        .forEach(member -> server(
+                Stream.concat(cluster.topology().members().stream(), leftBehindServers.stream())
+                        .forEach(member -> setPerServerGauges(
                                 member,
                                 "cluster",
                                 cluster.alias(),
@@ -62,9 +63,9 @@ final class ClusterGauges {
         }
     }
 
-    private void servers(ClusterView cluster, List<Member> leftBehind, Instant now, String... labels) {
+    private void setServerSummaryGauges(ClusterView cluster, List<Member> leftBehind, Instant now, String... labels) {
         Optional<Member> primary = cluster.topology().primary();
-        gauges.flag(
+        gauges.setBoolean(
                 "cluster.primary.up",
                 "Whether the primary answered its last probe.",
                 primary.filter(Member::isLastCheckValid).isPresent(),
@@ -78,7 +79,10 @@ final class ClusterGauges {
         new ClusterMetrics(cluster)
                 .maxLagSeconds(now)
                 .ifPresent(lag -> gauges.set(
-                        "cluster.replication.lag.seconds", "Highest replication lag, excluding configured delays.", lag, labels));
+                        "cluster.replication.lag.seconds",
+                        "Highest replication lag, excluding configured delays.",
+                        lag,
+                        labels));
     }
 
     private static String state(Member member, Instant now) {
@@ -91,9 +95,11 @@ final class ClusterGauges {
         return (member.isReplica() && !member.isReplicating()) ? "not_replicating" : "ok";
     }
 
-    private void diagnoses(ClusterView cluster) {
+    private void setDiagnosisGauges(ClusterView cluster) {
         cluster.diagnoses().stream()
-                .filter(found -> !found.isIgnored() && !found.isSkippable() && found.code() != DiagnosisCode.NO_PROBLEM)
+                .filter(diagnosis -> !diagnosis.isIgnored()
+                        && !diagnosis.isSuppressedByDowntime()
+                        && diagnosis.code() != DiagnosisCode.NO_PROBLEM)
                 .collect(Collectors.groupingBy(Diagnosis::code, Collectors.counting()))
                 .forEach((code, count) -> gauges.set(
                         "cluster.diagnoses",
@@ -109,7 +115,7 @@ final class ClusterGauges {
 
     private void setReadinessGauges(ReadinessSummary summary, String... labels) {
         if (summary.state() != Readiness.State.LEFT_ALONE) {
-            gauges.flag(
+            gauges.setBoolean(
                     "cluster.ready",
                     "Whether the cluster could fail over.",
                     summary.state() == Readiness.State.READY,
@@ -123,45 +129,52 @@ final class ClusterGauges {
     }
 
     private void setRecoveryGauges(List<RecoveryRecord> recoveries, String... labels) {
-        List<RecoveryRecord> ended =
+        List<RecoveryRecord> endedRecoveries =
                 recoveries.stream().filter(recovery -> !recovery.isRunning()).toList();
         if (!recoveries.isEmpty()) {
             gauges.set(
-                    "cluster.running.recoveries", "Recoveries in progress.", recoveries.size() - ended.size(), labels);
+                    "cluster.running.recoveries",
+                    "Recoveries in progress.",
+                    recoveries.size() - endedRecoveries.size(),
+                    labels);
         }
-        if (!ended.isEmpty()) {
-            RecoveryRecord last = ended.get(ended.size() - 1);
+        if (!endedRecoveries.isEmpty()) {
+            RecoveryRecord lastRecovery = endedRecoveries.get(endedRecoveries.size() - 1);
             gauges.set(
                     "cluster.unacknowledged.recoveries",
                     "Finished recoveries that have not been acknowledged.",
-                    ended.stream()
+                    endedRecoveries.stream()
                             .filter(recovery -> recovery.acknowledgement().isEmpty())
                             .count(),
                     labels);
-            gauges.flag(
+            gauges.setBoolean(
                     "cluster.last.recovery.success",
                     "Whether the last recovery succeeded.",
-                    ClusterMetrics.hasSucceeded(last),
+                    ClusterMetrics.hasSucceeded(lastRecovery),
                     labels);
             gauges.set(
                     "cluster.last.recovery.timestamp.seconds",
                     "When the last recovery ended.",
-                    WallTime.of(last.ended().orElseThrow()).getEpochSecond(),
+                    WallTime.of(lastRecovery.ended().orElseThrow()).getEpochSecond(),
                     labels);
         }
     }
 
-    private void server(Member member, String... labels) {
-        gauges.flag("server.up", "Whether the server answered its last probe.", member.isLastCheckValid(), labels);
+    private void setPerServerGauges(Member member, String... labels) {
+        gauges.setBoolean(
+                "server.up", "Whether the server answered its last probe.", member.isLastCheckValid(), labels);
         if (member.isLastCheckValid()) {
-            gauges.flag(
+            gauges.setBoolean(
                     "server.read.only",
                     "The value of read_only.",
                     member.instance().orElseThrow().isReadOnly(),
                     labels);
             if (member.isReplica()) {
-                gauges.flag(
-                        "server.replicating", "Whether both replication threads are running.", member.isReplicating(), labels);
+                gauges.setBoolean(
+                        "server.replicating",
+                        "Whether both replication threads are running.",
+                        member.isReplicating(),
+                        labels);
             }
         }
         ClusterMetrics.lagSeconds(member)

@@ -26,21 +26,22 @@ public record ClusterMetrics(ClusterView cluster) {
     }
 
     /** Former primaries, lost replicas and the servers below them, by the name of the cluster that they belong to. */
-    public static Map<String, List<Member>> leftBehind(FleetView view) {
+    public static Map<String, List<Member>> leftBehindServersByCluster(FleetView view) {
         Map<String, List<Member>> servers = new HashMap<>();
-        for (ClusterView part : view.clusters()) {
-            originalCluster(part, view)
-                    .ifPresent(owner -> part.topology().members().stream()
-                            .filter(member -> owner.member(member.key()).isEmpty())
-                            .forEach(servers.computeIfAbsent(owner.name(), name -> new ArrayList<>())::add));
+        for (ClusterView listedCluster : view.clusters()) {
+            originalCluster(listedCluster, view)
+                    .ifPresent(owningCluster -> listedCluster.topology().members().stream()
+                            .filter(member -> owningCluster.member(member.key()).isEmpty())
+                            .forEach(servers.computeIfAbsent(owningCluster.name(), name -> new ArrayList<>())::add));
         }
         return servers;
     }
 
-    private static Optional<ClusterView> originalCluster(ClusterView part, FleetView view) {
-        return part.leftBehind()
+    private static Optional<ClusterView> originalCluster(ClusterView listedCluster, FleetView view) {
+        return listedCluster
+                .leftBehindStatus()
                 .flatMap(status -> view.clusterOf(status.primary()))
-                .filter(owner -> owner.leftBehind().isEmpty());
+                .filter(owningCluster -> owningCluster.leftBehindStatus().isEmpty());
     }
 
     /** Empty for an unreachable server, whose last known lag is out of date. */
@@ -65,7 +66,7 @@ public record ClusterMetrics(ClusterView cluster) {
     }
 
     /** The recoveries grouped by cluster name, oldest first. */
-    public static Map<String, List<RecoveryRecord>> recoveries(FleetView view) {
+    public static Map<String, List<RecoveryRecord>> recoveriesByCluster(FleetView view) {
         return view.state().recoveries().recoveries().stream()
                 .collect(Collectors.groupingBy(recovery -> view.clusterByAlias(
                                 recovery.failure().clusterAlias())

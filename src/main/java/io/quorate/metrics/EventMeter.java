@@ -14,12 +14,12 @@ enum EventMeter {
     REQUEST("http.request.duration", "api status", "Time until the HTTP response headers are sent.");
 
     private final String suffix;
-    private final String labels;
+    private final String labelNames;
     private final String help;
 
-    EventMeter(String suffix, String labels, String help) {
+    EventMeter(String suffix, String labelNames, String help) {
         this.suffix = suffix;
-        this.labels = labels;
+        this.labelNames = labelNames;
         this.help = help;
     }
 
@@ -27,8 +27,8 @@ enum EventMeter {
         return "quorate." + suffix;
     }
 
-    String label(int index) {
-        return labels.split(" ")[index];
+    String labelName(int index) {
+        return labelNames.split(" ")[index];
     }
 
     String help() {

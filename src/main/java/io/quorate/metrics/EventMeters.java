@@ -37,8 +37,8 @@ final class EventMeters {
         meter(EventMeter.LEADER_CHANGE, List.of());
         for (RecoveryKind kind : RecoveryKind.values()) {
             meter(EventMeter.RECOVERY_START, List.of(Samples.label(kind)));
-            meter(EventMeter.RECOVERY, List.of(Samples.label(kind), Samples.result(true)));
-            meter(EventMeter.RECOVERY, List.of(Samples.label(kind), Samples.result(false)));
+            meter(EventMeter.RECOVERY, List.of(Samples.label(kind), Samples.resultLabel(true)));
+            meter(EventMeter.RECOVERY, List.of(Samples.label(kind), Samples.resultLabel(false)));
         }
     }
 
@@ -71,7 +71,7 @@ final class EventMeters {
         EventMeter kind = series.meter();
         Tags tags = Tags.empty();
         for (int i = 0; i < series.labels().size(); i++) {
-            tags = tags.and(kind.label(i), series.labels().get(i));
+            tags = tags.and(kind.labelName(i), series.labels().get(i));
         }
         return kind.isHistogram()
                 ? Timer.builder(kind.meterName())

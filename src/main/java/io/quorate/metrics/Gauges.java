@@ -18,15 +18,15 @@ final class Gauges {
 
     private record Series(String name, List<String> labels) {}
 
-    private static final class Cell {
+    private static final class GaugeValue {
         private double value;
         private boolean isSet;
     }
 
-    private record Registered(Cell cell, Meter meter) {}
+    private record RegisteredGauge(GaugeValue gaugeValue, Meter meter) {}
 
     private final MeterRegistry registry;
-    private final Map<Series, Registered> all = new HashMap<>();
+    private final Map<Series, RegisteredGauge> gaugesBySeries = new HashMap<>();
 
     Gauges(MeterRegistry registry) {
         this.registry = registry;
@@ -34,23 +34,24 @@ final class Gauges {
 
     /** @param labels alternating names and values */
     void set(String name, String help, Number value, String... labels) {
-        Cell cell = all.computeIfAbsent(new Series(name, List.of(labels)), series -> register(name, help, labels))
-                .cell();
-        cell.value = value.doubleValue();
-        cell.isSet = true;
+        GaugeValue gaugeValue = gaugesBySeries
+                .computeIfAbsent(new Series(name, List.of(labels)), series -> register(name, help, labels))
+                .gaugeValue();
+        gaugeValue.value = value.doubleValue();
+        gaugeValue.isSet = true;
     }
 
-    void flag(String name, String help, boolean value, String... labels) {
+    void setBoolean(String name, String help, boolean value, String... labels) {
         set(name, help, value ? 1 : 0, labels);
     }
 
-    private Registered register(String name, String help, String[] labels) {
-        Cell cell = new Cell();
-        return new Registered(
-                cell,
-                Gauge.builder("quorate." + name, cell, read -> read.value)
+    private RegisteredGauge register(String name, String help, String[] labels) {
+        GaugeValue gaugeValue = new GaugeValue();
+        return new RegisteredGauge(
+                gaugeValue,
+                Gauge.builder("quorate." + name, gaugeValue, holder -> holder.value)
                         .description(help)
-                        .tags(Stream.of(labels).map(Gauges::printable).toArray(String[]::new))
+                        .tags(Stream.of(labels).map(Gauges::escapeLabel).toArray(String[]::new))
                         .register(registry));
     }
 
@@ -58,18 +59,18 @@ final class Gauges {
      * Escapes the control characters in a label, except line feeds. The Prometheus exporter escapes line feeds itself,
      * but no other control characters.
      */
-    private static String printable(String label) {
-        return Stream.of(label.split("\n", -1)).map(Printable::line).collect(Collectors.joining("\n"));
+    private static String escapeLabel(String label) {
+        return Stream.of(label.split("\n", -1)).map(Printable::escapeLine).collect(Collectors.joining("\n"));
     }
 
     void removeUnset() {
-        for (var series = all.values().iterator(); series.hasNext(); ) {
-            Registered next = series.next();
-            if (!next.cell().isSet) {
-                registry.remove(next.meter());
-                series.remove();
+        for (var iterator = gaugesBySeries.values().iterator(); iterator.hasNext(); ) {
+            RegisteredGauge gauge = iterator.next();
+            if (!gauge.gaugeValue().isSet) {
+                registry.remove(gauge.meter());
+                iterator.remove();
             }
-            next.cell().isSet = false;
+            gauge.gaugeValue().isSet = false;
         }
     }
 }

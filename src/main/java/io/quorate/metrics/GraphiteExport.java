@@ -22,23 +22,24 @@ public final class GraphiteExport {
 
     private final Target target;
     private final Telemetry metrics;
-    private final Executor blocking;
+    private final Executor blockingExecutor;
     private final InstantSource clock;
-    private CompletableFuture<Void> sending = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> currentExport = CompletableFuture.completedFuture(null);
     private volatile boolean isFailing;
 
-    public GraphiteExport(Target target, Telemetry metrics, Executor blocking, InstantSource clock) {
+    public GraphiteExport(Target target, Telemetry metrics, Executor blockingExecutor, InstantSource clock) {
         this.target = target;
         this.metrics = metrics;
-        this.blocking = blocking;
+        this.blockingExecutor = blockingExecutor;
         this.clock = clock;
     }
 
     /** Starts an export without blocking. Does nothing if the previous export is still waiting for Graphite. */
     public synchronized void export() {
-        if (sending.isDone()) {
-            sending =
-                    metrics.legacyValues().thenAcceptAsync(this::send, blocking).toCompletableFuture();
+        if (currentExport.isDone()) {
+            currentExport = metrics.legacyValues()
+                    .thenAcceptAsync(this::send, blockingExecutor)
+                    .toCompletableFuture();
         }
     }
 

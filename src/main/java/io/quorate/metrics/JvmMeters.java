@@ -40,7 +40,7 @@ final class JvmMeters {
                     .register(registry);
         }
         if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-            FunctionCounter.builder("process.cpu.seconds", system, read -> read.getProcessCpuTime() / 1e9)
+            FunctionCounter.builder("process.cpu.seconds", system, bean -> bean.getProcessCpuTime() / 1e9)
                     .description("CPU time of the process.")
                     .register(registry);
         }

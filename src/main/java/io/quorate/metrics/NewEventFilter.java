@@ -13,12 +13,12 @@ import java.util.function.Consumer;
  */
 public final class NewEventFilter implements Consumer<FleetEvent> {
 
-    private final Instant startedAt;
+    private final Instant nodeStartedAt;
     private final Consumer<FleetEvent> listener;
     private final AtomicReference<Optional<String>> leader;
 
     public NewEventFilter(ReadModel readModel, Consumer<FleetEvent> listener) {
-        this.startedAt = readModel.node().startedAt();
+        this.nodeStartedAt = readModel.node().startedAt();
         this.leader = new AtomicReference<>(readModel.leadership().leader());
         this.listener = listener;
     }
@@ -31,17 +31,17 @@ public final class NewEventFilter implements Consumer<FleetEvent> {
     }
 
     private boolean isNew(FleetEvent event) {
-        if (event instanceof FleetEvent.FailureDetected detected) {
-            return detected.detection().startedAt().isAfter(startedAt);
+        if (event instanceof FleetEvent.FailureDetected detectedEvent) {
+            return detectedEvent.detection().startedAt().isAfter(nodeStartedAt);
         }
-        if (event instanceof FleetEvent.RecoveryStarted started) {
-            return started.recovery().startedAt().isAfter(startedAt);
+        if (event instanceof FleetEvent.RecoveryStarted startedEvent) {
+            return startedEvent.recovery().startedAt().isAfter(nodeStartedAt);
         }
-        if (event instanceof FleetEvent.RecoveryEnded ended) {
-            return ended.recovery().ended().filter(startedAt::isBefore).isPresent();
+        if (event instanceof FleetEvent.RecoveryEnded endedEvent) {
+            return endedEvent.recovery().ended().filter(nodeStartedAt::isBefore).isPresent();
         }
-        return event instanceof FleetEvent.LeadershipChanged changed
-                && !leader.getAndSet(changed.leadership().leader())
-                        .equals(changed.leadership().leader());
+        return event instanceof FleetEvent.LeadershipChanged leadershipEvent
+                && !leader.getAndSet(leadershipEvent.leadership().leader())
+                        .equals(leadershipEvent.leadership().leader());
     }
 }

@@ -31,31 +31,32 @@ final class NodeGauges {
         Leadership leadership = ports.readModel().leadership();
         ReplicatedState state = ports.readModel().state();
         gauges.set("node.version", "Always 1; the label holds the node's version.", 1, "version", node.version());
-        gauges.flag("node.healthy", "Whether the node passes its health check.", node.isHealthy());
+        gauges.setBoolean("node.healthy", "Whether the node passes its health check.", node.isHealthy());
         setHealthGauges(node.health().get());
-        gauges.flag("node.leader", "Whether this node is the leader.", leadership.isLeader());
-        gauges.flag(
+        gauges.setBoolean("node.leader", "Whether this node is the leader.", leadership.isLeader());
+        gauges.setBoolean(
                 "node.has.leader",
                 "Whether a leader is known to this node.",
                 leadership.leader().isPresent());
-        gauges.flag(
+        gauges.setBoolean(
                 "recoveries.enabled",
                 "Whether recoveries are enabled globally.",
-                !state.recoveries().areDisabled());
+                !state.recoveries().areRecoveriesDisabled());
         for (StoreUsage usage : StoreUsage.of(state, quota)) {
             gauges.set("store.used.bytes", "Size of the replicated state.", usage.usedBytes(), "part", usage.part());
             gauges.set(
                     "store.quota.bytes", "Size at which writes are refused.", usage.quotaBytes(), "part", usage.part());
         }
-        node.stores().forEach(this::publishing);
+        node.stores().forEach(this::setPublishingGauges);
         ports.localMember()
                 .filter(LocalMember::isRaft)
-                .ifPresent(localMember -> raft(localMember.nodeCluster().status(), leadership.isLeader()));
+                .ifPresent(
+                        localMember -> setRaftGauges(localMember.nodeCluster().status(), leadership.isLeader()));
     }
 
     private void setHealthGauges(ServiceHealth health) {
         for (HealthProblem.Code code : HealthProblem.Code.values()) {
-            gauges.flag(
+            gauges.setBoolean(
                     "node.problem",
                     "Whether the node fails this health check.",
                     health.problems().stream().anyMatch(problem -> problem.code() == code),
@@ -68,23 +69,23 @@ final class NodeGauges {
                 health.survivableFailures());
     }
 
-    private void publishing(PublishingStatus store) {
+    private void setPublishingGauges(PublishingStatus store) {
         String[] labels = {"store", store.store()};
-        gauges.set("kv.pending.entries", "Entries not yet written to the store.", store.pending(), labels);
-        gauges.flag(
+        gauges.set("kv.pending.entries", "Entries not yet written to the store.", store.pendingEntries(), labels);
+        gauges.setBoolean(
                 "kv.failing",
                 "Whether writes to the store fail.",
                 store.failingSince().isPresent(),
                 labels);
         store.lastWritten()
-                .ifPresent(at -> gauges.set(
+                .ifPresent(lastWrittenAt -> gauges.set(
                         "kv.last.success.timestamp.seconds",
                         "When the store was last up to date.",
-                        WallTime.of(at).getEpochSecond(),
+                        WallTime.of(lastWrittenAt).getEpochSecond(),
                         labels));
     }
 
-    private void raft(NodeClusterStatus status, boolean isLeader) {
+    private void setRaftGauges(NodeClusterStatus status, boolean isLeader) {
         gauges.set("raft.term", "The current term.", status.term());
         gauges.set("raft.last.index", "The last index in the log.", status.lastIndex());
         gauges.set("raft.commit.index", "The highest committed index.", status.commitIndex());
@@ -98,22 +99,22 @@ final class NodeGauges {
                         .filter(NodeClusterStatus.MemberStatus::voter)
                         .count());
         status.disk()
-                .flatMap(NodeClusterStatus.Disk::lastAppend)
-                .ifPresent(took -> gauges.set(
-                        "raft.last.append.seconds", "Duration of the last log write.", took.toNanos() / 1e9));
+                .flatMap(NodeClusterStatus.AppendLatency::lastAppend)
+                .ifPresent(duration -> gauges.set(
+                        "raft.last.append.seconds", "Duration of the last log write.", duration.toNanos() / 1e9));
         if (isLeader) {
             for (NodeClusterStatus.MemberStatus member : status.members()) {
-                gauges.flag(
+                gauges.setBoolean(
                         "raft.member.up",
                         "Whether the member answers the leader.",
                         member.active(),
                         "member",
                         member.id());
                 member.matchIndex()
-                        .ifPresent(match -> gauges.set(
+                        .ifPresent(matchIndex -> gauges.set(
                                 "raft.member.lag.entries",
                                 "Log entries that the member lacks.",
-                                Math.max(0, status.lastIndex() - match),
+                                Math.max(0, status.lastIndex() - matchIndex),
                                 "member",
                                 member.id()));
             }

@@ -25,7 +25,7 @@ public final class NodeMetrics implements Telemetry {
     private final MetricsSettings settings;
     private final Ports ports;
     private final Samples samples;
-    private final Executor background;
+    private final Executor backgroundExecutor;
 
     /** The only thread that uses the registry. The thread ends when it is idle, so the executor needs no shutdown. */
     private final Executor registryThread =
@@ -36,21 +36,21 @@ public final class NodeMetrics implements Telemetry {
             });
 
     private volatile @Nullable Registry registry;
-    private CompletableFuture<byte[]> scraping = CompletableFuture.completedFuture(new byte[0]);
+    private CompletableFuture<byte[]> currentScrape = CompletableFuture.completedFuture(new byte[0]);
 
-    /** @param background runs the readiness check */
-    public NodeMetrics(MetricsSettings settings, Ports ports, Samples samples, Executor background) {
+    /** @param backgroundExecutor runs the readiness check */
+    public NodeMetrics(MetricsSettings settings, Ports ports, Samples samples, Executor backgroundExecutor) {
         this.settings = settings;
         this.ports = ports;
         this.samples = samples;
-        this.background = background;
-        samples.onBatch(() -> registryThread.execute(this::onBatch));
+        this.backgroundExecutor = backgroundExecutor;
+        samples.onBatch(() -> registryThread.execute(this::onBatchFull));
         ports.readModel().subscribe(new NewEventFilter(ports.readModel(), this::onEvent));
     }
 
     private void onEvent(FleetEvent event) {
-        if (event instanceof FleetEvent.LeadershipChanged changed) {
-            if (changed.leadership().leader().isPresent()) {
+        if (event instanceof FleetEvent.LeadershipChanged leadershipEvent) {
+            if (leadershipEvent.leadership().leader().isPresent()) {
                 samples.add(EventMeter.LEADER_CHANGE, 0);
             }
         } else if (ports.readModel().leadership().isLeader()) {
@@ -63,20 +63,20 @@ public final class NodeMetrics implements Telemetry {
      * counts each event once.
      */
     private void countEvent(FleetEvent event) {
-        if (event instanceof FleetEvent.FailureDetected detected) {
-            FailureSummary failure = detected.detection().failure();
+        if (event instanceof FleetEvent.FailureDetected detectedEvent) {
+            FailureSummary failure = detectedEvent.detection().failure();
             samples.add(EventMeter.DETECTION, 0, failure.clusterAlias(), failure.analysis());
-        } else if (event instanceof FleetEvent.RecoveryStarted started) {
+        } else if (event instanceof FleetEvent.RecoveryStarted startedEvent) {
             samples.add(
                     EventMeter.RECOVERY_START,
                     0,
-                    Samples.label(started.recovery().kind()));
-        } else if (event instanceof FleetEvent.RecoveryEnded ended) {
-            RecoveryRecord recovery = ended.recovery();
-            String result = Samples.result(ClusterMetrics.hasSucceeded(recovery));
-            Duration took =
+                    Samples.label(startedEvent.recovery().kind()));
+        } else if (event instanceof FleetEvent.RecoveryEnded endedEvent) {
+            RecoveryRecord recovery = endedEvent.recovery();
+            String result = Samples.resultLabel(ClusterMetrics.hasSucceeded(recovery));
+            Duration duration =
                     Duration.between(recovery.startedAt(), recovery.ended().orElseThrow());
-            samples.add(EventMeter.RECOVERY, took.toNanos(), Samples.label(recovery.kind()), result);
+            samples.add(EventMeter.RECOVERY, duration.toNanos(), Samples.label(recovery.kind()), result);
             samples.add(
                     EventMeter.RECOVERY_END,
                     0,
@@ -97,10 +97,10 @@ public final class NodeMetrics implements Telemetry {
         if (!settings.servesPrometheus()) {
             return Optional.empty();
         }
-        if (scraping.isDone()) {
-            scraping = CompletableFuture.supplyAsync(() -> drainSamples().scrape(), registryThread);
+        if (currentScrape.isDone()) {
+            currentScrape = CompletableFuture.supplyAsync(() -> drainSamples().scrape(), registryThread);
         }
-        return Optional.of(scraping);
+        return Optional.of(currentScrape);
     }
 
     @Override
@@ -108,21 +108,21 @@ public final class NodeMetrics implements Telemetry {
         return CompletableFuture.supplyAsync(() -> drainSamples().legacyValues(), registryThread);
     }
 
-    private void onBatch() {
+    private void onBatchFull() {
         boolean isFirstUse = registry == null;
-        Registry current = drainSamples();
+        Registry currentRegistry = drainSamples();
         if (isFirstUse && settings.servesPrometheus()) {
-            current.warmUp();
+            currentRegistry.warmUp();
         }
     }
 
     private Registry drainSamples() {
-        Registry current = registry;
-        if (current == null) {
-            current = new Registry(settings, ports, background);
-            registry = current;
+        Registry currentRegistry = registry;
+        if (currentRegistry == null) {
+            currentRegistry = new Registry(settings, ports, backgroundExecutor);
+            registry = currentRegistry;
         }
-        samples.drain(current::record);
-        return current;
+        samples.drain(currentRegistry::record);
+        return currentRegistry;
     }
 }

@@ -50,7 +50,7 @@ final class OrchestratorMetrics {
             "resolve.read_resolved_all");
 
     /** orchestrator counts a planned takeover as the recovery of a dead primary. */
-    private static final Map<RecoveryKind, String> RECOVERIES = Map.of(
+    private static final Map<RecoveryKind, String> RECOVERY_METRIC_PREFIXES = Map.of(
             RecoveryKind.PRIMARY,
             "recover.dead_master",
             RecoveryKind.TAKEOVER,
@@ -65,7 +65,7 @@ final class OrchestratorMetrics {
     private final Ports ports;
     private final EventMeters events;
     private final Supplier<Duration> pollPeriod;
-    private Set<AnalysisChangelog.Entry> counted = Set.of();
+    private Set<AnalysisChangelog.Entry> countedChanges = Set.of();
     private long analysisChanges;
 
     OrchestratorMetrics(Ports ports, EventMeters events, Supplier<Duration> pollPeriod) {
@@ -78,24 +78,26 @@ final class OrchestratorMetrics {
         FleetView view = ports.readModel().view();
         Map<String, Long> values = new TreeMap<>();
         ALWAYS_ZERO.forEach(name -> values.put(name, 0L));
-        addProbes(values, view);
-        addAnalysis(values, view);
-        addNode(values, view.state());
-        RECOVERIES.forEach((kind, name) -> {
+        addProbeMetrics(values, view);
+        addAnalysisMetrics(values, view);
+        addNodeMetrics(values, view.state());
+        RECOVERY_METRIC_PREFIXES.forEach((kind, name) -> {
             String type = Samples.label(kind);
             values.merge(name + ".start", events.count(EventMeter.RECOVERY_START, type), Long::sum);
-            values.merge(name + ".success", events.count(EventMeter.RECOVERY, type, Samples.result(true)), Long::sum);
-            values.merge(name + ".fail", events.count(EventMeter.RECOVERY, type, Samples.result(false)), Long::sum);
+            values.merge(
+                    name + ".success", events.count(EventMeter.RECOVERY, type, Samples.resultLabel(true)), Long::sum);
+            values.merge(
+                    name + ".fail", events.count(EventMeter.RECOVERY, type, Samples.resultLabel(false)), Long::sum);
         });
         return values;
     }
 
-    private void addProbes(Map<String, Long> values, FleetView view) {
+    private void addProbeMetrics(Map<String, Long> values, FleetView view) {
         Instant now = ports.clock().instant();
         List<Observation> servers = view.clusters().stream()
                 .flatMap(cluster -> cluster.topology().members().stream())
                 .map(Member::observation)
-                .filter(Observation::isHome)
+                .filter(Observation::isHomeCluster)
                 .toList();
         values.put("discoveries.attempt", ports.readModel().probes().attempts());
         values.put("discoveries.fail", ports.readModel().probes().failures());
@@ -114,18 +116,19 @@ final class OrchestratorMetrics {
                 events.count(EventMeter.PROBE, Samples.label(ProbeFailure.Kind.ACCESS_DENIED)));
     }
 
-    private void addAnalysis(Map<String, Long> values, FleetView view) {
+    private void addAnalysisMetrics(Map<String, Long> values, FleetView view) {
         Set<AnalysisChangelog.Entry> entries = view.clusters().stream()
                 .flatMap(cluster -> cluster.changelog().entries().stream())
                 .collect(Collectors.toSet());
-        analysisChanges +=
-                entries.stream().filter(entry -> !counted.contains(entry)).count();
-        counted = entries;
+        analysisChanges += entries.stream()
+                .filter(entry -> !countedChanges.contains(entry))
+                .count();
+        countedChanges = entries;
         values.put("analysis.change.write", analysisChanges);
         values.put("analysis.change.write.attempt", analysisChanges);
     }
 
-    private void addNode(Map<String, Long> values, ReplicatedState state) {
+    private void addNodeMetrics(Map<String, Long> values, ReplicatedState state) {
         boolean isLeader = ports.readModel().leadership().isLeader();
         values.put("audit.write", state.audits().nextId() - 1);
         values.put(
@@ -133,22 +136,22 @@ final class OrchestratorMetrics {
                 state.recoveries().recoveries().stream()
                         .filter(RecoveryRecord::isRunning)
                         .count());
-        values.put("elect.is_elected", number(isLeader));
-        values.put("health.is_healthy", number(ports.readModel().node().isHealthy()));
+        values.put("elect.is_elected", toZeroOrOne(isLeader));
+        values.put("health.is_healthy", toZeroOrOne(ports.readModel().node().isHealthy()));
         values.put(
                 "raft.is_healthy",
-                number(ports.localMember()
+                toZeroOrOne(ports.localMember()
                         .filter(LocalMember::isRaft)
                         .flatMap(localMember ->
                                 localMember.nodeCluster().status().leader())
                         .isPresent()));
         values.put(
                 "raft.is_leader",
-                number(isLeader
+                toZeroOrOne(isLeader
                         && ports.localMember().filter(LocalMember::isRaft).isPresent()));
     }
 
-    private static long number(boolean value) {
+    private static long toZeroOrOne(boolean value) {
         return value ? 1 : 0;
     }
 }

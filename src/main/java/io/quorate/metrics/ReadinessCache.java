@@ -18,37 +18,41 @@ import org.slf4j.LoggerFactory;
  */
 final class ReadinessCache {
 
-    private static final Duration AGE_PER_SERVER = Duration.ofMillis(60);
+    private static final Duration MAX_AGE_PER_SERVER = Duration.ofMillis(60);
     private static final int SERVERS_AT_MAX_AGE = 1_000;
     private static final Duration REFRESH_WAIT = Duration.ofMillis(20);
 
     private final Ports ports;
-    private final Executor background;
+    private final Executor backgroundExecutor;
     private CompletableFuture<Map<String, ReadinessSummary>> refresh = CompletableFuture.completedFuture(Map.of());
-    private Map<String, ReadinessSummary> known = Map.of();
-    private Instant due = Instant.MIN;
+    private Map<String, ReadinessSummary> cachedSummaries = Map.of();
+    private Instant nextRefreshAt = Instant.MIN;
 
-    ReadinessCache(Ports ports, Executor background) {
+    ReadinessCache(Ports ports, Executor backgroundExecutor) {
         this.ports = ports;
-        this.background = background;
+        this.backgroundExecutor = backgroundExecutor;
     }
 
     Map<String, ReadinessSummary> byAlias(FleetView view, Instant now) {
-        known = refresh.getNow(known);
-        if (refresh.isDone() && !now.isBefore(due)) {
-            due = now.plus(AGE_PER_SERVER.multipliedBy(Math.min(view.keys().size(), SERVERS_AT_MAX_AGE)));
-            refresh = CompletableFuture.supplyAsync(() -> compute(view), background);
-            known = refresh.copy()
-                    .completeOnTimeout(known, REFRESH_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        cachedSummaries = refresh.getNow(cachedSummaries);
+        if (refresh.isDone() && !now.isBefore(nextRefreshAt)) {
+            nextRefreshAt = now.plus(
+                    MAX_AGE_PER_SERVER.multipliedBy(Math.min(view.serverKeys().size(), SERVERS_AT_MAX_AGE)));
+            refresh = CompletableFuture.supplyAsync(() -> compute(view), backgroundExecutor);
+            cachedSummaries = refresh.copy()
+                    .completeOnTimeout(cachedSummaries, REFRESH_WAIT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         }
-        return known;
+        return cachedSummaries;
     }
 
     private Map<String, ReadinessSummary> compute(FleetView view) {
         try {
             return ports.recovery().readinessQueries().readiness(view).clusters().stream()
-                    .collect(Collectors.toMap(ReadinessSummary::alias, summary -> summary, (worse, better) -> worse));
+                    .collect(Collectors.toMap(
+                            ReadinessSummary::alias,
+                            summary -> summary,
+                            (worseSummary, betterSummary) -> worseSummary));
         } catch (RuntimeException e) {
             LoggerFactory.getLogger(ReadinessCache.class)
                     .warn("The readiness check failed; its metrics are omitted", e);

@@ -16,31 +16,31 @@ final class Registry {
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Gauges gauges = new Gauges(meters);
     private final Ports ports;
-    private final EventMeters events;
-    private final NodeGauges node;
-    private final VoteMeters votes = new VoteMeters(meters, gauges);
-    private final ClusterGauges clusters;
-    private final ReadinessCache readiness;
-    private final OrchestratorMetrics legacy;
+    private final EventMeters eventMeters;
+    private final NodeGauges nodeGauges;
+    private final VoteMeters voteMeters = new VoteMeters(meters, gauges);
+    private final ClusterGauges clusterGauges;
+    private final ReadinessCache readinessCache;
+    private final OrchestratorMetrics orchestratorMetrics;
 
-    Registry(MetricsSettings settings, Ports ports, Executor background) {
+    Registry(MetricsSettings settings, Ports ports, Executor backgroundExecutor) {
         this.ports = ports;
-        this.events = new EventMeters(meters, settings::pollPeriod);
-        this.node = new NodeGauges(gauges, ports, settings.quota());
-        this.clusters = new ClusterGauges(gauges, settings);
-        this.readiness = new ReadinessCache(ports, background);
-        this.legacy = new OrchestratorMetrics(ports, events, settings::pollPeriod);
+        this.eventMeters = new EventMeters(meters, settings::pollPeriod);
+        this.nodeGauges = new NodeGauges(gauges, ports, settings.quota());
+        this.clusterGauges = new ClusterGauges(gauges, settings);
+        this.readinessCache = new ReadinessCache(ports, backgroundExecutor);
+        this.orchestratorMetrics = new OrchestratorMetrics(ports, eventMeters, settings::pollPeriod);
         JvmMeters.bindTo(meters);
     }
 
     void record(Samples.Sample sample) {
-        events.record(sample);
+        eventMeters.record(sample);
     }
 
     byte[] scrape() {
         FleetView view = ports.readModel().view();
         Instant now = ports.clock().instant();
-        return render(view, readiness.byAlias(view, now), now);
+        return render(view, readinessCache.byAlias(view, now), now);
     }
 
     /**
@@ -52,14 +52,14 @@ final class Registry {
     }
 
     private byte[] render(FleetView view, Map<String, ReadinessSummary> summaries, Instant now) {
-        node.update();
-        votes.update(ports.recovery().readinessQueries().nodes());
-        clusters.update(view, summaries, now);
+        nodeGauges.update();
+        voteMeters.update(ports.recovery().readinessQueries().nodes());
+        clusterGauges.update(view, summaries, now);
         gauges.removeUnset();
         return meters.scrape().getBytes(StandardCharsets.UTF_8);
     }
 
     Map<String, Long> legacyValues() {
-        return legacy.read();
+        return orchestratorMetrics.read();
     }
 }

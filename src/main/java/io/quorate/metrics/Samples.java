@@ -15,10 +15,10 @@ import java.util.function.Consumer;
  */
 public final class Samples {
 
-    static final int BATCH = 1024;
+    static final int BATCH_SIZE = 1024;
 
     /** The maximum length of the queue. If the draining thread falls behind, further samples are dropped. */
-    static final int CAPACITY = 64 * BATCH;
+    static final int CAPACITY = 64 * BATCH_SIZE;
 
     /** @param labels the values for the labels of the meter */
     record Sample(EventMeter meter, long nanos, List<String> labels) {}
@@ -28,35 +28,35 @@ public final class Samples {
     private volatile Runnable batchListener = () -> {};
 
     /** Records a completed probe or a failed ping. */
-    public void probed(Observation observation) {
+    public void recordProbe(Observation observation) {
         if (observation.lastAttempted().isEmpty() || observation.lastChecked().isEmpty()) {
             return;
         }
-        Duration took = Duration.between(
+        Duration duration = Duration.between(
                 observation.lastAttempted().get(), observation.lastChecked().get());
         // The duration is negative if the probe is still running and was only reported as overdue. No sample is
         // recorded then.
-        if (!took.isNegative()) {
+        if (!duration.isNegative()) {
             add(
                     EventMeter.PROBE,
-                    took.toNanos(),
+                    duration.toNanos(),
                     observation.failure().map(failure -> label(failure.kind())).orElse("success"));
         }
     }
 
-    public void phaseEnded(String phase, Duration took) {
-        add(EventMeter.PHASE, took.toNanos(), phase.toLowerCase(Locale.ROOT));
+    public void recordPhase(String phase, Duration duration) {
+        add(EventMeter.PHASE, duration.toNanos(), phase.toLowerCase(Locale.ROOT));
     }
 
-    public void hookEnded(String point, boolean isSuccess, Duration took) {
-        add(EventMeter.HOOK, took.toNanos(), point, result(isSuccess));
+    public void recordHook(String hookPoint, boolean isSuccess, Duration duration) {
+        add(EventMeter.HOOK, duration.toNanos(), hookPoint, resultLabel(isSuccess));
     }
 
     void add(EventMeter meter, long nanos, String... labels) {
         if (size.get() < CAPACITY) {
-            int waiting = size.incrementAndGet();
+            int queueSize = size.incrementAndGet();
             queue.add(new Sample(meter, nanos, List.of(labels)));
-            if (waiting % BATCH == 0) {
+            if (queueSize % BATCH_SIZE == 0) {
                 batchListener.run();
             }
         }
@@ -77,7 +77,7 @@ public final class Samples {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    static String result(boolean isSuccess) {
+    static String resultLabel(boolean isSuccess) {
         return isSuccess ? "success" : "failure";
     }
 }

@@ -13,16 +13,16 @@ final class VoteMeters {
 
     VoteMeters(MeterRegistry registry, Gauges gauges) {
         this.gauges = gauges;
-        FunctionCounter.builder("quorate.votes.refuted", this, meters -> (double) meters.report.refuted())
+        FunctionCounter.builder("quorate.votes.refuted", this, meters -> (double) meters.report.refutedVoteCount())
                 .description("Suspected failures that other nodes refuted while this node was leader.")
                 .register(registry);
-        FunctionCounter.builder("quorate.votes.timed.out", this, meters -> (double) meters.report.overdue())
+        FunctionCounter.builder("quorate.votes.timed.out", this, meters -> (double) meters.report.overdueVoteCount())
                 .description("Votes that timed out while this node was leader.")
                 .register(registry);
     }
 
-    void update(NodesReport latest) {
-        report = latest;
+    void update(NodesReport latestReport) {
+        report = latestReport;
         for (Tally.Verdict verdict : Tally.Verdict.values()) {
             gauges.set(
                     "votes",
@@ -34,12 +34,12 @@ final class VoteMeters {
                     Samples.label(verdict));
         }
         for (NodesReport.Entry entry : report.nodes()) {
-            if (entry.node().id().equals(report.self())) {
-                gauges.flag(
+            if (entry.node().id().equals(report.localNodeId())) {
+                gauges.setBoolean(
                         "node.impaired",
                         "Whether this node cannot reach most servers while others can.",
                         entry.isImpaired());
-                entry.probedServers()
+                entry.probedServerCount()
                         .ifPresent(count -> gauges.set("node.probed.servers", "Servers assigned to this node.", count));
             } else {
                 entry.clockSkew()

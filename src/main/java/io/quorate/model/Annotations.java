@@ -35,7 +35,7 @@ public record Annotations(
 
     /** The server's own active downtime, or else its cluster's. */
     public Optional<Downtime> downtimeAt(Instant now, InstanceKey server) {
-        return ownDowntimeAt(now).or(() -> clusterDowntimeAt(now).map(d -> d.of(server)));
+        return ownDowntimeAt(now).or(() -> clusterDowntimeAt(now).map(d -> d.forServer(server)));
     }
 
     public Optional<Downtime> ownDowntimeAt(Instant now) {

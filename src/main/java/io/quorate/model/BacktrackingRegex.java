@@ -35,16 +35,16 @@ final class BacktrackingRegex implements UserPattern.Engine {
     BacktrackingRegex(String expression) {
         // Compiled as written first, so that a syntax error names the right position.
         List<Token> tokens = RegexTokens.ofJava(Pattern.compile(expression).pattern());
-        StringBuilder metered = new StringBuilder(CHECKPOINT);
+        StringBuilder instrumentedExpression = new StringBuilder(CHECKPOINT);
         for (Token token : tokens) {
-            metered.append(
+            instrumentedExpression.append(
                     switch (token.kind()) {
                         case OR, CLOSE -> CHECKPOINT + token.text();
                         case QUANTIFIER -> token.text() + CHECKPOINT;
                         case OPEN, FLAGS, CLASS, ATOM -> token.text();
                     });
         }
-        this.pattern = Pattern.compile(metered.toString());
+        this.pattern = Pattern.compile(instrumentedExpression.toString());
         this.checkpointSteps = 1 + tokens.stream().mapToLong(Token::min).sum() / SIZE_PER_STEP;
     }
 
@@ -65,7 +65,7 @@ final class BacktrackingRegex implements UserPattern.Engine {
     }
 
     private Matcher matcher(String text) {
-        return pattern.matcher(new MeteredText(text)).useTransparentBounds(true);
+        return pattern.matcher(new StepCountingText(text)).useTransparentBounds(true);
     }
 
     /** Thrown when a search exceeds its step limit. */
@@ -77,16 +77,16 @@ final class BacktrackingRegex implements UserPattern.Engine {
         }
     }
 
-    private final class MeteredText implements CharSequence {
+    private final class StepCountingText implements CharSequence {
         private final String text;
         private long stepsLeft;
 
-        MeteredText(String text) {
+        StepCountingText(String text) {
             this.text = text;
             this.stepsLeft = BASE_STEPS + STEPS_PER_CHARACTER * text.length();
         }
 
-        private void spend(long steps) {
+        private void consumeSteps(long steps) {
             stepsLeft -= steps;
             if (stepsLeft < 0) {
                 throw new StepLimitExceeded();
@@ -95,13 +95,13 @@ final class BacktrackingRegex implements UserPattern.Engine {
 
         @Override
         public int length() {
-            spend(checkpointSteps);
+            consumeSteps(checkpointSteps);
             return text.length();
         }
 
         @Override
         public char charAt(int index) {
-            spend(1);
+            consumeSteps(1);
             return text.charAt(index);
         }
 

@@ -31,7 +31,7 @@ public record BinaryLog(
     }
 
     /** Whether the server writes replicated transactions to its binary log, and so can be an intermediate source. */
-    public boolean canFeedReplicas() {
+    public boolean canBeIntermediateSource() {
         return isEnabled && logsReplicaUpdates;
     }
 

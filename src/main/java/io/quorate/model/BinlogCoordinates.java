@@ -20,7 +20,7 @@ public record BinlogCoordinates(String file, long position, Kind kind) implement
     public static final BinlogCoordinates NONE = binary("", 0);
 
     private static final Comparator<BinlogCoordinates> ORDER = Comparator.comparing(BinlogCoordinates::baseName)
-            .thenComparingLong(BinlogCoordinates::number)
+            .thenComparingLong(BinlogCoordinates::fileNumber)
             .thenComparing(BinlogCoordinates::file)
             .thenComparingLong(BinlogCoordinates::position);
 
@@ -42,7 +42,7 @@ public record BinlogCoordinates(String file, long position, Kind kind) implement
     }
 
     /** The numeric suffix of the file name; 0 if there is none. */
-    public long number() {
+    public long fileNumber() {
         String digits = file.substring(file.lastIndexOf('.') + 1);
         boolean isNumber =
                 !digits.isEmpty() && digits.length() <= 18 && digits.chars().allMatch(c -> c >= '0' && c <= '9');
@@ -50,8 +50,8 @@ public record BinlogCoordinates(String file, long position, Kind kind) implement
     }
 
     /** Whether these coordinates are later than the given ones and have the same kind and base name. */
-    public boolean follows(BinlogCoordinates earlier) {
-        return kind == earlier.kind && baseName().equals(earlier.baseName()) && compareTo(earlier) > 0;
+    public boolean isAfter(BinlogCoordinates other) {
+        return kind == other.kind && baseName().equals(other.baseName()) && compareTo(other) > 0;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.gtid.GtidSet;
 
 /**
@@ -9,6 +10,7 @@ import io.quorate.model.gtid.GtidSet;
  * survived. If the log was rotated before the probe connected, the set also holds newer transactions. The set always
  * includes every transaction that the server had at startup.
  *
- * @param previous {@code Previous_gtids} of the file; {@code Gtid_list} on MariaDB
+ * @param previousGtids {@code Previous_gtids} of the file; {@code Gtid_list} on MariaDB
  */
-public record BinlogStart(String file, GtidSet previous) {}
+public record BinlogStart(
+        String file, @JsonProperty("previous") GtidSet previousGtids) {}

@@ -7,9 +7,9 @@ import java.time.Duration;
  *
  * @param connectionId the ID for {@code KILL}
  * @param account {@code user@host}
- * @param since a lower bound on how long the activity has lasted; zero if the server does not report it
+ * @param minDuration a lower bound on how long the activity has lasted; zero if the server does not report it
  */
-public record BusyClient(long connectionId, String account, Activity activity, Duration since) {
+public record BusyClient(long connectionId, String account, Activity activity, Duration minDuration) {
 
     public enum Activity {
         /** A transaction that has changed rows and is running a statement. */

@@ -13,7 +13,7 @@ public record ClusterDowntime(String owner, String reason, Instant begins, Insta
     }
 
     /** Returns the equivalent downtime for one server of the cluster. */
-    Downtime of(InstanceKey key) {
+    Downtime forServer(InstanceKey key) {
         return new Downtime(key, owner, reason, begins, ends);
     }
 }

@@ -23,7 +23,7 @@ public final class ClusterFilter {
     private final boolean isOverride;
 
     private interface Rule {
-        boolean covers(String name, String alias);
+        boolean matches(String name, String alias);
     }
 
     private ClusterFilter(List<String> entries) {
@@ -33,7 +33,7 @@ public final class ClusterFilter {
     private ClusterFilter(List<String> entries, boolean isOverride) {
         this.isOverride = isOverride;
         this.entries = List.copyOf(entries);
-        this.rules = this.entries.stream().map(ClusterFilter::rule).toList();
+        this.rules = this.entries.stream().map(ClusterFilter::parseRule).toList();
     }
 
     /** An entry that is not a valid regular expression matches only literally. */
@@ -42,8 +42,8 @@ public final class ClusterFilter {
     }
 
     /** Creates a per-cluster override of the configured filters. Apply it only to the cluster that it was set for. */
-    public static ClusterFilter ofOverride(boolean isCovered) {
-        return new ClusterFilter(isCovered ? ALL.entries : NONE.entries, true);
+    public static ClusterFilter ofOverride(boolean matchesCluster) {
+        return new ClusterFilter(matchesCluster ? ALL.entries : NONE.entries, true);
     }
 
     /** Whether the filter is a per-cluster override and not from the configuration. */
@@ -51,21 +51,21 @@ public final class ClusterFilter {
         return isOverride;
     }
 
-    private static Rule rule(String entry) {
+    private static Rule parseRule(String entry) {
         if (entry.equals("*")) {
             return (name, alias) -> true;
         }
         if (entry.startsWith(ALIAS_PATTERN)) {
             Rule pattern = regexRule(entry.substring(ALIAS_PATTERN.length()));
-            return (name, alias) -> pattern.covers(alias, alias);
+            return (name, alias) -> pattern.matches(alias, alias);
         }
         if (entry.startsWith(EXACT_ALIAS)) {
-            String wanted = entry.substring(EXACT_ALIAS.length());
-            return (name, alias) -> alias.equals(wanted);
+            String requiredAlias = entry.substring(EXACT_ALIAS.length());
+            return (name, alias) -> alias.equals(requiredAlias);
         }
         Rule pattern = regexRule(entry);
         return (name, alias) ->
-                name.equals(entry) || alias.equals(entry) || (!entry.isEmpty() && pattern.covers(name, alias));
+                name.equals(entry) || alias.equals(entry) || (!entry.isEmpty() && pattern.matches(name, alias));
     }
 
     private static Rule regexRule(String regex) {
@@ -77,14 +77,14 @@ public final class ClusterFilter {
         }
     }
 
-    public boolean covers(String clusterName, String clusterAlias) {
+    public boolean matches(String clusterName, String clusterAlias) {
         return matchingEntry(clusterName, clusterAlias).isPresent();
     }
 
     /** Returns the first entry that matches the cluster, as it was written. */
     public Optional<String> matchingEntry(String clusterName, String clusterAlias) {
         for (int i = 0; i < rules.size(); i++) {
-            if (rules.get(i).covers(clusterName, clusterAlias)) {
+            if (rules.get(i).matches(clusterName, clusterAlias)) {
                 return Optional.of(entries.get(i));
             }
         }

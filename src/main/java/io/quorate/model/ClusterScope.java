@@ -27,7 +27,7 @@ import java.util.function.Function;
  */
 public final class ClusterScope {
 
-    private static final String GROUP_CHANNELS = "group_replication_";
+    private static final String GROUP_CHANNEL_PREFIX = "group_replication_";
 
     private final Set<InstanceKey> members;
 
@@ -63,15 +63,15 @@ public final class ClusterScope {
     public static ClusterScope of(Topology cluster) {
         List<Instance> writers = new ArrayList<>();
         Set<InstanceKey> visited = new HashSet<>();
-        Deque<Member> pending = new ArrayDeque<>(cluster.roots());
-        while (!pending.isEmpty()) {
-            Member member = pending.pop();
+        Deque<Member> membersToVisit = new ArrayDeque<>(cluster.roots());
+        while (!membersToVisit.isEmpty()) {
+            Member member = membersToVisit.pop();
             // Skip a multi-source replica and its replicas, because they also hold the transactions of other clusters.
-            boolean isMixed =
+            boolean isMultiSourceReplica =
                     member.depth() > 0 && member.observation().multiSource().isPresent();
-            if (!isMixed && visited.add(member.key())) {
+            if (!isMultiSourceReplica && visited.add(member.key())) {
                 member.instance().ifPresent(writers::add);
-                pending.addAll(cluster.replicasOf(member.key()));
+                membersToVisit.addAll(cluster.replicasOf(member.key()));
             }
         }
         Map<InstanceKey, String> names = new HashMap<>();
@@ -98,14 +98,14 @@ public final class ClusterScope {
     public static boolean isMultiSource(Instance server) {
         return server.channels().size() > 1
                 && !server.isGroupSecondary()
-                && withSource(server.channels()).size() > 1;
+                && channelsWithSource(server.channels()).size() > 1;
     }
 
     /** The asynchronous channels that have a source, detached or not. */
-    public static List<ReplicationChannel> withSource(List<ReplicationChannel> channels) {
+    public static List<ReplicationChannel> channelsWithSource(List<ReplicationChannel> channels) {
         return channels.stream()
                 .filter(channel -> channel.source().reattached().isValid())
-                .filter(channel -> !channel.name().startsWith(GROUP_CHANNELS))
+                .filter(channel -> !channel.name().startsWith(GROUP_CHANNEL_PREFIX))
                 .toList();
     }
 
@@ -117,20 +117,20 @@ public final class ClusterScope {
      * @param homeCluster returns the cluster in which a lookup by key finds the server
      */
     public static List<Topology> clustersOf(
-            List<InstanceKey> named, Function<InstanceKey, Optional<Topology>> homeCluster) {
-        List<Topology> ofSingleSource = named.stream()
-                .flatMap(key -> homeCluster.apply(key).filter(cluster -> !isShared(key, cluster)).stream())
+            List<InstanceKey> namedServers, Function<InstanceKey, Optional<Topology>> homeCluster) {
+        List<Topology> singleSourceClusters = namedServers.stream()
+                .flatMap(key -> homeCluster.apply(key).filter(cluster -> !isMultiSourceMember(key, cluster)).stream())
                 .toList();
-        return named.stream()
-                .flatMap(key -> ofSingleSource.stream()
-                        .filter(cluster -> isShared(key, cluster))
+        return namedServers.stream()
+                .flatMap(key -> singleSourceClusters.stream()
+                        .filter(cluster -> isMultiSourceMember(key, cluster))
                         .findFirst()
                         .or(() -> homeCluster.apply(key))
                         .stream())
                 .toList();
     }
 
-    private static boolean isShared(InstanceKey key, Topology cluster) {
+    private static boolean isMultiSourceMember(InstanceKey key, Topology cluster) {
         return cluster.member(key)
                 .flatMap(member -> member.observation().multiSource())
                 .isPresent();
@@ -141,16 +141,16 @@ public final class ClusterScope {
      * {@code other}. If the two sets have none in common, returns the whole set, so that an unrelated server
      * never appears to have the replica's transactions.
      */
-    public static GtidSet comparableWith(GtidSet mixed, GtidSet other) {
+    public static GtidSet restrictToCommonOrigins(GtidSet multiSourceGtids, GtidSet other) {
         ClusterScope scope = of(List.of(), List.of());
         scope.addWriters(other);
-        GtidSet common = scope.restrict(mixed, scope.uuids);
-        return common.isEmpty() ? mixed : common;
+        GtidSet commonGtids = scope.restrict(multiSourceGtids, scope.uuids);
+        return commonGtids.isEmpty() ? multiSourceGtids : commonGtids;
     }
 
     /** The channel that belongs to this cluster; empty for the cluster's primary. */
     public Optional<ReplicationChannel> channelOf(InstanceKey server, List<ReplicationChannel> channels) {
-        List<ReplicationChannel> candidates = withSource(channels);
+        List<ReplicationChannel> candidates = channelsWithSource(channels);
         return candidates.stream()
                 .filter(channel -> channel.name().equals(channelNames.get(server)))
                 .findFirst()
@@ -163,30 +163,31 @@ public final class ClusterScope {
      * Returns the server as this cluster sees it. If no channel belongs to this cluster, the view has no channels and
      * keeps all GTIDs.
      */
-    public Instance view(Instance whole) {
-        return channelOf(whole.key(), whole.channels())
-                .map(channel -> view(whole, channel))
-                .orElseGet(() -> whole.withChannels(List.of()).withLag(ReplicationLag.UNKNOWN));
+    public Instance view(Instance fullInstance) {
+        return channelOf(fullInstance.key(), fullInstance.channels())
+                .map(channel -> view(fullInstance, channel))
+                .orElseGet(() -> fullInstance.withChannels(List.of()).withLag(ReplicationLag.UNKNOWN));
     }
 
     /** The server as the cluster of this channel sees it. */
-    public Instance view(Instance whole, ReplicationChannel channel) {
+    public Instance view(Instance fullInstance, ReplicationChannel channel) {
         List<ReplicationChannel> channels = new ArrayList<>(List.of(restrict(channel)));
-        whole.channels().stream()
+        fullInstance.channels().stream()
                 .filter(other -> !other.name().equals(channel.name()))
                 .forEach(channels::add);
         // ReplicationLagQuery gives one value per server, which is taken to be that of the first channel.
-        boolean isFirst = whole.channel().filter(channel::equals).isPresent();
-        GtidState gtid = whole.gtid();
-        Optional<GtidSet> executed = gtid.executed().flatMap(set -> executed(whole, channel, set));
-        return whole.withChannels(channels)
-                .withLag(isFirst ? whole.lag() : channel.lag())
+        boolean isFirstChannel = fullInstance.channel().filter(channel::equals).isPresent();
+        GtidState gtid = fullInstance.gtid();
+        Optional<GtidSet> executed = gtid.executed().flatMap(set -> executed(fullInstance, channel, set));
+        return fullInstance
+                .withChannels(channels)
+                .withLag(isFirstChannel ? fullInstance.lag() : channel.lag())
                 .withGtid(new GtidState(
                         gtid.mode(),
                         executed,
                         gtid.purged(),
                         gtid.errant(),
-                        gtid.logStart(),
+                        gtid.binlogStart(),
                         gtid.binlogState().map(set -> restrict(set, uuids))));
     }
 
@@ -195,7 +196,7 @@ public final class ClusterScope {
      * {@code Gtid_IO_Pos} starts from {@code gtid_slave_pos}, and so includes the domains of all channels.
      */
     public ReplicationChannel restrict(ReplicationChannel channel) {
-        if (!(channel.retrievedGtids().orElse(null) instanceof MariaDbGtidSet received)) {
+        if (!(channel.retrievedGtids().orElse(null) instanceof MariaDbGtidSet receivedGtids)) {
             return channel;
         }
         return new ReplicationChannel(
@@ -210,7 +211,7 @@ public final class ClusterScope {
                 channel.readCoordinates(),
                 channel.executedCoordinates(),
                 channel.relayCoordinates(),
-                Optional.of(restrict(received, uuids)),
+                Optional.of(restrict(receivedGtids, uuids)),
                 channel.gtidMode(),
                 channel.lag(),
                 channel.configuredDelay(),
@@ -222,17 +223,17 @@ public final class ClusterScope {
      * Returns the executed transactions that originate from this cluster or from the server itself; empty if the GTIDs
      * are ambiguous.
      */
-    public Optional<GtidSet> executed(Instance server, ReplicationChannel channel, GtidSet all) {
-        if (all instanceof MariaDbGtidSet state && isAmbiguous(server, channel, state)) {
+    public Optional<GtidSet> executed(Instance server, ReplicationChannel channel, GtidSet allExecuted) {
+        if (allExecuted instanceof MariaDbGtidSet state && isAmbiguous(server, channel, state)) {
             return Optional.empty();
         }
         Set<UUID> writers = new HashSet<>(uuids);
         GtidSource.parseUuid(server.serverUuid()).ifPresent(writers::add);
         GtidSource.parseUuid(channel.sourceUuid()).ifPresent(writers::add);
-        if (channel.retrievedGtids().orElse(null) instanceof OracleGtidSet received) {
-            writers.addAll(received.sourceUuids());
+        if (channel.retrievedGtids().orElse(null) instanceof OracleGtidSet receivedGtids) {
+            writers.addAll(receivedGtids.sourceUuids());
         }
-        return Optional.of(restrict(all, writers));
+        return Optional.of(restrict(allExecuted, writers));
     }
 
     /**
@@ -244,8 +245,8 @@ public final class ClusterScope {
         if (domains.isEmpty()) {
             return true;
         }
-        List<MariaDbGtid> checked = (channel.usesGtid() ? state.position() : state).lastGtids();
-        boolean hasUnknownWriter = checked.stream()
+        List<MariaDbGtid> gtidsToCheck = (channel.usesGtid() ? state.position() : state).lastGtids();
+        boolean hasUnknownWriter = gtidsToCheck.stream()
                 .filter(gtid -> domains.contains(gtid.domain()))
                 .anyMatch(gtid -> gtid.server() != server.serverId() && !serverIds.contains(gtid.server()));
         return hasUnknownWriter || (!channel.usesGtid() && domains.containsAll(state.domainIds()));

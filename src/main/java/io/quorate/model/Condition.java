@@ -25,40 +25,40 @@ public record Condition(
     }
 
     public static Condition of(Member member, Thresholds thresholds, Instant now) {
-        boolean recent = isCheckedWithin(member, thresholds.recentCheck(), now);
+        boolean isRecentlyChecked = isCheckedWithin(member, thresholds.maxRecentCheckAge(), now);
         return new Condition(
                 isCheckedWithin(member, thresholds.pollPeriod(), now),
-                recent,
-                status(member, recent, thresholds),
-                lag(member, recent),
-                problems(member, recent, thresholds));
+                isRecentlyChecked,
+                status(member, isRecentlyChecked, thresholds),
+                lag(member, isRecentlyChecked),
+                problems(member, isRecentlyChecked, thresholds));
     }
 
-    private static boolean isCheckedWithin(Member member, Duration span, Instant now) {
+    private static boolean isCheckedWithin(Member member, Duration maxAge, Instant now) {
         return member.observation()
                 .lastChecked()
-                .map(at -> Duration.between(at, now).toSeconds() <= span.toSeconds())
+                .map(checkedAt -> Duration.between(checkedAt, now).toSeconds() <= maxAge.toSeconds())
                 .orElse(false);
     }
 
-    private static String status(Member member, boolean recent, Thresholds thresholds) {
+    private static String status(Member member, boolean isRecentlyChecked, Thresholds thresholds) {
         if (!member.isLastCheckValid()) {
             return "invalid";
         }
-        if (!recent) {
+        if (!isRecentlyChecked) {
             return "unchecked";
         }
         if (member.isReplica() && !member.isReplicating()) {
             return "nonreplicating";
         }
-        return member.isReplica() && !member.lagsAtMost(thresholds.maintenanceLag()) ? "lag" : "ok";
+        return member.isReplica() && !member.isLagWithin(thresholds.maintenanceLag()) ? "lag" : "ok";
     }
 
-    private static String lag(Member member, boolean recent) {
+    private static String lag(Member member, boolean isRecentlyChecked) {
         if (hasDetachedCoordinates(member)) {
             return "detached";
         }
-        if (!member.isLastCheckValid() || !recent) {
+        if (!member.isLastCheckValid() || !isRecentlyChecked) {
             return "unknown";
         }
         if (!member.isReplica()) {
@@ -75,25 +75,25 @@ public record Condition(
                 .orElse(false);
     }
 
-    private static List<Problem> problems(Member member, boolean recent, Thresholds thresholds) {
-        List<Problem> found = new ArrayList<>();
+    private static List<Problem> problems(Member member, boolean isRecentlyChecked, Thresholds thresholds) {
+        List<Problem> problems = new ArrayList<>();
         if (!member.isLastCheckValid()) {
-            found.add(Problem.LAST_CHECK_INVALID);
-        } else if (!recent) {
-            found.add(Problem.NOT_RECENTLY_CHECKED);
+            problems.add(Problem.LAST_CHECK_INVALID);
+        } else if (!isRecentlyChecked) {
+            problems.add(Problem.NOT_RECENTLY_CHECKED);
         } else if (member.isReplica() && !member.isReplicating()) {
-            found.add(Problem.NOT_REPLICATING);
-        } else if (member.lag().isKnown() && !member.lagsAtMost(thresholds.reasonableLag())) {
-            found.add(Problem.REPLICATION_LAG);
+            problems.add(Problem.NOT_REPLICATING);
+        } else if (member.lag().isKnown() && !member.isLagWithin(thresholds.reasonableLag())) {
+            problems.add(Problem.REPLICATION_LAG);
         }
         member.instance().ifPresent(instance -> {
             if (instance.gtid().hasErrant()) {
-                found.add(Problem.ERRANT_GTID);
+                problems.add(Problem.ERRANT_GTID);
             }
             if (instance.group().map(g -> !g.state().equals("ONLINE")).orElse(false)) {
-                found.add(Problem.GROUP_REPLICATION_MEMBER_NOT_ONLINE);
+                problems.add(Problem.GROUP_REPLICATION_MEMBER_NOT_ONLINE);
             }
         });
-        return found;
+        return problems;
     }
 }

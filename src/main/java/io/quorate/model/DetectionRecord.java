@@ -26,11 +26,11 @@ public record DetectionRecord(
     }
 
     public DetectionRecord endedAt(Instant end) {
-        Instant until = end.isBefore(activeUntil) ? end : activeUntil;
-        return new DetectionRecord(id, failure, isActionable, node, startedAt, until, recoveryUid);
+        Instant newActiveUntil = end.isBefore(activeUntil) ? end : activeUntil;
+        return new DetectionRecord(id, failure, isActionable, node, startedAt, newActiveUntil, recoveryUid);
     }
 
-    public DetectionRecord followedBy(String uid) {
+    public DetectionRecord withRecoveryUid(String uid) {
         return new DetectionRecord(id, failure, isActionable, node, startedAt, activeUntil, Optional.of(uid));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.gtid.GtidSet;
 import java.util.Optional;
 
@@ -12,7 +13,7 @@ import java.util.Optional;
  * @param purged {@code gtid_purged}; probes leave it empty on MariaDB
  * @param errant the transactions that the server has and its source lacks, computed once both have been probed; an
  *     empty set if there are none
- * @param logStart the start of the binary log file that the server was writing when the probe connected. Probes collect
+ * @param binlogStart the start of the binary log file that the server was writing when the probe connected. Probes collect
  *     it only from servers that are writable or have no source.
  * @param binlogState MariaDB's {@code gtid_binlog_state} on its own. Unlike the GTID position, it does not advance when
  *     the replica skips events.
@@ -22,7 +23,7 @@ public record GtidState(
         Optional<GtidSet> executed,
         Optional<GtidSet> purged,
         Optional<GtidSet> errant,
-        Optional<BinlogStart> logStart,
+        @JsonProperty("logStart") Optional<BinlogStart> binlogStart,
         Optional<GtidSet> binlogState) {
 
     public static final GtidState NONE = new GtidState("", Optional.empty(), Optional.empty(), Optional.empty());
@@ -45,10 +46,10 @@ public record GtidState(
     }
 
     public GtidState withErrant(GtidSet set) {
-        return new GtidState(mode, executed, purged, Optional.of(set), logStart, binlogState);
+        return new GtidState(mode, executed, purged, Optional.of(set), binlogStart, binlogState);
     }
 
-    public GtidState withLogStart(Optional<BinlogStart> start) {
-        return start.equals(logStart) ? this : new GtidState(mode, executed, purged, errant, start, binlogState);
+    public GtidState withBinlogStart(Optional<BinlogStart> start) {
+        return start.equals(binlogStart) ? this : new GtidState(mode, executed, purged, errant, start, binlogState);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -44,13 +45,13 @@ public record Instance(
         SemiSync semiSync,
         Optional<GroupMembership> group,
         SortedSet<InstanceKey> replicas,
-        ServerLocation place,
+        @JsonProperty("place") ServerLocation location,
         Optional<PromotionRule> promotionRule,
         String clusterAlias,
         String clusterDomain,
         boolean usesPseudoGtid,
         boolean replicationCredentialsAvailable,
-        ServerImpairments hindrances,
+        @JsonProperty("hindrances") ServerImpairments impairments,
         ScheduledEvents events,
         ServerSettings settings) {
 
@@ -108,7 +109,7 @@ public record Instance(
      * server and {@code ReplicationCredentialsQuery} is not set.
      */
     public boolean losesAccountOnStop(String channel) {
-        return hindrances.channelsWithoutAccount().contains(channel);
+        return impairments.channelsWithoutAccount().contains(channel);
     }
 
     public boolean isBinlogServer() {
@@ -166,19 +167,19 @@ public record Instance(
                 newSemiSync,
                 group,
                 replicas,
-                place,
+                location,
                 promotionRule,
                 clusterAlias,
                 clusterDomain,
                 usesPseudoGtid,
                 replicationCredentialsAvailable,
-                hindrances,
+                impairments,
                 events,
                 settings);
     }
 
     /** Returns a copy with the lag, location, promotion rule and query errors of a later probe. */
-    public Instance withQueryResultsOf(Instance later) {
+    public Instance withQueryResultsOf(Instance laterProbe) {
         return new Instance(
                 key,
                 alias,
@@ -191,17 +192,17 @@ public record Instance(
                 binaryLog,
                 gtid,
                 channels,
-                later.lag,
+                laterProbe.lag,
                 semiSync,
                 group,
                 replicas,
-                later.place,
-                later.promotionRule,
+                laterProbe.location,
+                laterProbe.promotionRule,
                 clusterAlias,
                 clusterDomain,
                 usesPseudoGtid,
                 replicationCredentialsAvailable,
-                hindrances.withUnanswered(later.hindrances.unanswered()),
+                impairments.withQueryErrors(laterProbe.impairments.queryErrors()),
                 events,
                 settings);
     }
@@ -223,13 +224,13 @@ public record Instance(
                 semiSync,
                 group,
                 replicas,
-                place,
+                location,
                 promotionRule,
                 clusterAlias,
                 clusterDomain,
                 isUsed,
                 replicationCredentialsAvailable,
-                hindrances,
+                impairments,
                 events,
                 settings);
     }

@@ -24,9 +24,9 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
     private static final String DETACHED_PREFIX = "//";
     private static final Pattern HOST_PORT = Pattern.compile("([^:]+):([0-9]{1,9})");
     private static final Pattern HOST = Pattern.compile("[^:]+");
-    private static final Pattern BRACKETED = Pattern.compile("\\[([:0-9a-fA-F]+)]:([0-9]{1,9})");
-    private static final Pattern BARE_V6 = Pattern.compile("[:0-9a-fA-F]*:[:0-9a-fA-F]*");
-    private static final Pattern V4 = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+\\.[0-9]+");
+    private static final Pattern BRACKETED_IPV6 = Pattern.compile("\\[([:0-9a-fA-F]+)]:([0-9]{1,9})");
+    private static final Pattern BARE_IPV6 = Pattern.compile("[:0-9a-fA-F]*:[:0-9a-fA-F]*");
+    private static final Pattern IPV4 = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+\\.[0-9]+");
 
     /** Parses {@code host}, {@code host:port}, {@code [v6]:port} or {@code v6}; empty when the text is none of these. */
     public static Optional<InstanceKey> parse(String text, int defaultPort) {
@@ -37,11 +37,11 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
         if (HOST.matcher(text).matches()) {
             return Optional.of(new InstanceKey(text, defaultPort));
         }
-        Matcher bracketed = BRACKETED.matcher(text);
+        Matcher bracketed = BRACKETED_IPV6.matcher(text);
         if (bracketed.matches()) {
             return Optional.of(new InstanceKey(bracketed.group(1), Integer.parseInt(bracketed.group(2))));
         }
-        return BARE_V6.matcher(text).matches() ? Optional.of(new InstanceKey(text, defaultPort)) : Optional.empty();
+        return BARE_IPV6.matcher(text).matches() ? Optional.of(new InstanceKey(text, defaultPort)) : Optional.empty();
     }
 
     /** As {@link #parse(String, int)} with port 3306 where none is given. */
@@ -74,7 +74,7 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
 
     /** Whether the host is written as a dotted quad; the numbers are not checked. */
     public boolean isIpv4() {
-        return V4.matcher(host).matches();
+        return IPV4.matcher(host).matches();
     }
 
     /** {@code host:port}, with brackets around an IPv6 address. */
@@ -99,8 +99,8 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
     /** By host, then by port. */
     @Override
     public int compareTo(InstanceKey other) {
-        int byHost = host.compareTo(other.host);
-        return byHost != 0 ? byHost : Integer.compare(port, other.port);
+        int hostOrder = host.compareTo(other.host);
+        return hostOrder != 0 ? hostOrder : Integer.compare(port, other.port);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.gtid.GtidSet;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,7 +15,7 @@ import java.util.TreeSet;
  * the server's role, settings or addresses change.
  *
  * @param seenAt the start of the probe that this record comes from
- * @param executed for a primary, its executed GTID set at that time, which may have grown since; empty for
+ * @param executedGtids for a primary, its executed GTID set at that time, which may have grown since; empty for
  *     other servers
  * @param addresses the addresses that the host name resolved to
  * @param aliases other names that the server's replicas use for it
@@ -22,7 +23,7 @@ import java.util.TreeSet;
 public record LastKnownServer(
         InstanceKey key,
         Instant seenAt,
-        String executed,
+        @JsonProperty("executed") String executedGtids,
         Profile profile,
         List<String> addresses,
         List<InstanceKey> aliases) {
@@ -44,18 +45,18 @@ public record LastKnownServer(
             String version,
             String versionComment,
             boolean isReadOnly,
-            StoredBinaryLog logging,
-            List<StoredChannel> links,
+            @JsonProperty("logging") StoredBinaryLog binaryLog,
+            @JsonProperty("links") List<StoredChannel> channels,
             StoredSemiSync semiSync,
             Optional<GroupMembership> group,
-            ServerLocation place,
+            @JsonProperty("place") ServerLocation location,
             String alias,
             String clusterAlias,
             String clusterDomain,
             List<ScheduledEvents.Name> runningEvents) {
 
         public Profile {
-            links = List.copyOf(links);
+            channels = List.copyOf(channels);
             runningEvents = List.copyOf(runningEvents);
         }
 
@@ -72,7 +73,7 @@ public record LastKnownServer(
                             .toList(),
                     StoredSemiSync.of(server.semiSync()),
                     server.group(),
-                    server.place(),
+                    server.location(),
                     server.alias(),
                     server.clusterAlias(),
                     server.clusterDomain(),
@@ -144,21 +145,21 @@ public record LastKnownServer(
             boolean sourceEnabled,
             Duration timeout,
             int waitForReplicas,
-            boolean waitsAlone,
+            @JsonProperty("waitsAlone") boolean waitsWithoutReplicas,
             boolean replicaEnabled,
             int priority,
             boolean isLossless) {
 
-        static StoredSemiSync of(SemiSync s) {
+        static StoredSemiSync of(SemiSync semiSync) {
             return new StoredSemiSync(
-                    s.isAvailable(),
-                    s.sourceEnabled(),
-                    s.sourceTimeout(),
-                    s.waitForReplicas(),
-                    s.waitsAlone(),
-                    s.replicaEnabled(),
-                    s.priority(),
-                    s.isLossless());
+                    semiSync.isAvailable(),
+                    semiSync.sourceEnabled(),
+                    semiSync.sourceTimeout(),
+                    semiSync.waitForReplicas(),
+                    semiSync.waitsWithoutReplicas(),
+                    semiSync.replicaEnabled(),
+                    semiSync.priority(),
+                    semiSync.isLossless());
         }
 
         /** Reports semi-sync as inactive, because the server may have fallen back to asynchronous replication since. */
@@ -169,7 +170,7 @@ public record LastKnownServer(
                     false,
                     timeout,
                     waitForReplicas,
-                    waitsAlone,
+                    waitsWithoutReplicas,
                     0,
                     0,
                     replicaEnabled,
@@ -181,45 +182,45 @@ public record LastKnownServer(
 
     public static LastKnownServer of(
             Instance server, Instant seenAt, List<String> addresses, List<InstanceKey> aliases) {
-        String executed = server.gtid()
+        String executedGtids = server.gtid()
                 .executed()
                 .filter(set -> server.upstream().isEmpty())
                 .map(GtidSet::toLine)
                 .filter(text -> text.length() <= MAX_GTID_SET_LENGTH)
                 .orElse("");
-        return new LastKnownServer(server.key(), seenAt, executed, Profile.of(server), addresses, aliases);
+        return new LastKnownServer(server.key(), seenAt, executedGtids, Profile.of(server), addresses, aliases);
     }
 
     /** Compares the records, ignoring the probe time and the content of the GTID set. */
-    public boolean differsFrom(LastKnownServer stored) {
-        return !profile.equals(stored.profile)
-                || !addresses.equals(stored.addresses)
-                || !aliases.equals(stored.aliases)
-                || executed.isEmpty() != stored.executed.isEmpty();
+    public boolean differsFrom(LastKnownServer storedRecord) {
+        return !profile.equals(storedRecord.profile)
+                || !addresses.equals(storedRecord.addresses)
+                || !aliases.equals(storedRecord.aliases)
+                || executedGtids.isEmpty() != storedRecord.executedGtids.isEmpty();
     }
 
     public ServerIdentity identity() {
         return new ServerIdentity(
                 ServerIdentity.id(profile.serverUuid(), profile.serverId()),
-                executed.isEmpty() ? Optional.empty() : Optional.of(GtidSet.parse(executed)));
+                executedGtids.isEmpty() ? Optional.empty() : Optional.of(GtidSet.parse(executedGtids)));
     }
 
     /**
      * Returns the failed observation with this record in place of the missing last successful probe. Replication
      * positions stay unknown.
      */
-    public Observation complete(Observation failed) {
+    public Observation fillInObservation(Observation failedObservation) {
         return new Observation(
                 key,
                 Optional.of(toInstance()),
-                failed.lastAttempted(),
-                failed.lastChecked(),
+                failedObservation.lastAttempted(),
+                failedObservation.lastChecked(),
                 Optional.of(seenAt),
-                failed.partialSuccess(),
-                failed.failure(),
-                failed.failingSince(),
-                failed.failedAttempts(),
-                failed.latency());
+                failedObservation.partialSuccess(),
+                failedObservation.failure(),
+                failedObservation.failingSince(),
+                failedObservation.failedAttempts(),
+                failedObservation.latency());
     }
 
     private Instance toInstance() {
@@ -232,18 +233,18 @@ public record LastKnownServer(
                 Duration.ZERO,
                 profile.isReadOnly(),
                 false,
-                profile.logging().toBinaryLog(),
-                new GtidState(profile.logging().gtidMode(), Optional.empty(), Optional.empty(), Optional.empty()),
-                profile.links().stream().map(StoredChannel::toChannel).toList(),
+                profile.binaryLog().toBinaryLog(),
+                new GtidState(profile.binaryLog().gtidMode(), Optional.empty(), Optional.empty(), Optional.empty()),
+                profile.channels().stream().map(StoredChannel::toChannel).toList(),
                 ReplicationLag.UNKNOWN,
                 profile.semiSync().toSemiSync(),
                 profile.group(),
                 new TreeSet<>(),
-                profile.place(),
+                profile.location(),
                 Optional.empty(),
                 profile.clusterAlias(),
                 profile.clusterDomain(),
-                profile.logging().usesPseudoGtid(),
+                profile.binaryLog().usesPseudoGtid(),
                 false,
                 ServerImpairments.NONE,
                 ScheduledEvents.ofRunning(profile.runningEvents()),

@@ -27,12 +27,12 @@ final class LinearRegex implements UserPattern.Engine {
     /** Empty if the expression is not in RE2 syntax, or RE2/J cannot compile it within bounds. */
     static Optional<UserPattern.Engine> compile(String expression) {
         List<Token> tokens = RegexTokens.ofRe2(expression);
-        if (!isSmall(tokens) || foldsBeyondAscii(expression, tokens)) {
+        if (!isWithinSizeLimits(tokens) || mayIgnoreCaseOfNonAscii(expression, tokens)) {
             return Optional.empty();
         }
         try {
             return Optional.of(new LinearRegex(Pattern.compile(expression)));
-        } catch (PatternSyntaxException notRe2) {
+        } catch (PatternSyntaxException e) {
             return Optional.empty();
         }
     }
@@ -42,12 +42,12 @@ final class LinearRegex implements UserPattern.Engine {
      * folds the case of all Unicode letters. Java's {@code (?i)} folds only ASCII, and existing patterns must keep that
      * meaning.
      */
-    private static boolean foldsBeyondAscii(String expression, List<Token> tokens) {
+    private static boolean mayIgnoreCaseOfNonAscii(String expression, List<Token> tokens) {
         return tokens.stream().anyMatch(token -> token.setsFlag('i'))
                 && (expression.contains("\\x{") || expression.chars().anyMatch(c -> c > 127));
     }
 
-    private static boolean isSmall(List<Token> tokens) {
+    private static boolean isWithinSizeLimits(List<Token> tokens) {
         Deque<Long> groupStarts = new ArrayDeque<>();
         long size = 0;
         long operandStart = 0;

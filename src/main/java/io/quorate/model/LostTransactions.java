@@ -26,19 +26,19 @@ public final class LostTransactions {
     public static final String REUSED_TAG = "reused-gtids";
 
     /** {@link Instance#uptime()} is rounded to seconds, by the server and by the probe. */
-    private static final Duration UPTIME_ERROR = Duration.ofSeconds(1);
+    private static final Duration UPTIME_TOLERANCE = Duration.ofSeconds(1);
 
     private LostTransactions() {}
 
     /** The transactions that a replica had received before it lost the connection to its source. */
-    public record Received(
+    public record ReceivedTransactions(
             InstanceKey source, GtidSet transactions, BinlogCoordinates coordinates, Instant probeEndedAt) {
 
         /**
          * Empty unless the I/O thread has failed, because only then can the received transactions predate a restart of
          * the source.
          */
-        public static Optional<Received> of(Observation replica) {
+        public static Optional<ReceivedTransactions> of(Observation replica) {
             Instance server = replica.instance().orElse(null);
             ReplicationChannel channel =
                     server == null ? null : server.channel().orElse(null);
@@ -49,9 +49,12 @@ public final class LostTransactions {
                 return Optional.empty();
             }
             return replica.lastSeen()
-                    .flatMap(began -> received(server)
-                            .map(all -> new Received(
-                                    channel.source(), all, channel.readCoordinates(), began.plus(replica.latency()))));
+                    .flatMap(probeStartedAt -> receivedGtids(server)
+                            .map(allGtids -> new ReceivedTransactions(
+                                    channel.source(),
+                                    allGtids,
+                                    channel.readCoordinates(),
+                                    probeStartedAt.plus(replica.latency()))));
         }
 
         /**
@@ -59,20 +62,20 @@ public final class LostTransactions {
          * received them after the restart.
          */
         public Optional<GtidSet> lostBy(Instance primary, Instant probedAt) {
-            boolean isOfOlderFile = !coordinates.isEmpty()
+            boolean isFromOlderBinlogFile = !coordinates.isEmpty()
                     && primary.gtid()
-                            .logStart()
+                            .binlogStart()
                             .filter(start ->
-                                    BinlogCoordinates.binary(start.file(), 0).follows(coordinates))
+                                    BinlogCoordinates.binary(start.file(), 0).isAfter(coordinates))
                             .isPresent();
-            return isOfOlderFile || probeEndedAt.isBefore(latestStartTime(primary, probedAt))
+            return isFromOlderBinlogFile || probeEndedAt.isBefore(latestStartTime(primary, probedAt))
                     ? missingAtStart(primary, transactions)
                     : Optional.empty();
         }
     }
 
     /** The GTIDs that a replica has executed or holds in its relay logs; empty without GTIDs. */
-    public static Optional<GtidSet> received(Instance replica) {
+    public static Optional<GtidSet> receivedGtids(Instance replica) {
         Optional<GtidSet> retrieved = replica.channel().flatMap(ReplicationChannel::retrievedGtids);
         return replica.gtid()
                 .executed()
@@ -87,15 +90,17 @@ public final class LostTransactions {
      * empty if there is none.
      */
     public static Optional<GtidSet> missingAtStart(Instance primary, GtidSet transactions) {
-        GtidSet atStart = primary.gtid().logStart().map(BinlogStart::previous).orElse(null);
+        GtidSet gtidsAtStart =
+                primary.gtid().binlogStart().map(BinlogStart::previousGtids).orElse(null);
         GtidSet missing = OracleGtidSet.empty();
-        if (atStart instanceof OracleGtidSet previous && transactions instanceof OracleGtidSet all) {
-            Set<UUID> own = GtidSource.parseUuid(primary.serverUuid()).stream().collect(Collectors.toSet());
+        if (gtidsAtStart instanceof OracleGtidSet previousGtids && transactions instanceof OracleGtidSet allGtids) {
+            Set<UUID> primaryUuids =
+                    GtidSource.parseUuid(primary.serverUuid()).stream().collect(Collectors.toSet());
             // Subtract gtid_purged too, because Previous_gtids omits a gtid_purged that was set after a restore.
-            missing = all.onlyUuids(own)
-                    .subtract(previous)
-                    .subtract(primary.gtid().purged().orElse(previous));
-        } else if (atStart instanceof MariaDbGtidSet previous && transactions instanceof MariaDbGtidSet all) {
+            missing = allGtids.onlyUuids(primaryUuids)
+                    .subtract(previousGtids)
+                    .subtract(primary.gtid().purged().orElse(previousGtids));
+        } else if (gtidsAtStart instanceof MariaDbGtidSet previous && transactions instanceof MariaDbGtidSet all) {
             // A domain that is absent from Gtid_list does not count as lost, because the binary log may have been
             // reset.
             missing = MariaDbGtidSet.of(all.lastGtids().stream()
@@ -109,11 +114,11 @@ public final class LostTransactions {
      * Returns the GTIDs of lost transactions that the primary has since assigned to new transactions; empty if there
      * are none.
      */
-    public static Optional<GtidSet> reused(Instance primary, GtidSet lost) {
+    public static Optional<GtidSet> reusedGtids(Instance primary, GtidSet lost) {
         return primary.gtid()
                 .executed()
                 .flatMap(executed -> missingAtStart(primary, executed))
-                .map(written -> written.<GtidSet>fold(
+                .map(writtenSinceStart -> writtenSinceStart.<GtidSet>fold(
                         oracle -> oracle.subtract(oracle.subtract(lost)),
                         mariaDb -> MariaDbGtidSet.of(mariaDb.lastGtids().stream()
                                 .filter(gtid -> lost instanceof MariaDbGtidSet lostGtids
@@ -128,24 +133,25 @@ public final class LostTransactions {
      * @param failedAt the start of the failover. If the replaced primary restarted after this time, the successor has
      *     none of the transactions that it wrote since the restart.
      */
-    public static Optional<GtidSet> reusedByReplaced(Member replaced, Instance successor, Optional<Instant> failedAt) {
-        Observation observation = replaced.observation();
-        Optional<GtidSet> observed = observation
+    public static Optional<GtidSet> gtidsReusedByFormerPrimary(
+            Member formerPrimary, Instance successor, Optional<Instant> failedAt) {
+        Observation observation = formerPrimary.observation();
+        Optional<GtidSet> observedGtids = observation
                 .instance()
                 .filter(server -> !server.isReplica())
                 .filter(server -> observation
                         .lastChecked()
-                        .flatMap(at -> failedAt.map(latestStartTime(server, at)::isAfter))
+                        .flatMap(checkedAt -> failedAt.map(latestStartTime(server, checkedAt)::isAfter))
                         .orElse(false))
                 .flatMap(server -> successor
                         .gtid()
                         .executed()
                         .flatMap(successorExecuted -> missingAtStart(server, successorExecuted))
-                        .flatMap(lost -> reused(server, lost)));
-        return observed.or(() -> tagged(replaced));
+                        .flatMap(lost -> reusedGtids(server, lost)));
+        return observedGtids.or(() -> reusedGtidsFromTag(formerPrimary));
     }
 
-    private static Optional<GtidSet> tagged(Member server) {
+    private static Optional<GtidSet> reusedGtidsFromTag(Member server) {
         return Optional.ofNullable(server.annotations().tags().get(REUSED_TAG))
                 .flatMap(text ->
                         OracleGtidSet.tryParse(text).<GtidSet>map(set -> set).or(() -> MariaDbGtidSet.tryParse(text)))
@@ -154,7 +160,7 @@ public final class LostTransactions {
 
     /** The latest time at which the server can have started. */
     private static Instant latestStartTime(Instance server, Instant probedAt) {
-        return probedAt.minus(server.uptime()).plus(UPTIME_ERROR);
+        return probedAt.minus(server.uptime()).plus(UPTIME_TOLERANCE);
     }
 
     private static boolean isAfter(MariaDbGtid gtid, MariaDbGtidSet position) {

@@ -65,8 +65,8 @@ public record Member(Observation observation, Annotations annotations, int depth
                 .orElse(PromotionRule.NEUTRAL);
     }
 
-    public ServerLocation place() {
-        return instance().map(Instance::place).orElse(ServerLocation.UNKNOWN);
+    public ServerLocation location() {
+        return instance().map(Instance::location).orElse(ServerLocation.UNKNOWN);
     }
 
     public ReplicationLag lag() {
@@ -74,7 +74,7 @@ public record Member(Observation observation, Annotations annotations, int depth
     }
 
     /** Whether the lag is known and differs from the configured delay by at most the limit. */
-    public boolean lagsAtMost(Duration limit) {
+    public boolean isLagWithin(Duration limit) {
         Duration delay = instance().map(Instance::configuredDelay).orElse(Duration.ZERO);
         return lag().fold(lag -> lag.minus(delay).abs().compareTo(limit) <= 0, () -> false);
     }

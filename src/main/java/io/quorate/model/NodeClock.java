@@ -17,14 +17,14 @@ public final class NodeClock implements InstantSource {
      * Smaller changes of the wall clock's offset from this clock are ignored, so that a displayed time does not vary
      * between requests.
      */
-    private static final Duration MIN_STEP = Duration.ofSeconds(1);
+    private static final Duration MIN_OFFSET_CHANGE = Duration.ofSeconds(1);
 
     /** If reading both clocks takes longer than this, the thread was probably paused, and the reading is repeated. */
     private static final long MAX_COMPARISON_NANOS = 200_000;
 
     private static final int MAX_COMPARISONS = 20;
 
-    private final InstantSource wall;
+    private final InstantSource wallClock;
     private final LongSupplier nanoTime;
 
     /** This clock's time when {@code nanoTime} is zero. */
@@ -32,18 +32,18 @@ public final class NodeClock implements InstantSource {
 
     private volatile Duration offset = Duration.ZERO;
 
-    public NodeClock(InstantSource wall, LongSupplier nanoTime) {
-        this.wall = wall;
+    public NodeClock(InstantSource wallClock, LongSupplier nanoTime) {
+        this.wallClock = wallClock;
         this.nanoTime = nanoTime;
-        this.origin = wallOrigin(wall, nanoTime);
+        this.origin = wallOrigin(wallClock, nanoTime);
     }
 
-    private static Instant wallOrigin(InstantSource wall, LongSupplier nanoTime) {
+    private static Instant wallOrigin(InstantSource wallClock, LongSupplier nanoTime) {
         for (int attempt = 1; ; attempt++) {
-            long before = nanoTime.getAsLong();
-            Instant now = wall.instant();
-            if (nanoTime.getAsLong() - before <= MAX_COMPARISON_NANOS || attempt == MAX_COMPARISONS) {
-                return now.minusNanos(before);
+            long nanosBefore = nanoTime.getAsLong();
+            Instant now = wallClock.instant();
+            if (nanoTime.getAsLong() - nanosBefore <= MAX_COMPARISON_NANOS || attempt == MAX_COMPARISONS) {
+                return now.minusNanos(nanosBefore);
             }
         }
     }
@@ -54,25 +54,25 @@ public final class NodeClock implements InstantSource {
     }
 
     /** How far the wall clock is ahead of this clock; negative if it is behind. */
-    public Duration wallClockAhead() {
-        if (isStep(Duration.between(instant(), wall.instant()).minus(offset))) {
-            Duration exact = Duration.between(origin, wallOrigin(wall, nanoTime));
-            if (isStep(exact.minus(offset))) {
-                offset = isStep(exact) ? exact.truncatedTo(ChronoUnit.MILLIS) : Duration.ZERO;
+    public Duration wallClockOffset() {
+        if (isSignificantChange(Duration.between(instant(), wallClock.instant()).minus(offset))) {
+            Duration exactOffset = Duration.between(origin, wallOrigin(wallClock, nanoTime));
+            if (isSignificantChange(exactOffset.minus(offset))) {
+                offset = isSignificantChange(exactOffset) ? exactOffset.truncatedTo(ChronoUnit.MILLIS) : Duration.ZERO;
             }
         }
         return offset;
     }
 
-    private static boolean isStep(Duration difference) {
-        return difference.abs().compareTo(MIN_STEP) >= 0;
+    private static boolean isSignificantChange(Duration difference) {
+        return difference.abs().compareTo(MIN_OFFSET_CHANGE) >= 0;
     }
 
     /**
      * Shifts this clock by the given amount. Allowed only while no node runs in this process, because the instants that
      * a node keeps in memory would not be shifted.
      */
-    public void shift(Duration by) {
-        origin = origin.plus(by);
+    public void shift(Duration amount) {
+        origin = origin.plus(amount);
     }
 }

@@ -39,10 +39,10 @@ public record Observation(
     /**
      * The data that a cluster's view of a multi-source replica leaves out; see {@link ClusterScope}.
      *
-     * @param whole the probe with all channels and all GTIDs
-     * @param isHome whether lookups by server key find the server in this cluster
+     * @param fullInstance the probe with all channels and all GTIDs
+     * @param isHomeCluster whether lookups by server key find the server in this cluster
      */
-    public record MultiSource(Instance whole, boolean isHome) {}
+    public record MultiSource(Instance fullInstance, boolean isHomeCluster) {}
 
     /** Creates an observation that this node made. */
     public Observation(
@@ -104,31 +104,31 @@ public record Observation(
     }
 
     /** Returns the observation after a successful probe. */
-    public Observation succeeded(Instance newInstance, Instant began, Instant ended) {
+    public Observation succeeded(Instance newInstance, Instant startedAt, Instant endedAt) {
         return new Observation(
                 key,
                 Optional.of(newInstance),
-                Optional.of(began),
-                Optional.of(ended),
-                Optional.of(began),
+                Optional.of(startedAt),
+                Optional.of(endedAt),
+                Optional.of(startedAt),
                 true,
                 Optional.empty(),
                 Optional.empty(),
                 0,
-                Duration.between(began, ended));
+                Duration.between(startedAt, endedAt));
     }
 
     /** Returns the observation after a failed probe or ping. */
-    public Observation failed(ProbeFailure cause, Instant began, Instant ended) {
+    public Observation failed(ProbeFailure cause, Instant startedAt, Instant endedAt) {
         return new Observation(
                 key,
                 instance,
-                Optional.of(began),
-                Optional.of(ended),
+                Optional.of(startedAt),
+                Optional.of(endedAt),
                 lastSeen,
                 cause.isPartial(),
                 Optional.of(cause),
-                failingSince.isPresent() ? failingSince : Optional.of(began),
+                failingSince.isPresent() ? failingSince : Optional.of(startedAt),
                 failedAttempts + 1,
                 latency,
                 Optional.empty(),
@@ -155,7 +155,7 @@ public record Observation(
      * Returns a copy for one of a multi-source replica's clusters, with {@code view} as its instance. The complete
      * probe remains available as {@code fullInstance()}.
      */
-    public Observation viewedAs(Instance view, boolean isHome) {
+    public Observation withClusterView(Instance view, boolean isHomeCluster) {
         return new Observation(
                 key,
                 Optional.of(view),
@@ -168,34 +168,38 @@ public record Observation(
                 failedAttempts,
                 latency,
                 observer,
-                whole().map(whole -> new MultiSource(whole, isHome)));
+                fullInstance().map(fullInstance -> new MultiSource(fullInstance, isHomeCluster)));
     }
 
     /** The last successful probe with all channels and all GTIDs. */
-    public Optional<Instance> whole() {
-        return multiSource.isPresent() ? multiSource.map(MultiSource::whole) : instance;
+    public Optional<Instance> fullInstance() {
+        return multiSource.isPresent() ? multiSource.map(MultiSource::fullInstance) : instance;
     }
 
     /**
      * Whether this is the server's home cluster. False only for a multi-source replica in its additional clusters;
      * lists of all servers skip those entries, so that the replica is counted once.
      */
-    public boolean isHome() {
-        return multiSource.map(MultiSource::isHome).orElse(true);
+    public boolean isHomeCluster() {
+        return multiSource.map(MultiSource::isHomeCluster).orElse(true);
     }
 
     /** The channels of a multi-source replica that belong to other clusters. */
     public List<ReplicationChannel> otherChannels() {
-        Optional<String> own = instance.flatMap(Instance::channel).map(ReplicationChannel::name);
+        Optional<String> channelNameInCluster =
+                instance.flatMap(Instance::channel).map(ReplicationChannel::name);
         return multiSource.stream()
-                .flatMap(all -> ClusterScope.withSource(all.whole().channels()).stream())
-                .filter(channel -> !own.equals(Optional.of(channel.name())))
+                .flatMap(multiSourceData ->
+                        ClusterScope.channelsWithSource(
+                                multiSourceData.fullInstance().channels())
+                                .stream())
+                .filter(channel -> !channelNameInCluster.equals(Optional.of(channel.name())))
                 .toList();
     }
 
-    public Observation withKey(InstanceKey name) {
+    public Observation withKey(InstanceKey newKey) {
         return new Observation(
-                name,
+                newKey,
                 instance,
                 lastAttempted,
                 lastChecked,
@@ -210,11 +214,11 @@ public record Observation(
     }
 
     /** Records the start of a probe. */
-    public Observation attempted(Instant began) {
+    public Observation withProbeStarted(Instant startedAt) {
         return new Observation(
                 key,
                 instance,
-                Optional.of(began),
+                Optional.of(startedAt),
                 lastChecked,
                 lastSeen,
                 partialSuccess,
@@ -232,9 +236,9 @@ public record Observation(
     }
 
     /** Whether the latest probe ended no more than the given duration ago. */
-    public boolean isCheckedWithin(Duration span, Instant now) {
+    public boolean isCheckedWithin(Duration maxAge, Instant now) {
         return lastChecked
-                .map(at -> Duration.between(at, now).compareTo(span) <= 0)
+                .map(checkedAt -> Duration.between(checkedAt, now).compareTo(maxAge) <= 0)
                 .orElse(false);
     }
 

@@ -10,11 +10,11 @@ import java.util.Optional;
  */
 public final class PersistedConflicts {
 
-    private static final String SOURCE_SIDE = "rpl_semi_sync_source_enabled";
-    private static final String REPLICA_SIDE = "rpl_semi_sync_replica_enabled";
+    private static final String SEMI_SYNC_SOURCE_ENABLED = "rpl_semi_sync_source_enabled";
+    private static final String SEMI_SYNC_REPLICA_ENABLED = "rpl_semi_sync_replica_enabled";
 
     private final Instance server;
-    private final List<String> found = new ArrayList<>();
+    private final List<String> messages = new ArrayList<>();
 
     private PersistedConflicts(Instance server) {
         this.server = server;
@@ -23,14 +23,16 @@ public final class PersistedConflicts {
     /** One sentence for each conflict, for a server that is or will become a replica. */
     public static List<String> asReplica(Instance server) {
         PersistedConflicts conflicts = new PersistedConflicts(server);
-        conflicts.addWritable("as a replica it would accept writes");
-        conflicts.add("offline_mode", true, "it would refuse clients");
-        conflicts.add("skip_replica_start", true, "as a replica it would not start replicating");
-        conflicts.add(SOURCE_SIDE, true, "as a replica its applier would wait for semi-sync acknowledgements");
+        conflicts.addIfPersistedWritable("as a replica it would accept writes");
+        conflicts.addIfPersistedAs("offline_mode", true, "it would refuse clients");
+        conflicts.addIfPersistedAs("skip_replica_start", true, "as a replica it would not start replicating");
+        conflicts.addIfPersistedAs(
+                SEMI_SYNC_SOURCE_ENABLED, true, "as a replica its applier would wait for semi-sync acknowledgements");
         if (server.semiSync().replicaEnabled() || server.semiSync().sourceEnabled()) {
-            conflicts.add(REPLICA_SIDE, false, "as a replica it would not acknowledge commits");
+            conflicts.addIfPersistedAs(
+                    SEMI_SYNC_REPLICA_ENABLED, false, "as a replica it would not acknowledge commits");
         }
-        return conflicts.found;
+        return conflicts.messages;
     }
 
     /**
@@ -45,44 +47,45 @@ public final class PersistedConflicts {
     /**
      * Like {@link #asPrimary(Instance, boolean)}.
      *
-     * @param isMadeWritable whether Quorate makes a read-only primary writable, so that starting read-only is intended
+     * @param willBeMadeWritable whether Quorate makes a read-only primary writable, so that starting read-only is intended
      */
-    public static List<String> asPrimary(Instance server, boolean usesSemiSync, boolean isMadeWritable) {
+    public static List<String> asPrimary(Instance server, boolean usesSemiSync, boolean willBeMadeWritable) {
         PersistedConflicts conflicts = new PersistedConflicts(server);
-        if (!isMadeWritable) {
+        if (!willBeMadeWritable) {
             for (String name : List.of("read_only", "super_read_only")) {
-                if (conflicts.is(name, true)) {
-                    conflicts.found.add(conflicts.describe(name, true, "as the primary it would refuse writes")
+                if (conflicts.isPersistedAs(name, true)) {
+                    conflicts.messages.add(conflicts.describe(name, true, "as the primary it would refuse writes")
                             + "; enable RecoverNonWriteableMaster, or run set-writeable after a restart");
                 }
             }
         }
-        conflicts.addWritable("it would accept writes even if a failover has replaced it");
-        conflicts.add("offline_mode", true, "it would refuse clients and replicas");
+        conflicts.addIfPersistedWritable("it would accept writes even if a failover has replaced it");
+        conflicts.addIfPersistedAs("offline_mode", true, "it would refuse clients and replicas");
         if (usesSemiSync) {
-            conflicts.add(SOURCE_SIDE, false, "as the primary it would commit without semi-sync");
+            conflicts.addIfPersistedAs(
+                    SEMI_SYNC_SOURCE_ENABLED, false, "as the primary it would commit without semi-sync");
         }
-        return conflicts.found;
+        return conflicts.messages;
     }
 
-    private void addWritable(String effect) {
+    private void addIfPersistedWritable(String effect) {
         // super_read_only implies read_only.
-        if (!is("super_read_only", true)) {
-            add("read_only", false, effect);
+        if (!isPersistedAs("super_read_only", true)) {
+            addIfPersistedAs("read_only", false, effect);
         }
-        if (server.isSuperReadOnly() || !is("read_only", true)) {
-            add("super_read_only", false, effect + " (at least writes by users with the SUPER privilege)");
-        }
-    }
-
-    private void add(String name, boolean value, String effect) {
-        if (is(name, value)) {
-            found.add(describe(name, value, effect) + "; remove the setting with RESET PERSIST");
+        if (server.isSuperReadOnly() || !isPersistedAs("read_only", true)) {
+            addIfPersistedAs("super_read_only", false, effect + " (at least writes by users with the SUPER privilege)");
         }
     }
 
-    private boolean is(String name, boolean value) {
-        return server.settings().persistedSwitch(name).equals(Optional.of(value));
+    private void addIfPersistedAs(String name, boolean value, String effect) {
+        if (isPersistedAs(name, value)) {
+            messages.add(describe(name, value, effect) + "; remove the setting with RESET PERSIST");
+        }
+    }
+
+    private boolean isPersistedAs(String name, boolean value) {
+        return server.settings().persistedBoolean(name).equals(Optional.of(value));
     }
 
     private String describe(String name, boolean value, String effect) {

@@ -19,17 +19,17 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
 
     public static final String TAG = "role-before-restart";
 
-    private static final Pattern VALUE = Pattern.compile("semi-sync:([^;]+);events:(on|off)");
+    private static final Pattern TAG_VALUE_PATTERN = Pattern.compile("semi-sync:([^;]+);events:(on|off)");
 
     /**
      * Returns the role that the stored record shows; empty if the server was not a primary, or used neither semi-sync
      * nor scheduled events.
      */
-    public static Optional<PrimaryRole> recordedIn(LastKnownServer stored) {
-        LastKnownServer.Profile profile = stored.profile();
+    public static Optional<PrimaryRole> recordedIn(LastKnownServer lastKnown) {
+        LastKnownServer.Profile profile = lastKnown.profile();
         boolean usedSemiSync = profile.semiSync().sourceEnabled();
         boolean ranEvents = !profile.runningEvents().isEmpty();
-        if (!profile.links().isEmpty() || profile.group().isPresent() || !(usedSemiSync || ranEvents)) {
+        if (!profile.channels().isEmpty() || profile.group().isPresent() || !(usedSemiSync || ranEvents)) {
             return Optional.empty();
         }
         return Optional.of(new PrimaryRole(
@@ -43,65 +43,67 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
      * Returns the stored role if the primary has restarted since the record was stored, and is still read-only or lacks
      * one of the role's settings.
      */
-    public static Optional<PrimaryRole> interruptedByRestart(LastKnownServer stored, Observation observation) {
+    public static Optional<PrimaryRole> interruptedByRestart(LastKnownServer lastKnown, Observation observation) {
         return observation
                 .instance()
-                .filter(server -> !server.isReplica() && Restarts.mayHaveStartedAfter(observation, stored.seenAt()))
-                .flatMap(server -> recordedIn(stored).filter(role -> !role.isRestoredOn(server)));
+                .filter(server -> !server.isReplica() && Restarts.mayHaveStartedAfter(observation, lastKnown.seenAt()))
+                .flatMap(server -> recordedIn(lastKnown).filter(role -> !role.isRestoredOn(server)));
     }
 
     /** Returns the role stored in the member's tag; empty if there is no such tag or the member is now a replica. */
-    public static Optional<PrimaryRole> toRestore(Member member) {
+    public static Optional<PrimaryRole> pendingRestore(Member member) {
         return Optional.ofNullable(member.annotations().tags().get(TAG))
-                .filter(value -> member.instance().filter(Instance::isReplica).isEmpty())
+                .filter(tagValue ->
+                        member.instance().filter(Instance::isReplica).isEmpty())
                 .flatMap(PrimaryRole::parse);
     }
 
     /** The member's last probe, with the semi-sync settings that it had before a restart. */
     public static Optional<Instance> withIntendedSemiSync(Member member) {
         return member.instance()
-                .map(server ->
-                        toRestore(member).map(role -> role.appliedTo(server)).orElse(server));
+                .map(server -> pendingRestore(member)
+                        .map(role -> role.appliedTo(server))
+                        .orElse(server));
     }
 
     /** The events that the member executes, or executed before a restart. */
     public static List<ScheduledEvents.Name> intendedEvents(Member member) {
         return member.instance()
-                .map(server -> toRestore(member)
+                .map(server -> pendingRestore(member)
                         .filter(PrimaryRole::runsEvents)
-                        .map(role -> role.eventsOf(server))
+                        .map(role -> role.eventsToRunOn(server))
                         .orElseGet(() -> server.events().running()))
                 .orElse(List.of());
     }
 
     private Instance appliedTo(Instance server) {
         SemiSync current = server.semiSync();
-        return semiSyncFor(server)
-                .map(wanted -> server.withSemiSync(new SemiSync(
+        return semiSyncToRestoreOn(server)
+                .map(requiredSettings -> server.withSemiSync(new SemiSync(
                         current.isAvailable(),
                         true,
                         current.sourceActive(),
-                        wanted.timeout(),
-                        wanted.waitForReplicas(),
-                        wanted.waitsAlone(),
+                        requiredSettings.timeout(),
+                        requiredSettings.waitForReplicas(),
+                        requiredSettings.waitsAlone(),
                         current.sourceClients(),
                         current.waitingCommits(),
                         current.replicaEnabled(),
                         current.replicaActive(),
                         current.priority(),
-                        wanted.isLossless())))
+                        requiredSettings.isLossless())))
                 .orElse(server);
     }
 
     /** Empty for a value that {@link #toTag} did not write. */
     public static Optional<PrimaryRole> parse(String text) {
-        Matcher value = VALUE.matcher(text);
-        if (!value.matches()) {
+        Matcher matcher = TAG_VALUE_PATTERN.matcher(text);
+        if (!matcher.matches()) {
             return Optional.empty();
         }
-        Optional<SemiSyncSettings> semiSync = SemiSyncSettings.parse(value.group(1));
-        return semiSync.isPresent() || value.group(1).equals("off")
-                ? Optional.of(new PrimaryRole(semiSync, value.group(2).equals("on")))
+        Optional<SemiSyncSettings> semiSync = SemiSyncSettings.parse(matcher.group(1));
+        return semiSync.isPresent() || matcher.group(1).equals("off")
+                ? Optional.of(new PrimaryRole(semiSync, matcher.group(2).equals("on")))
                 : Optional.empty();
     }
 
@@ -116,28 +118,28 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
      * Returns the semi-sync settings that restore the guarantee from before the restart, keeping any current value that
      * is stricter; empty if no change is needed.
      */
-    public Optional<SemiSyncSettings> semiSyncFor(Instance server) {
+    public Optional<SemiSyncSettings> semiSyncToRestoreOn(Instance server) {
         SemiSyncSettings current = SemiSyncSettings.of(server.semiSync());
-        return semiSync.map(before -> new SemiSyncSettings(
-                        Collections.max(List.of(before.timeout(), current.timeout())),
-                        Math.max(before.waitForReplicas(), current.waitForReplicas()),
-                        before.waitsAlone() || current.waitsAlone(),
-                        before.isLossless() || current.isLossless()))
-                .filter(wanted -> !server.semiSync().sourceEnabled() || !wanted.equals(current));
+        return semiSync.map(previousSettings -> new SemiSyncSettings(
+                        Collections.max(List.of(previousSettings.timeout(), current.timeout())),
+                        Math.max(previousSettings.waitForReplicas(), current.waitForReplicas()),
+                        previousSettings.waitsAlone() || current.waitsAlone(),
+                        previousSettings.isLossless() || current.isLossless()))
+                .filter(requiredSettings -> !server.semiSync().sourceEnabled() || !requiredSettings.equals(current));
     }
 
     /** The events that the server should execute. */
-    public List<ScheduledEvents.Name> eventsOf(Instance server) {
+    public List<ScheduledEvents.Name> eventsToRunOn(Instance server) {
         return runsEvents ? server.events().withStatus(ScheduledEvents.Status.ENABLED) : List.of();
     }
 
     /** Describes each setting of the role that the server lacks, for use in a message. */
-    public List<String> missingFrom(Instance server) {
+    public List<String> describeMissingSettings(Instance server) {
         List<String> missing = new ArrayList<>();
-        if (semiSyncFor(server).isPresent()) {
+        if (semiSyncToRestoreOn(server).isPresent()) {
             missing.add(server.semiSync().sourceEnabled() ? "its semi-sync settings are weaker" : "semi-sync is off");
         }
-        if (!eventsOf(server).isEmpty() && server.events().running().isEmpty()) {
+        if (!eventsToRunOn(server).isEmpty() && server.events().running().isEmpty()) {
             missing.add("its event scheduler is off");
         }
         return missing;
@@ -145,6 +147,6 @@ public record PrimaryRole(Optional<SemiSyncSettings> semiSync, boolean runsEvent
 
     /** Whether the server is writable and has all settings of the role. */
     public boolean isRestoredOn(Instance server) {
-        return !server.isReadOnly() && missingFrom(server).isEmpty();
+        return !server.isReadOnly() && describeMissingSettings(server).isEmpty();
     }
 }

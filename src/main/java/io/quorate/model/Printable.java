@@ -13,10 +13,10 @@ public final class Printable {
     private Printable() {}
 
     /** Writes control characters, line separators and bidirectional overrides as JSON escapes. */
-    public static String line(String text) {
+    public static String escapeLine(String text) {
         return CONTROL.matcher(text)
                 .replaceAll(
-                        found -> Matcher.quoteReplacement(escape(found.group().charAt(0))));
+                        match -> Matcher.quoteReplacement(escape(match.group().charAt(0))));
     }
 
     private static String escape(char control) {

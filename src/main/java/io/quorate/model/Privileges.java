@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
  */
 public final class Privileges {
 
-    private static final Pattern GLOBAL = Pattern.compile("^GRANT (.+?) ON \\*\\.\\* TO ", Pattern.CASE_INSENSITIVE);
+    private static final Pattern GLOBAL_GRANT =
+            Pattern.compile("^GRANT (.+?) ON \\*\\.\\* TO ", Pattern.CASE_INSENSITIVE);
 
     /** Needed for {@code RESET REPLICA}. */
     private static final List<String> RESET_PRIVILEGES = List.of("RELOAD");
@@ -39,33 +40,42 @@ public final class Privileges {
      *
      * @param grants the output of {@code SHOW GRANTS}
      */
-    public static List<String> missing(List<String> grants, ServerVersion version) {
-        Set<String> held = new HashSet<>();
+    public static List<String> missingPrivileges(List<String> grants, ServerVersion version) {
+        Set<String> grantedPrivileges = new HashSet<>();
         for (String grant : grants) {
-            Matcher global = GLOBAL.matcher(grant);
-            if (global.find()) {
-                Arrays.stream(global.group(1).split(","))
+            Matcher globalGrant = GLOBAL_GRANT.matcher(grant);
+            if (globalGrant.find()) {
+                Arrays.stream(globalGrant.group(1).split(","))
                         .map(name -> name.strip().toUpperCase(Locale.ROOT))
-                        .forEach(held::add);
+                        .forEach(grantedPrivileges::add);
             }
         }
-        List<String> missing = new ArrayList<>();
-        if (!held.contains("ALL PRIVILEGES") && !held.contains("ALL")) {
-            addIfMissing(missing, held, RESET_PRIVILEGES, "RELOAD");
-            boolean isSplit = version.isMariaDb() ? version.isAtLeast(10, 5, 0) : version.isAtLeast(8, 0, 0);
+        List<String> missingPrivileges = new ArrayList<>();
+        if (!grantedPrivileges.contains("ALL PRIVILEGES") && !grantedPrivileges.contains("ALL")) {
+            addIfMissing(missingPrivileges, grantedPrivileges, RESET_PRIVILEGES, "RELOAD");
+            boolean hasSplitSuperPrivilege =
+                    version.isMariaDb() ? version.isAtLeast(10, 5, 0) : version.isAtLeast(8, 0, 0);
             // MariaDB took READ_ONLY ADMIN out of SUPER in 10.11, and the other split privileges in 11.0.
-            boolean isSuper = held.contains("SUPER");
-            if (!isSuper || (version.isMariaDb() && version.isAtLeast(11, 0, 1))) {
-                addIfMissing(missing, held, REPLICATION_PRIVILEGES, isSplit ? replicationPrivilegeName(version) : "SUPER");
+            boolean hasSuper = grantedPrivileges.contains("SUPER");
+            if (!hasSuper || (version.isMariaDb() && version.isAtLeast(11, 0, 1))) {
+                addIfMissing(
+                        missingPrivileges,
+                        grantedPrivileges,
+                        REPLICATION_PRIVILEGES,
+                        hasSplitSuperPrivilege ? replicationPrivilegeName(version) : "SUPER");
             }
-            if (!isSuper || (version.isMariaDb() && version.isAtLeast(10, 11, 0))) {
-                addIfMissing(missing, held, READ_ONLY_PRIVILEGES, isSplit ? readOnlyPrivilegeName(version) : "SUPER");
+            if (!hasSuper || (version.isMariaDb() && version.isAtLeast(10, 11, 0))) {
+                addIfMissing(
+                        missingPrivileges,
+                        grantedPrivileges,
+                        READ_ONLY_PRIVILEGES,
+                        hasSplitSuperPrivilege ? readOnlyPrivilegeName(version) : "SUPER");
             }
             if (!version.isMariaDb() && version.isAtLeast(8, 0, 16)) {
-                addIfMissing(missing, held, List.of(SYSTEM_USER), SYSTEM_USER);
+                addIfMissing(missingPrivileges, grantedPrivileges, List.of(SYSTEM_USER), SYSTEM_USER);
             }
         }
-        return missing.stream().distinct().toList();
+        return missingPrivileges.stream().distinct().toList();
     }
 
     /**
@@ -79,17 +89,18 @@ public final class Privileges {
                         || !(RESET_PRIVILEGES.contains(privilege) || READ_ONLY_PRIVILEGES.contains(privilege)));
     }
 
-    private static void addIfMissing(List<String> missing, Set<String> held, List<String> oneOf, String name) {
-        if (oneOf.stream().noneMatch(held::contains)) {
-            missing.add(name);
+    private static void addIfMissing(
+            List<String> missingPrivileges, Set<String> grantedPrivileges, List<String> alternatives, String name) {
+        if (alternatives.stream().noneMatch(grantedPrivileges::contains)) {
+            missingPrivileges.add(name);
         }
     }
 
     private static String replicationPrivilegeName(ServerVersion version) {
-    return version.isMariaDb() ? "REPLICATION SLAVE ADMIN" : "REPLICATION_SLAVE_ADMIN";
+        return version.isMariaDb() ? "REPLICATION SLAVE ADMIN" : "REPLICATION_SLAVE_ADMIN";
     }
-    
+
     private static String readOnlyPrivilegeName(ServerVersion version) {
-    return version.isMariaDb() ? "READ_ONLY ADMIN" : "SYSTEM_VARIABLES_ADMIN";
+        return version.isMariaDb() ? "READ_ONLY ADMIN" : "SYSTEM_VARIABLES_ADMIN";
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -15,14 +16,14 @@ import java.util.Optional;
  * @param node the node that runs the recovery
  * @param epoch the leadership epoch in which the recovery was registered
  * @param activeUntil the end of the block period, in which further automatic recoveries are blocked. A takeover stops
- *     blocking when it ends. The period is cut to {@link #BRIEF_BLOCK} if the recovery changed nothing, or
+ *     blocking when it ends. The period is cut to {@link #SHORT_BLOCK_PERIOD} if the recovery changed nothing, or
  *     if the failed server was not a primary and no successor was found.
  * @param ended empty while the recovery runs
  * @param result empty while the recovery runs
  * @param acknowledgement empty until the recovery is acknowledged
- * @param undertaking the intended changes, recorded before they are made; empty while the recovery has only read from
+ * @param intent the intended changes, recorded before they are made; empty while the recovery has only read from
  *     servers
- * @param owesHooks whether the post-recovery hooks are still pending, that is, not yet recorded as run
+ * @param hasPendingHooks whether the post-recovery hooks are still pending, that is, not yet recorded as run
  */
 public record RecoveryRecord(
         long id,
@@ -37,19 +38,20 @@ public record RecoveryRecord(
         Optional<Instant> ended,
         Optional<Result> result,
         Optional<Acknowledgement> acknowledgement,
-        Optional<RecoveryIntent> undertaking,
-        boolean owesHooks) {
+        @JsonProperty("undertaking") Optional<RecoveryIntent> intent,
+        @JsonProperty("owesHooks") boolean hasPendingHooks) {
 
     /**
      * The intended changes, which a new leader needs if this node fails during the recovery.
      *
-     * @param cutOff the replicas whose running or connecting I/O threads the recovery stops
+     * @param stoppedReplicas the replicas whose running or connecting I/O threads the recovery stops
      * @param successor the replica being promoted; empty until the first irreversible step
      */
-    public record RecoveryIntent(List<InstanceKey> cutOff, Optional<InstanceKey> successor) {
+    public record RecoveryIntent(
+            @JsonProperty("cutOff") List<InstanceKey> stoppedReplicas, Optional<InstanceKey> successor) {
 
         public RecoveryIntent {
-            cutOff = List.copyOf(cutOff);
+            stoppedReplicas = List.copyOf(stoppedReplicas);
         }
     }
 
@@ -64,7 +66,7 @@ public record RecoveryRecord(
      * primary came back. It is long enough that hooks do not run continuously, and short enough to react soon to a
      * change.
      */
-    public static final Duration BRIEF_BLOCK = Duration.ofSeconds(30);
+    public static final Duration SHORT_BLOCK_PERIOD = Duration.ofSeconds(30);
 
     /**
      * How a recovery ended.
@@ -121,8 +123,8 @@ public record RecoveryRecord(
             if (reasons.isEmpty()) {
                 return this;
             }
-            List<String> all = new ArrayList<>(errors);
-            all.addAll(reasons);
+            List<String> allErrors = new ArrayList<>(errors);
+            allErrors.addAll(reasons);
             return new Result(
                     false,
                     successor,
@@ -131,7 +133,7 @@ public record RecoveryRecord(
                     successorCoordinates,
                     participants,
                     lostReplicas,
-                    all,
+                    allErrors,
                     loss);
         }
 
@@ -152,13 +154,16 @@ public record RecoveryRecord(
      *
      * @param transactions the GTID set, or a description of the binary log range if the servers do not use GTIDs
      * @param count the number of transactions; empty without GTIDs
-     * @param executedBy when the transactions were observed on the primary
+     * @param observedAt when the transactions were observed on the primary
      */
-    public record Loss(String transactions, Optional<Long> count, Instant executedBy) {
+    public record Loss(
+            String transactions,
+            Optional<Long> count,
+            @JsonProperty("executedBy") Instant observedAt) {
 
         public String describe(InstanceKey primary) {
             return count.map(n -> Plurals.of(n, "transaction")).orElse("a binary log range") + " that " + primary
-                    + " had written by " + executedBy.truncatedTo(ChronoUnit.MILLIS)
+                    + " had written by " + observedAt.truncatedTo(ChronoUnit.MILLIS)
                     + " did not arrive at any reachable replica: " + transactions;
         }
     }
@@ -209,23 +214,23 @@ public record RecoveryRecord(
      * </ul>
      *
      * @param otherKind the kind of the other recovery
-     * @param failed the failed server of the other recovery
+     * @param failedServer the failed server of the other recovery
      * @param clusterName that server's cluster
      */
-    public boolean blocks(RecoveryKind otherKind, InstanceKey failed, String clusterName) {
-        boolean isSameServer = failure.key().equals(failed);
+    public boolean blocks(RecoveryKind otherKind, InstanceKey failedServer, String clusterName) {
+        boolean isSameServer = failure.key().equals(failedServer);
         boolean isSameCluster = isSameServer || failure.clusterName().equals(clusterName);
         if (isRunning()) {
             return isSameCluster;
         }
-        boolean isSuccessor = successor().map(failed::equals).orElse(false);
+        boolean isSuccessor = successor().map(failedServer::equals).orElse(false);
         if (kind.replacesPrimary()) {
             return otherKind.replacesPrimary() && (isSameCluster || isSuccessor);
         }
         return kind == otherKind && (isSameServer || isSuccessor);
     }
 
-    public RecoveryRecord resolved(Result newResult, Instant at) {
+    public RecoveryRecord withResult(Result newResult, Instant at) {
         Instant end = activeUntil(newResult, at);
         return new RecoveryRecord(
                 id,
@@ -240,8 +245,8 @@ public record RecoveryRecord(
                 Optional.of(at),
                 Optional.of(newResult),
                 acknowledgement,
-                undertaking,
-                owesHooks);
+                intent,
+                hasPendingHooks);
     }
 
     /**
@@ -255,16 +260,19 @@ public record RecoveryRecord(
         // An unsuccessful recovery that does not replace a primary is retried soon. Otherwise replicas without a
         // source, or blocked commits, would wait for the whole block period.
         boolean shouldRetry = !kind.replacesPrimary() && newResult.successor().isEmpty();
-        Instant soon = at.plus(BRIEF_BLOCK);
-        return (newResult.hasChangedNothing() || shouldRetry) && soon.isBefore(activeUntil) ? soon : activeUntil;
+        Instant shortBlockEnd = at.plus(SHORT_BLOCK_PERIOD);
+        return (newResult.hasChangedNothing() || shouldRetry) && shortBlockEnd.isBefore(activeUntil)
+                ? shortBlockEnd
+                : activeUntil;
     }
 
-    /** Whether the block period was shortened to {@link #BRIEF_BLOCK}. */
-    public boolean isBrief() {
-        return ended.filter(end -> end.plus(BRIEF_BLOCK).equals(activeUntil)).isPresent();
+    /** Whether the block period was shortened to {@link #SHORT_BLOCK_PERIOD}. */
+    public boolean hasShortBlockPeriod() {
+        return ended.filter(end -> end.plus(SHORT_BLOCK_PERIOD).equals(activeUntil))
+                .isPresent();
     }
 
-    public RecoveryRecord acknowledged(Acknowledgement by) {
+    public RecoveryRecord acknowledged(Acknowledgement newAcknowledgement) {
         return new RecoveryRecord(
                 id,
                 uid,
@@ -277,9 +285,9 @@ public record RecoveryRecord(
                 activeUntil,
                 ended,
                 result,
-                Optional.of(by),
-                undertaking,
-                owesHooks);
+                Optional.of(newAcknowledgement),
+                intent,
+                hasPendingHooks);
     }
 
     /** Returns a copy with the given intent. */
@@ -298,7 +306,7 @@ public record RecoveryRecord(
                 result,
                 acknowledgement,
                 Optional.of(newIntent),
-                owesHooks);
+                hasPendingHooks);
     }
 
     /** Returns a copy with a failed result. Has no effect without reasons, or while the recovery runs. */
@@ -316,8 +324,8 @@ public record RecoveryRecord(
                 ended,
                 result.map(r -> r.withFailure(reasons)),
                 acknowledgement,
-                undertaking,
-                owesHooks);
+                intent,
+                hasPendingHooks);
     }
 
     public RecoveryRecord withPendingHooks(boolean isPending) {
@@ -334,7 +342,7 @@ public record RecoveryRecord(
                 ended,
                 result,
                 acknowledgement,
-                undertaking,
+                intent,
                 isPending);
     }
 }

@@ -13,85 +13,85 @@ final class RegexSyntax {
 
     /** @throws PatternSyntaxException for an unknown POSIX class */
     static String toJava(String expression) {
-        StringBuilder java = new StringBuilder();
+        StringBuilder javaExpression = new StringBuilder();
         boolean inBrackets = false;
         int i = 0;
         while (i < expression.length()) {
-            int length = lengthOfUnit(expression, i, inBrackets);
-            String unit = expression.substring(i, i + length);
-            java.append(rewritten(unit, inBrackets));
-            if (!inBrackets && unit.startsWith("[")) {
+            int length = tokenLength(expression, i, inBrackets);
+            String token = expression.substring(i, i + length);
+            javaExpression.append(translateToken(token, inBrackets));
+            if (!inBrackets && token.startsWith("[")) {
                 inBrackets = true;
-            } else if (inBrackets && unit.equals("]")) {
+            } else if (inBrackets && token.equals("]")) {
                 inBrackets = false;
             }
             i += length;
         }
-        return java.toString();
+        return javaExpression.toString();
     }
 
     /** The length of the token that starts at the index. */
-    private static int lengthOfUnit(String text, int at, boolean inBrackets) {
-        if (text.startsWith("\\Q", at) && !inBrackets) {
-            int end = text.indexOf("\\E", at);
-            return end < 0 ? text.length() - at : end + 2 - at;
+    private static int tokenLength(String text, int index, boolean inBrackets) {
+        if (text.startsWith("\\Q", index) && !inBrackets) {
+            int end = text.indexOf("\\E", index);
+            return end < 0 ? text.length() - index : end + 2 - index;
         }
-        if (text.charAt(at) == '\\') {
-            return Math.min(2, text.length() - at);
+        if (text.charAt(index) == '\\') {
+            return Math.min(2, text.length() - index);
         }
-        if (!inBrackets && text.startsWith("(?P<", at)) {
+        if (!inBrackets && text.startsWith("(?P<", index)) {
             return 4;
         }
-        if (!inBrackets && text.charAt(at) == '[') {
+        if (!inBrackets && text.charAt(index) == '[') {
             // A closing bracket directly after the opening bracket is a literal.
-            int length = text.startsWith("[^", at) ? 2 : 1;
-            return text.startsWith("]", at + length) ? length + 1 : length;
+            int length = text.startsWith("[^", index) ? 2 : 1;
+            return text.startsWith("]", index + length) ? length + 1 : length;
         }
-        if (inBrackets && text.startsWith("[:", at)) {
-            int end = text.indexOf(":]", at + 2);
-            return end < 0 ? 1 : end + 2 - at;
+        if (inBrackets && text.startsWith("[:", index)) {
+            int end = text.indexOf(":]", index + 2);
+            return end < 0 ? 1 : end + 2 - index;
         }
-        return inBrackets && text.startsWith("&&", at) ? 2 : 1;
+        return inBrackets && text.startsWith("&&", index) ? 2 : 1;
     }
 
-    private static String rewritten(String unit, boolean inBrackets) {
-        if (unit.equals("(?P<")) {
+    private static String translateToken(String token, boolean inBrackets) {
+        if (token.equals("(?P<")) {
             return "(?<";
         }
         if (!inBrackets) {
-            return unit.length() > 1 && unit.startsWith("[") && unit.endsWith("]")
-                    ? unit.substring(0, unit.length() - 1) + "\\]"
-                    : unit;
+            return token.length() > 1 && token.startsWith("[") && token.endsWith("]")
+                    ? token.substring(0, token.length() - 1) + "\\]"
+                    : token;
         }
-        if (unit.equals("&&")) {
+        if (token.equals("&&")) {
             return "\\&\\&";
         }
-        if (unit.equals("[")) {
+        if (token.equals("[")) {
             return "\\[";
         }
-        return unit.startsWith("[:") ? posixClass(unit) : unit;
+        return token.startsWith("[:") ? translatePosixClass(token) : token;
     }
 
-    private static String posixClass(String unit) {
-        boolean negated = unit.startsWith("[:^");
-        String name = unit.substring(negated ? 3 : 2, unit.length() - 2);
-        String letter = negated ? "\\P" : "\\p";
+    private static String translatePosixClass(String token) {
+        boolean negated = token.startsWith("[:^");
+        String name = token.substring(negated ? 3 : 2, token.length() - 2);
+        String propertyEscape = negated ? "\\P" : "\\p";
         return switch (name) {
-            case "alnum" -> letter + "{Alnum}";
-            case "alpha" -> letter + "{Alpha}";
-            case "ascii" -> letter + "{ASCII}";
-            case "blank" -> letter + "{Blank}";
-            case "cntrl" -> letter + "{Cntrl}";
-            case "digit" -> letter + "{Digit}";
-            case "graph" -> letter + "{Graph}";
-            case "lower" -> letter + "{Lower}";
-            case "print" -> letter + "{Print}";
-            case "punct" -> letter + "{Punct}";
-            case "space" -> letter + "{Space}";
-            case "upper" -> letter + "{Upper}";
+            case "alnum" -> propertyEscape + "{Alnum}";
+            case "alpha" -> propertyEscape + "{Alpha}";
+            case "ascii" -> propertyEscape + "{ASCII}";
+            case "blank" -> propertyEscape + "{Blank}";
+            case "cntrl" -> propertyEscape + "{Cntrl}";
+            case "digit" -> propertyEscape + "{Digit}";
+            case "graph" -> propertyEscape + "{Graph}";
+            case "lower" -> propertyEscape + "{Lower}";
+            case "print" -> propertyEscape + "{Print}";
+            case "punct" -> propertyEscape + "{Punct}";
+            case "space" -> propertyEscape + "{Space}";
+            case "upper" -> propertyEscape + "{Upper}";
             case "word" -> negated ? "\\W" : "\\w";
-            case "xdigit" -> letter + "{XDigit}";
-            default -> throw new PatternSyntaxException("unknown character class " + unit, unit, 0);
+            case "xdigit" -> propertyEscape + "{XDigit}";
+            default -> throw new PatternSyntaxException("unknown character class " + token, token, 0);
         };
     }
 }

@@ -36,15 +36,15 @@ final class RegexTokens {
     }
 
     private final String expression;
-    private final boolean classesNest;
+    private final boolean allowsNestedClasses;
     private final List<Token> tokens = new ArrayList<>();
     private final Deque<Boolean> outerCommentModes = new ArrayDeque<>();
     private boolean inCommentMode;
-    private int at;
+    private int position;
 
-    private RegexTokens(String expression, boolean classesNest) {
+    private RegexTokens(String expression, boolean allowsNestedClasses) {
         this.expression = expression;
-        this.classesNest = classesNest;
+        this.allowsNestedClasses = allowsNestedClasses;
     }
 
     /** Leaves out the comments and white space of {@code (?x)}. */
@@ -57,10 +57,10 @@ final class RegexTokens {
     }
 
     private List<Token> read() {
-        while (at < expression.length()) {
-            Matcher comment = from(COMMENT, at);
+        while (position < expression.length()) {
+            Matcher comment = matcherAt(COMMENT, position);
             if (inCommentMode && comment.lookingAt()) {
-                at = comment.end();
+                position = comment.end();
             } else {
                 readToken();
             }
@@ -69,33 +69,33 @@ final class RegexTokens {
     }
 
     private void readToken() {
-        Matcher quantifier = from(QUANTIFIER, at);
-        Matcher group = from(GROUP, at);
-        char first = expression.charAt(at);
+        Matcher quantifier = matcherAt(QUANTIFIER, position);
+        Matcher group = matcherAt(GROUP, position);
+        char firstChar = expression.charAt(position);
         if (quantifier.lookingAt()) {
             long min = quantifier.group(1) == null ? 1 : Long.parseLong(quantifier.group(1));
             long max = quantifier.group(2) == null ? min : Long.parseLong(quantifier.group(2));
             tokens.add(new Token(Kind.QUANTIFIER, quantifier.group(), min, max));
-            at = quantifier.end();
+            position = quantifier.end();
         } else if (group.lookingAt()) {
             readGroupStart(group);
-        } else if (first == ')') {
+        } else if (firstChar == ')') {
             inCommentMode = !outerCommentModes.isEmpty() && outerCommentModes.pop();
-            add(Kind.CLOSE, at + 1);
-        } else if (first == '[') {
-            add(Kind.CLASS, endOfClass());
+            addToken(Kind.CLOSE, position + 1);
+        } else if (firstChar == '[') {
+            addToken(Kind.CLASS, endOfClass());
         } else {
-            add(first == '|' ? Kind.OR : Kind.ATOM, endOfAtom(at));
+            addToken(firstChar == '|' ? Kind.OR : Kind.ATOM, endOfAtom(position));
         }
     }
 
     private void readGroupStart(Matcher group) {
-        boolean opens = !group.group().endsWith(")");
-        if (opens) {
+        boolean opensGroup = !group.group().endsWith(")");
+        if (opensGroup) {
             outerCommentModes.push(inCommentMode);
         }
         inCommentMode = (inCommentMode || hasCommentFlag(group.group(1))) && !hasCommentFlag(group.group(2));
-        add(opens ? Kind.OPEN : Kind.FLAGS, group.end());
+        addToken(opensGroup ? Kind.OPEN : Kind.FLAGS, group.end());
     }
 
     private static boolean hasCommentFlag(@Nullable String flags) {
@@ -104,18 +104,21 @@ final class RegexTokens {
 
     private int endOfClass() {
         int depth = 0;
-        int end = at;
+        int end = position;
         do {
-            char next = expression.charAt(end);
-            if (!classesNest && depth > 0 && expression.startsWith("[:", end) && expression.indexOf(":]", end) > 0) {
+            char nextChar = expression.charAt(end);
+            if (!allowsNestedClasses
+                    && depth > 0
+                    && expression.startsWith("[:", end)
+                    && expression.indexOf(":]", end) > 0) {
                 end = expression.indexOf(":]", end) + 2;
-            } else if (next == '[' && (classesNest || depth == 0)) {
+            } else if (nextChar == '[' && (allowsNestedClasses || depth == 0)) {
                 depth++;
                 end += expression.startsWith("[^", end) ? 2 : 1;
                 // A leading closing bracket is a literal.
                 end += expression.startsWith("]", end) ? 1 : 0;
             } else {
-                depth -= next == ']' ? 1 : 0;
+                depth -= nextChar == ']' ? 1 : 0;
                 end = endOfAtom(end);
             }
         } while (depth > 0 && end < expression.length());
@@ -123,16 +126,16 @@ final class RegexTokens {
     }
 
     private int endOfAtom(int start) {
-        Matcher escape = from(ESCAPE, start);
+        Matcher escape = matcherAt(ESCAPE, start);
         return escape.lookingAt() ? escape.end() : start + 1;
     }
 
-    private Matcher from(Pattern pattern, int start) {
+    private Matcher matcherAt(Pattern pattern, int start) {
         return pattern.matcher(expression).region(start, expression.length());
     }
 
-    private void add(Kind kind, int end) {
-        tokens.add(new Token(kind, expression.substring(at, end), 1, 1));
-        at = end;
+    private void addToken(Kind kind, int end) {
+        tokens.add(new Token(kind, expression.substring(position, end), 1, 1));
+        position = end;
     }
 }

@@ -172,7 +172,7 @@ public record ReplicationChannel(
     }
 
     /** Returns a copy whose I/O thread is reconnecting after the given error. */
-    public ReplicationChannel withLostSource(ReplicationError error) {
+    public ReplicationChannel withConnectionError(ReplicationError error) {
         return new ReplicationChannel(
                 name,
                 source,

@@ -48,18 +48,19 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
 
     /** The cause and the remedy, as a clause about the replica. */
     public String describe() {
-        String lacks = "it lacks transactions" + (missing.isEmpty() ? "" : " (" + missing.toLine() + ")");
+        String prefix = "it lacks transactions" + (missing.isEmpty() ? "" : " (" + missing.toLine() + ")");
         return switch (kind) {
             case SKIPPED ->
-                lacks + " that replication has skipped; rebuild it from a current backup, then remove its tag " + TAG;
+                prefix + " that replication has skipped; rebuild it from a current backup, then remove its tag " + TAG;
             case OWN_SERVER_ID ->
-                lacks + " that carry its own server_id, which replication skips; restore it and give it a new"
+                prefix + " that carry its own server_id, which replication skips; restore it and give it a new"
                         + " server_id before it replicates, then remove its tag " + TAG;
             case PURGED ->
-                lacks + " that its source has purged; point it at a server that still has them, or rebuild it";
+                prefix + " that its source has purged; point it at a server that still has them, or rebuild it";
             case DIVERGED ->
                 "it has transactions that the primary lost in a restart, and lacks the primary's new ones with the same"
-                + " GTIDs; save any data that you need, rebuild it from the primary, then remove its tag " + TAG;
+                        + " GTIDs; save any data that you need, rebuild it from the primary, then remove its tag "
+                        + TAG;
         };
     }
 
@@ -71,11 +72,15 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         if (missing instanceof MariaDbGtidSet lastMissing) {
             return !lastMissing.isEmpty()
                     && ReplicationGaps.binlogState(server)
-                            .filter(state -> state.missingByWriter(lastMissing).isEmpty())
+                            .filter(state ->
+                                    state.missingByServerId(lastMissing).isEmpty())
                             .isPresent();
         }
         return !missing.isEmpty()
-                && server.gtid().executed().filter(all -> all.contains(missing)).isPresent();
+                && server.gtid()
+                        .executed()
+                        .filter(executed -> executed.contains(missing))
+                        .isPresent();
     }
 
     /** The value of {@link #TAG} that records this gap. */
@@ -91,7 +96,7 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
      * Returns the gap that the server's {@code incomplete-data} tag records; empty if there is no such tag or it was
      * set for another reason.
      */
-    public static Optional<ReplicationGap> tagged(Annotations annotations) {
+    public static Optional<ReplicationGap> fromTag(Annotations annotations) {
         String value = annotations.tags().get(TAG);
         if (DIVERGED_VALUE.equals(value)) {
             return Optional.of(diverged());
@@ -101,7 +106,7 @@ public record ReplicationGap(Kind kind, GtidSet missing) {
         }
         try {
             return Optional.of(new ReplicationGap(Kind.SKIPPED, GtidSet.parse(value.substring(TAG_PREFIX.length()))));
-        } catch (GtidSyntaxException writtenByOperator) {
+        } catch (GtidSyntaxException e) {
             // An operator may have written the tag as free text.
             return Optional.of(withUnknownTransactions());
         }

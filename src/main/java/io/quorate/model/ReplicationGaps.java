@@ -26,23 +26,23 @@ public final class ReplicationGaps {
 
     /** Returns the gap that the latest probes show, or else the gap that the replica's tag records. */
     public static Optional<ReplicationGap> of(Member replica, Topology topology) {
-        return moreSevere(observed(replica, topology), tagged(replica));
+        return moreSevere(observedGapOf(replica, topology), taggedGap(replica));
     }
 
     /**
      * Returns the gap that the latest probes show. A replica also has a gap if an ancestor has skipped transactions and
      * the replica lacks them too.
      */
-    public static Optional<ReplicationGap> observed(Member replica, Topology topology) {
+    public static Optional<ReplicationGap> observedGapOf(Member replica, Topology topology) {
         if (!replica.isLastCheckValid()) {
             return Optional.empty();
         }
         List<Member> upstream = upstream(replica, topology);
-        Optional<ReplicationGap> gap = againstSource(replica, upstream);
+        Optional<ReplicationGap> gap = relativeToSource(replica, upstream);
         for (int i = 0; i < upstream.size() - 1 && gap.isEmpty(); i++) {
-            gap = againstSource(upstream.get(i), upstream(upstream.get(i), topology))
-                    .filter(above -> above.isPermanent() && lacks(replica, above.missing()))
-                    .map(above -> new ReplicationGap(Kind.SKIPPED, above.missing()));
+            gap = relativeToSource(upstream.get(i), upstream(upstream.get(i), topology))
+                    .filter(ancestorGap -> ancestorGap.isPermanent() && lacks(replica, ancestorGap.missing()))
+                    .map(ancestorGap -> new ReplicationGap(Kind.SKIPPED, ancestorGap.missing()));
         }
         return gap;
     }
@@ -51,21 +51,21 @@ public final class ReplicationGaps {
      * Returns the gap that a MariaDB replica has relative to the GTID set of any other server. MySQL needs no such
      * check, because its GTID sets never include a skipped transaction.
      */
-    public static Optional<ReplicationGap> against(Member replica, GtidSet other, Topology topology) {
+    public static Optional<ReplicationGap> relativeTo(Member replica, GtidSet other, Topology topology) {
         return replica.instance().flatMap(server -> ofMariaDb(server, other, upstream(replica, topology)));
     }
 
     /** The transactions of {@code other} that a MariaDB server lacks and would discard because of their server ID. */
     public static Optional<ReplicationGap> ofOwnServerId(Instance server, GtidSet other) {
         if (!(other instanceof MariaDbGtidSet otherSet)
-                || !(server.gtid().executed().orElse(null) instanceof MariaDbGtidSet own)) {
+                || !(server.gtid().executed().orElse(null) instanceof MariaDbGtidSet executed)) {
             return Optional.empty();
         }
-        MariaDbGtidSet logged = binlogState(server).orElse(own);
+        MariaDbGtidSet loggedGtids = binlogState(server).orElse(executed);
         List<MariaDbGtid> missing = otherSet.lastGtids().stream()
                 .filter(gtid -> gtid.server() == server.serverId())
-                .filter(gtid -> isBehind(logged, gtid)
-                        || own.last(gtid.domain())
+                .filter(gtid -> isBehind(loggedGtids, gtid)
+                        || executed.last(gtid.domain())
                                 .map(position -> position.sequence() < gtid.sequence())
                                 .orElseGet(server::usesMariaDbGtid))
                 .toList();
@@ -80,13 +80,16 @@ public final class ReplicationGaps {
                 .map(MariaDbGtidSet.class::cast);
     }
 
-    private static Optional<ReplicationGap> tagged(Member replica) {
-        return ReplicationGap.tagged(replica.annotations())
+    private static Optional<ReplicationGap> taggedGap(Member replica) {
+        return ReplicationGap.fromTag(replica.annotations())
                 .filter(gap -> replica.instance().filter(gap::isFilledOn).isEmpty());
     }
 
-    private static Optional<ReplicationGap> moreSevere(Optional<ReplicationGap> seen, Optional<ReplicationGap> tagged) {
-        return seen.filter(gap -> gap.isPermanent() || tagged.isEmpty()).or(() -> tagged);
+    private static Optional<ReplicationGap> moreSevere(
+            Optional<ReplicationGap> observedGap, Optional<ReplicationGap> taggedGap) {
+        return observedGap
+                .filter(gap -> gap.isPermanent() || taggedGap.isEmpty())
+                .or(() -> taggedGap);
     }
 
     private static boolean lacks(Member server, GtidSet transactions) {
@@ -98,30 +101,32 @@ public final class ReplicationGaps {
 
     /** Returns the replica's ancestors, starting with its source. In a ring the list ends with the replica itself. */
     private static List<Member> upstream(Member replica, Topology topology) {
-        List<Member> found = new ArrayList<>();
+        List<Member> ancestors = new ArrayList<>();
         Set<InstanceKey> visited = new HashSet<>();
-        Optional<Member> next = topology.sourceOf(replica.key());
-        while (next.isPresent() && visited.add(next.get().key())) {
-            found.add(next.get());
-            next = topology.sourceOf(next.get().key());
+        Optional<Member> nextAncestor = topology.sourceOf(replica.key());
+        while (nextAncestor.isPresent() && visited.add(nextAncestor.get().key())) {
+            ancestors.add(nextAncestor.get());
+            nextAncestor = topology.sourceOf(nextAncestor.get().key());
         }
-        return found;
+        return ancestors;
     }
 
     private static boolean isInRing(InstanceKey replica, List<Member> upstream) {
-        return upstream.stream().anyMatch(above -> above.key().equals(replica));
+        return upstream.stream().anyMatch(ancestor -> ancestor.key().equals(replica));
     }
 
     private static boolean isProbedAfter(Member replica, Member source) {
         Observation sourceObservation = source.observation();
         return replica.observation()
                 .lastSeen()
-                .flatMap(own ->
-                        sourceObservation.lastSeen().map(began -> own.isAfter(began.plus(sourceObservation.latency()))))
+                .flatMap(replicaProbeStart -> sourceObservation
+                        .lastSeen()
+                        .map(sourceProbeStart ->
+                                replicaProbeStart.isAfter(sourceProbeStart.plus(sourceObservation.latency()))))
                 .orElse(false);
     }
 
-    private static Optional<ReplicationGap> againstSource(Member replica, List<Member> upstream) {
+    private static Optional<ReplicationGap> relativeToSource(Member replica, List<Member> upstream) {
         Optional<Instance> server = replica.instance().filter(i -> i.group().isEmpty());
         Optional<GtidSet> sourceExecuted = upstream.stream()
                 .findFirst()
@@ -161,16 +166,17 @@ public final class ReplicationGaps {
             return Optional.empty();
         }
         OracleGtidSet received = executed.union(retrieved);
-        OracleGtidSet lacking = sourceExecuted.subtract(received);
+        OracleGtidSet missingGtids = sourceExecuted.subtract(received);
         GtidSet purged = source.instance().flatMap(i -> i.gtid().purged()).orElse(OracleGtidSet.empty());
         if (hasReadToEnd) {
             // Ignore purged GTIDs if the replica uses binlog coordinates: it may have been restored from a backup
             // without setting gtid_purged, and so have the data without the GTIDs.
-            OracleGtidSet expected = channel.usesGtid() ? lacking : lacking.subtract(purged);
-            Optional<ReplicationGap> skipped =
-                    gap(Kind.SKIPPED, expected.without(uuids(upstream)).union(expected.intersect(received.holes())));
-            if (skipped.isPresent()) {
-                return skipped;
+            OracleGtidSet expectedGtids = channel.usesGtid() ? missingGtids : missingGtids.subtract(purged);
+            Optional<ReplicationGap> skippedGap = gap(
+                    Kind.SKIPPED,
+                    expectedGtids.without(uuids(upstream)).union(expectedGtids.intersect(received.holes())));
+            if (skippedGap.isPresent()) {
+                return skippedGap;
             }
         }
         return isDisconnected ? gap(Kind.PURGED, purged.subtract(received)) : Optional.empty();
@@ -182,13 +188,13 @@ public final class ReplicationGaps {
      */
     private static boolean hasReadToEnd(ReplicationChannel channel, Member source) {
         Instance server = source.instance().orElseThrow();
-        BinlogCoordinates end = server.binaryLog().coordinates();
-        BinlogCoordinates read = channel.readCoordinates();
+        BinlogCoordinates binlogEnd = server.binaryLog().coordinates();
+        BinlogCoordinates readCoordinates = channel.readCoordinates();
         return (channel.ioThread().isRunning() || !source.isLastCheckValid())
                 && channel.sourceUuid().equalsIgnoreCase(server.serverUuid())
-                && !end.isEmpty()
-                && !read.isEmpty()
-                && read.compareTo(end) >= 0;
+                && !binlogEnd.isEmpty()
+                && !readCoordinates.isEmpty()
+                && readCoordinates.compareTo(binlogEnd) >= 0;
     }
 
     private static Set<UUID> uuids(List<Member> servers) {
@@ -216,23 +222,23 @@ public final class ReplicationGaps {
     private static Optional<ReplicationGap> skippedTransactions(
             Instance replica, GtidSet other, List<Member> upstream) {
         if (!(other instanceof MariaDbGtidSet otherSet)
-                || !(replica.gtid().executed().orElse(null) instanceof MariaDbGtidSet own)
-                || !replica.binaryLog().canFeedReplicas()
+                || !(replica.gtid().executed().orElse(null) instanceof MariaDbGtidSet executed)
+                || !replica.binaryLog().canBeIntermediateSource()
                 || !replica.binaryLog().filter().isEmpty()
                 || replica.channel().filter(ReplicationChannel::isFiltered).isPresent()) {
             return Optional.empty();
         }
-        MariaDbGtidSet logged = binlogState(replica).orElse(own);
+        MariaDbGtidSet loggedGtids = binlogState(replica).orElse(executed);
         List<MariaDbGtid> missing = otherSet.lastGtids().stream()
-                .filter(gtid -> isBehind(logged, gtid))
+                .filter(gtid -> isBehind(loggedGtids, gtid))
                 .filter(gtid -> upstream.stream()
-                        .flatMap(above -> above.instance().stream())
-                        .noneMatch(above -> above.serverId() == gtid.server() && !above.isReadOnly()))
-                .filter(gtid -> logged.lastGtids().stream()
-                        .anyMatch(later -> later.domain() == gtid.domain()
-                                && later.sequence() > gtid.sequence()
-                                && otherSet.lastOf(later.domain(), later.server())
-                                        .filter(known -> known.sequence() > gtid.sequence())
+                        .flatMap(ancestor -> ancestor.instance().stream())
+                        .noneMatch(ancestor -> ancestor.serverId() == gtid.server() && !ancestor.isReadOnly()))
+                .filter(gtid -> loggedGtids.lastGtids().stream()
+                        .anyMatch(laterGtid -> laterGtid.domain() == gtid.domain()
+                                && laterGtid.sequence() > gtid.sequence()
+                                && otherSet.lastOf(laterGtid.domain(), laterGtid.server())
+                                        .filter(lastOnOtherServer -> lastOnOtherServer.sequence() > gtid.sequence())
                                         .isPresent()))
                 .toList();
         return gap(Kind.SKIPPED, MariaDbGtidSet.of(missing));
@@ -242,8 +248,9 @@ public final class ReplicationGaps {
      * Whether the binary log state has an earlier GTID with the same domain and server ID. A state that lacks the
      * server ID does not count as behind, because the state is empty after a restore.
      */
-    private static boolean isBehind(MariaDbGtidSet logged, MariaDbGtid gtid) {
-        return logged.lastOf(gtid.domain(), gtid.server())
+    private static boolean isBehind(MariaDbGtidSet loggedGtids, MariaDbGtid gtid) {
+        return loggedGtids
+                .lastOf(gtid.domain(), gtid.server())
                 .filter(last -> last.sequence() < gtid.sequence())
                 .isPresent();
     }

@@ -27,8 +27,8 @@ public final class ReplicationLag {
     }
 
     /** Forces the caller to handle the unknown case. */
-    public <T> T fold(Function<Duration, T> known, Supplier<T> unknown) {
-        return value.isPresent() ? known.apply(value.get()) : unknown.get();
+    public <T> T fold(Function<Duration, T> ifKnown, Supplier<T> ifUnknown) {
+        return value.isPresent() ? ifKnown.apply(value.get()) : ifUnknown.get();
     }
 
     public boolean isKnown() {

@@ -19,7 +19,8 @@ public final class Restarts {
                 .instance()
                 .flatMap(server -> observation
                         .lastSeen()
-                        .map(began -> began.plus(observation.latency()).minus(server.uptime())))
+                        .map(probeStartedAt ->
+                                probeStartedAt.plus(observation.latency()).minus(server.uptime())))
                 .filter(start -> start.plusSeconds(1).isAfter(moment))
                 .isPresent();
     }

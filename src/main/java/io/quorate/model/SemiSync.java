@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 
 /**
@@ -11,7 +12,7 @@ import java.time.Duration;
  *     replication
  * @param sourceTimeout how long a commit waits before that fallback
  * @param waitForReplicas how many acknowledgements a commit needs; 1 on MariaDB
- * @param waitsAlone whether commits also wait while too few replicas are connected
+ * @param waitsWithoutReplicas whether commits also wait while too few replicas are connected
  *     ({@code rpl_semi_sync_source_wait_no_replica})
  * @param sourceClients the number of connected semi-sync replicas; a dead replica can be counted for another half
  *     minute
@@ -28,7 +29,7 @@ public record SemiSync(
         boolean sourceActive,
         Duration sourceTimeout,
         int waitForReplicas,
-        boolean waitsAlone,
+        @JsonProperty("waitsAlone") boolean waitsWithoutReplicas,
         int sourceClients,
         int waitingCommits,
         boolean replicaEnabled,
@@ -40,13 +41,13 @@ public record SemiSync(
             new SemiSync(false, false, false, Duration.ZERO, 0, true, 0, 0, false, false, 0, false);
 
     /** Whether semi-sync is active and fewer replicas are connected than a commit needs. */
-    public boolean isShortOfReplicas() {
+    public boolean hasTooFewReplicas() {
         return isWaitingForReplicas() && sourceClients < waitForReplicas;
     }
 
     /** Whether commits are waiting for acknowledgements, or a new commit would block. */
-    public boolean keepsCommitsWaiting() {
-        return isShortOfReplicas() || (isWaitingForReplicas() && waitingCommits > 0);
+    public boolean isBlockingCommits() {
+        return hasTooFewReplicas() || (isWaitingForReplicas() && waitingCommits > 0);
     }
 
     private boolean isWaitingForReplicas() {
@@ -61,7 +62,7 @@ public record SemiSync(
                 sourceActive,
                 sourceTimeout,
                 waitForReplicas,
-                waitsAlone,
+                waitsWithoutReplicas,
                 sourceClients,
                 waitingCommits,
                 replicaEnabled,

@@ -22,21 +22,21 @@ public record SemiSyncSettings(Duration timeout, int waitForReplicas, boolean wa
      */
     public static final String PENDING_TAG = "semi-sync-pending";
 
-    private static final Pattern VALUE =
+    private static final Pattern TAG_VALUE_PATTERN =
             Pattern.compile("(\\d{1,19})ms/(\\d{1,9})/(wait_no_replica|fall_back)/(AFTER_SYNC|AFTER_COMMIT)");
 
     /** Empty for a value that {@link #toTag} did not write. */
     public static Optional<SemiSyncSettings> parse(String text) {
-        Matcher value = VALUE.matcher(text);
-        if (!value.matches()) {
+        Matcher matcher = TAG_VALUE_PATTERN.matcher(text);
+        if (!matcher.matches()) {
             return Optional.empty();
         }
-        BigInteger millis = new BigInteger(value.group(1)).min(BigInteger.valueOf(Long.MAX_VALUE));
+        BigInteger millis = new BigInteger(matcher.group(1)).min(BigInteger.valueOf(Long.MAX_VALUE));
         return Optional.of(new SemiSyncSettings(
                 Duration.ofMillis(millis.longValue()),
-                Integer.parseInt(value.group(2)),
-                value.group(3).equals("wait_no_replica"),
-                value.group(4).equals("AFTER_SYNC")));
+                Integer.parseInt(matcher.group(2)),
+                matcher.group(3).equals("wait_no_replica"),
+                matcher.group(4).equals("AFTER_SYNC")));
     }
 
     /** The result is stored in tags, so its format must not change. */
@@ -47,7 +47,7 @@ public record SemiSyncSettings(Duration timeout, int waitForReplicas, boolean wa
 
     public static SemiSyncSettings of(SemiSync state) {
         return new SemiSyncSettings(
-                state.sourceTimeout(), state.waitForReplicas(), state.waitsAlone(), state.isLossless());
+                state.sourceTimeout(), state.waitForReplicas(), state.waitsWithoutReplicas(), state.isLossless());
     }
 
     /**
@@ -56,15 +56,16 @@ public record SemiSyncSettings(Duration timeout, int waitForReplicas, boolean wa
      *
      * @return empty if the successor's settings should not change
      */
-    public static Optional<SemiSyncSettings> inherited(SemiSync old, SemiSync successor, long semiSyncReplicas) {
-        return old.sourceEnabled() && canCommit(successor, semiSyncReplicas)
-                ? Optional.of(of(old).mergedWith(successor, semiSyncReplicas))
-                        .filter(wanted -> !wanted.equals(of(successor)))
+    public static Optional<SemiSyncSettings> forNewPrimary(
+            SemiSync oldPrimary, SemiSync successor, long semiSyncReplicas) {
+        return oldPrimary.sourceEnabled() && canEnableWithoutBlocking(successor, semiSyncReplicas)
+                ? Optional.of(of(oldPrimary).mergedWith(successor, semiSyncReplicas))
+                        .filter(mergedSettings -> !mergedSettings.equals(of(successor)))
                 : Optional.empty();
     }
 
     /** Whether the server could enable semi-sync without blocking its commits. */
-    public static boolean canCommit(SemiSync server, long semiSyncReplicas) {
+    public static boolean canEnableWithoutBlocking(SemiSync server, long semiSyncReplicas) {
         return server.isAvailable() && semiSyncReplicas >= Math.max(1, server.waitForReplicas());
     }
 
@@ -76,7 +77,7 @@ public record SemiSyncSettings(Duration timeout, int waitForReplicas, boolean wa
         return new SemiSyncSettings(
                 Collections.max(List.of(timeout, successor.sourceTimeout())),
                 (int) Math.max(successor.waitForReplicas(), Math.min(waitForReplicas, semiSyncReplicas)),
-                waitsAlone || successor.waitsAlone(),
+                waitsAlone || successor.waitsWithoutReplicas(),
                 isLossless || successor.isLossless());
     }
 }

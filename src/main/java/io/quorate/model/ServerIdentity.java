@@ -26,15 +26,16 @@ public record ServerIdentity(String id, Optional<GtidSet> history) {
      * and the ID otherwise. The ID is less reliable: a server restored from an old backup can keep its UUID, and a
      * complete copy can get a new UUID.
      */
-    public boolean isContinuedBy(Instance later) {
+    public boolean hasSameDataIn(Instance laterProbe) {
         return history.isPresent()
-                ? missingFrom(later).isEmpty()
-                : id.equals(of(later).id());
+                ? missingFrom(laterProbe).isEmpty()
+                : id.equals(of(laterProbe).id());
     }
 
     /** The part of the history that the server lacks; empty when it lacks nothing. */
-    public Optional<GtidSet> missingFrom(Instance later) {
-        return history.map(known -> later.gtid().executed().map(known::subtract).orElse(known))
+    public Optional<GtidSet> missingFrom(Instance laterProbe) {
+        return history.map(knownGtids ->
+                        laterProbe.gtid().executed().map(knownGtids::subtract).orElse(knownGtids))
                 .filter(missing -> !missing.isEmpty());
     }
 }

@@ -21,14 +21,14 @@ public record ServerSettings(Map<String, String> values, Map<String, String> per
     }
 
     /** Normalizes a variable name to the form used as the map key. */
-    public static String currentName(String name) {
-        String lower = name.toLowerCase(Locale.ROOT);
-        if (lower.equals("tx_read_only")) {
+    public static String normalizeName(String name) {
+        String lowerCaseName = name.toLowerCase(Locale.ROOT);
+        if (lowerCaseName.equals("tx_read_only")) {
             return "transaction_read_only";
         }
-        return lower.startsWith("gtid_")
-                ? lower
-                : lower.replace("slave", "replica").replace("master", "source");
+        return lowerCaseName.startsWith("gtid_")
+                ? lowerCaseName
+                : lowerCaseName.replace("slave", "replica").replace("master", "source");
     }
 
     public Optional<String> value(String name) {
@@ -37,15 +37,15 @@ public record ServerSettings(Map<String, String> values, Map<String, String> per
 
     /** False also when the server lacks the variable. */
     public boolean isOn(String name) {
-        return value(name).filter(ServerSettings::meansOn).isPresent();
+        return value(name).filter(ServerSettings::isOnValue).isPresent();
     }
 
     /** Empty when the variable is not persisted. */
-    public Optional<Boolean> persistedSwitch(String name) {
-        return Optional.ofNullable(persisted.get(name)).map(ServerSettings::meansOn);
+    public Optional<Boolean> persistedBoolean(String name) {
+        return Optional.ofNullable(persisted.get(name)).map(ServerSettings::isOnValue);
     }
 
-    private static boolean meansOn(String value) {
+    private static boolean isOnValue(String value) {
         return value.equals("1") || value.equalsIgnoreCase("ON") || value.equalsIgnoreCase("TRUE");
     }
 }

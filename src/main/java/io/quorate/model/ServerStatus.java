@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.SortedSet;
@@ -15,7 +16,7 @@ import java.util.TreeSet;
  *     is the candidate, or this server if no candidate is chosen yet. After a recovery that did not replace a primary,
  *     it is the failed server.
  * @param since when the status last changed
- * @param marks flags that apply in addition to the state
+ * @param flags flags that apply in addition to the state
  */
 public record ServerStatus(
         InstanceKey key,
@@ -26,7 +27,7 @@ public record ServerStatus(
         Role role,
         State state,
         Instant since,
-        SortedSet<Mark> marks) {
+        @JsonProperty("marks") SortedSet<Flag> flags) {
 
     /** The server's role in the recovery. The constant names are stored. */
     public enum Role {
@@ -60,7 +61,7 @@ public record ServerStatus(
     }
 
     /** A flag that applies in addition to the state. The constant names are stored. */
-    public enum Mark {
+    public enum Flag {
         /** Quorate enabled {@code offline_mode}, and disables it when the server rejoins. */
         OFFLINE_MODE,
         /** Automatic rejoin was refused or failed, and is not tried again. */
@@ -85,22 +86,22 @@ public record ServerStatus(
     }
 
     public ServerStatus {
-        marks = Collections.unmodifiableSortedSet(new TreeSet<>(marks));
+        flags = Collections.unmodifiableSortedSet(new TreeSet<>(flags));
     }
 
     /** The first status of a server in this recovery. */
     public static ServerStatus initial(
             RecoveryRecord recovery, InstanceKey key, InstanceKey primary, State state, Instant at) {
         InstanceKey failed = recovery.failure().key();
-        Role ofFailed = recovery.kind() == RecoveryKind.CO_PRIMARY ? Role.CO_PRIMARY : Role.PRIMARY;
-        Role ofOther = state == State.FENCE_PENDING ? Role.CANDIDATE : Role.REPLICA;
+        Role failedServerRole = recovery.kind() == RecoveryKind.CO_PRIMARY ? Role.CO_PRIMARY : Role.PRIMARY;
+        Role otherServerRole = state == State.FENCE_PENDING ? Role.CANDIDATE : Role.REPLICA;
         return new ServerStatus(
                 key,
                 recovery.id(),
                 recovery.uid(),
                 failed,
                 primary,
-                key.equals(failed) ? ofFailed : ofOther,
+                key.equals(failed) ? failedServerRole : otherServerRole,
                 state,
                 at,
                 new TreeSet<>());
@@ -112,7 +113,7 @@ public record ServerStatus(
     }
 
     /** Whether the server has neither rejoined nor been released. */
-    public boolean isOpen() {
+    public boolean isUnresolved() {
         return state != State.REJOINED && state != State.RELEASED;
     }
 
@@ -121,25 +122,25 @@ public record ServerStatus(
         return (isFenced() || state == State.UNVERIFIED || state == State.LOST) && !primary.equals(key);
     }
 
-    public boolean has(Mark mark) {
-        return marks.contains(mark);
+    public boolean has(Flag flag) {
+        return flags.contains(flag);
     }
 
     public ServerStatus with(State next, Instant at) {
-        return new ServerStatus(key, recoveryId, recoveryUid, failed, primary, role, next, at, marks);
+        return new ServerStatus(key, recoveryId, recoveryUid, failed, primary, role, next, at, flags);
     }
 
-    public ServerStatus with(Mark mark, boolean isSet) {
-        SortedSet<Mark> next = new TreeSet<>(marks);
+    public ServerStatus with(Flag flag, boolean isSet) {
+        SortedSet<Flag> next = new TreeSet<>(flags);
         if (isSet) {
-            next.add(mark);
+            next.add(flag);
         } else {
-            next.remove(mark);
+            next.remove(flag);
         }
         return new ServerStatus(key, recoveryId, recoveryUid, failed, primary, role, state, since, next);
     }
 
     public ServerStatus withPrimary(InstanceKey next) {
-        return new ServerStatus(key, recoveryId, recoveryUid, failed, next, role, state, since, marks);
+        return new ServerStatus(key, recoveryId, recoveryUid, failed, next, role, state, since, flags);
     }
 }

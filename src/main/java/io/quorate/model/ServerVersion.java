@@ -21,12 +21,12 @@ public record ServerVersion(ServerFlavor flavor, int major, int minor, int patch
     /** Missing version numbers count as 0. */
     public static ServerVersion parse(String text, String comment) {
         Matcher numbers = NUMBERS.matcher(text);
-        boolean found = numbers.matches();
-        int patch = found && numbers.group(3) != null ? Integer.parseInt(numbers.group(3)) : 0;
+        boolean hasNumbers = numbers.matches();
+        int patch = hasNumbers && numbers.group(3) != null ? Integer.parseInt(numbers.group(3)) : 0;
         return new ServerVersion(
                 flavorOf(text, comment),
-                found ? Integer.parseInt(numbers.group(1)) : 0,
-                found ? Integer.parseInt(numbers.group(2)) : 0,
+                hasNumbers ? Integer.parseInt(numbers.group(1)) : 0,
+                hasNumbers ? Integer.parseInt(numbers.group(2)) : 0,
                 patch,
                 text,
                 comment);
@@ -43,11 +43,11 @@ public record ServerVersion(ServerFlavor flavor, int major, int minor, int patch
     }
 
     /** Ignores the flavor. */
-    public boolean isAtLeast(int wantedMajor, int wantedMinor, int wantedPatch) {
-        if (major != wantedMajor) {
-            return major > wantedMajor;
+    public boolean isAtLeast(int minMajor, int minMinor, int minPatch) {
+        if (major != minMajor) {
+            return major > minMajor;
         }
-        return minor != wantedMinor ? minor > wantedMinor : patch >= wantedPatch;
+        return minor != minMinor ? minor > minMinor : patch >= minPatch;
     }
 
     /** Compares {@code major.minor} and ignores the flavor. */

@@ -16,7 +16,7 @@ public record Thresholds(Duration pollPeriod, Duration reasonableLag, Duration m
             new Thresholds(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(20));
 
     /** The maximum probe age at which a server counts as recently checked. */
-    public Duration recentCheck() {
+    public Duration maxRecentCheckAge() {
         return pollPeriod.multipliedBy(5);
     }
 }

@@ -41,28 +41,28 @@ public final class Topology {
      */
     public static Topology of(
             String name, Collection<Observation> observations, Function<InstanceKey, Annotations> annotations) {
-        Map<InstanceKey, Observation> known = new HashMap<>();
-        observations.forEach(o -> known.put(o.key(), o));
-        observations.forEach(
-                o -> o.upstream().ifPresent(upstream -> known.computeIfAbsent(upstream, Observation::unprobed)));
+        Map<InstanceKey, Observation> observationsByKey = new HashMap<>();
+        observations.forEach(o -> observationsByKey.put(o.key(), o));
+        observations.forEach(o ->
+                o.upstream().ifPresent(upstream -> observationsByKey.computeIfAbsent(upstream, Observation::unprobed)));
         SortedMap<InstanceKey, Member> members = new TreeMap<>();
-        known.forEach((key, observation) -> members.put(
+        observationsByKey.forEach((key, observation) -> members.put(
                 key,
                 new Member(
                         observation,
                         annotations.apply(key),
-                        depthOf(key, name, known),
-                        isCoPrimary(observation, known))));
+                        depthOf(key, name, observationsByKey),
+                        isCoPrimary(observation, observationsByKey))));
         return new Topology(name, members);
     }
 
-    private static int depthOf(InstanceKey key, String name, Map<InstanceKey, Observation> known) {
+    private static int depthOf(InstanceKey key, String name, Map<InstanceKey, Observation> observationsByKey) {
         Set<InstanceKey> visited = new HashSet<>();
         InstanceKey current = key;
         int depth = 0;
         while (visited.add(current)) {
-            Optional<InstanceKey> upstream = upstream(current, known);
-            if (upstream.isEmpty() || isRootOfRing(current, name, known)) {
+            Optional<InstanceKey> upstream = upstream(current, observationsByKey);
+            if (upstream.isEmpty() || isRootOfRing(current, name, observationsByKey)) {
                 return depth;
             }
             current = upstream.get();
@@ -71,33 +71,33 @@ public final class Topology {
         return Math.max(0, visited.size() - 1);
     }
 
-    private static boolean isRootOfRing(InstanceKey key, String name, Map<InstanceKey, Observation> known) {
-        Observation observation = known.get(key);
-        return observation != null && key.toString().equals(name) && isInRing(key, known);
+    private static boolean isRootOfRing(InstanceKey key, String name, Map<InstanceKey, Observation> observationsByKey) {
+        Observation observation = observationsByKey.get(key);
+        return observation != null && key.toString().equals(name) && isInRing(key, observationsByKey);
     }
 
-    private static boolean isInRing(InstanceKey key, Map<InstanceKey, Observation> known) {
+    private static boolean isInRing(InstanceKey key, Map<InstanceKey, Observation> observationsByKey) {
         Set<InstanceKey> visited = new HashSet<>();
-        Optional<InstanceKey> current = upstream(key, known);
+        Optional<InstanceKey> current = upstream(key, observationsByKey);
         while (current.isPresent() && visited.add(current.get())) {
             if (current.get().equals(key)) {
                 return true;
             }
-            current = upstream(current.get(), known);
+            current = upstream(current.get(), observationsByKey);
         }
         return false;
     }
 
-    private static boolean isCoPrimary(Observation observation, Map<InstanceKey, Observation> known) {
+    private static boolean isCoPrimary(Observation observation, Map<InstanceKey, Observation> observationsByKey) {
         return observation
                 .upstream()
-                .flatMap(upstream -> upstream(upstream, known))
+                .flatMap(upstream -> upstream(upstream, observationsByKey))
                 .map(observation.key()::equals)
                 .orElse(false);
     }
 
-    private static Optional<InstanceKey> upstream(InstanceKey key, Map<InstanceKey, Observation> known) {
-        Observation observation = known.get(key);
+    private static Optional<InstanceKey> upstream(InstanceKey key, Map<InstanceKey, Observation> observationsByKey) {
+        Observation observation = observationsByKey.get(key);
         return observation == null ? Optional.empty() : observation.upstream();
     }
 

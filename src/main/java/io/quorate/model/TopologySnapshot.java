@@ -31,17 +31,17 @@ public record TopologySnapshot(Instant at, List<Placement> servers) {
      * Returns the earlier state of a current cluster, or an empty list. A cluster's name changes with its primary, so
      * if the name is not found, the cluster that contained most of the current members is used.
      */
-    public List<Placement> cluster(Topology now) {
-        List<Placement> named = cluster(now.name());
-        return named.isEmpty()
+    public List<Placement> cluster(Topology currentTopology) {
+        List<Placement> clusterWithSameName = cluster(currentTopology.name());
+        return clusterWithSameName.isEmpty()
                 ? servers.stream()
-                        .filter(server -> now.member(server.key()).isPresent())
+                        .filter(server -> currentTopology.member(server.key()).isPresent())
                         .collect(Collectors.groupingBy(Placement::cluster, TreeMap::new, Collectors.counting()))
                         .entrySet()
                         .stream()
                         .max(Map.Entry.comparingByValue())
                         .map(largest -> cluster(largest.getKey()))
                         .orElse(List.of())
-                : named;
+                : clusterWithSameName;
     }
 }

@@ -8,13 +8,17 @@ import java.util.Optional;
 /**
  * One transaction as SQL that another server can execute.
  *
- * @param at the commit time
- * @param place the start of the transaction in the binary log
+ * @param committedAt the commit time
+ * @param coordinates the start of the transaction in the binary log
  * @param statements in order and without semicolons; a statement may be preceded by comment lines
- * @param trouble why the transaction cannot be expressed as SQL, in which case there are no statements
+ * @param conversionError why the transaction cannot be expressed as SQL, in which case there are no statements
  */
 public record TransactionScript(
-        Gtid gtid, Instant at, BinlogCoordinates place, List<String> statements, Optional<String> trouble) {
+        Gtid gtid,
+        Instant committedAt,
+        BinlogCoordinates coordinates,
+        List<String> statements,
+        Optional<String> conversionError) {
 
     public TransactionScript {
         statements = List.copyOf(statements);

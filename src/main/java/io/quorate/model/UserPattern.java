@@ -54,7 +54,7 @@ public final class UserPattern {
         boolean hasSetOperation = RegexTokens.ofJava(expression).stream()
                 .filter(token -> token.kind() == RegexTokens.Kind.CLASS)
                 .map(token -> POSIX_CLASS.matcher(token.text().substring(1)).replaceAll(""))
-                .anyMatch(members -> members.contains("[") || members.contains("&&"));
+                .anyMatch(classContent -> classContent.contains("[") || classContent.contains("&&"));
         try {
             return hasSetOperation ? compileJava(expression) : compileGo(expression);
         } catch (PatternSyntaxException e) {
@@ -64,14 +64,14 @@ public final class UserPattern {
 
     /** As {@link #compile}, but inside brackets {@code [} and {@code &&} are literals, as in orchestrator. */
     public static UserPattern compileGo(String expression) {
-        Optional<Engine> linear = LinearRegex.compile(expression);
-        if (linear.isPresent() && !isAmbiguous(expression)) {
-            return new UserPattern(expression, linear.get());
+        Optional<Engine> linearEngine = LinearRegex.compile(expression);
+        if (linearEngine.isPresent() && !isAmbiguous(expression)) {
+            return new UserPattern(expression, linearEngine.get());
         }
         try {
             return new UserPattern(expression, new BacktrackingRegex(RegexSyntax.toJava(expression)));
         } catch (PatternSyntaxException e) {
-            return new UserPattern(expression, linear.orElseThrow(() -> e));
+            return new UserPattern(expression, linearEngine.orElseThrow(() -> e));
         }
     }
 
@@ -86,7 +86,7 @@ public final class UserPattern {
 
     /** Searches anywhere in the text. */
     public Result search(String text) {
-        return bounded(() -> engine.find(text) ? Result.FOUND : Result.NOT_FOUND, Result.UNDECIDED);
+        return runWithinLimits(() -> engine.find(text) ? Result.FOUND : Result.NOT_FOUND, Result.UNDECIDED);
     }
 
     /**
@@ -107,19 +107,19 @@ public final class UserPattern {
 
     /** What the first group captured; empty without a group or a match. */
     public Optional<String> firstGroupIn(String text) {
-        return hasGroup() ? bounded(() -> engine.firstGroup(text), Optional.empty()) : Optional.empty();
+        return hasGroup() ? runWithinLimits(() -> engine.firstGroup(text), Optional.empty()) : Optional.empty();
     }
 
     public boolean hasGroup() {
         return engine.groupCount() > 0;
     }
 
-    private static <T> T bounded(Supplier<T> search, T undecided) {
+    private static <T> T runWithinLimits(Supplier<T> search, T resultIfAbandoned) {
         try {
             return search.get();
         } catch (BacktrackingRegex.StepLimitExceeded | StackOverflowError e) {
             // The stack can overflow because Java's matcher recurses once per repetition of a group.
-            return undecided;
+            return resultIfAbandoned;
         }
     }
 

@@ -15,17 +15,17 @@ import java.util.function.Supplier;
 public final class WallTime {
 
     /** Instants before this limit or after the next one stand for "never" or "forever", and are not converted. */
-    private static final Instant FIRST = Instant.parse("1971-01-01T00:00:00Z");
+    private static final Instant EARLIEST_CONVERTED = Instant.parse("1971-01-01T00:00:00Z");
 
-    private static final Instant LAST = Instant.parse("9000-01-01T00:00:00Z");
+    private static final Instant LATEST_CONVERTED = Instant.parse("9000-01-01T00:00:00Z");
 
     private static volatile Supplier<Duration> offset = () -> Duration.ZERO;
 
     private WallTime() {}
 
-    /** @param wallClockAhead how far the wall clock of this process is ahead of its node's clock */
-    public static void follow(Supplier<Duration> wallClockAhead) {
-        offset = wallClockAhead;
+    /** @param wallClockOffset how far the wall clock of this process is ahead of its node's clock */
+    public static void setOffsetSupplier(Supplier<Duration> wallClockOffset) {
+        offset = wallClockOffset;
     }
 
     public static Instant of(Instant nodeTime) {
@@ -41,7 +41,9 @@ public final class WallTime {
         return of(nodeTime).truncatedTo(ChronoUnit.MILLIS).toString();
     }
 
-    private static Instant shifted(Instant at, Duration by) {
-        return by.isZero() || at.isBefore(FIRST) || at.isAfter(LAST) ? at : at.plus(by);
+    private static Instant shifted(Instant instant, Duration amount) {
+        return amount.isZero() || instant.isBefore(EARLIEST_CONVERTED) || instant.isAfter(LATEST_CONVERTED)
+                ? instant
+                : instant.plus(amount);
     }
 }

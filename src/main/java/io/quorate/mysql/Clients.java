@@ -18,7 +18,7 @@ public interface Clients {
      * These are holders of table locks, and writing transactions that are at least {@code minAge} old. Table locks are
      * found only if the server reports them.
      */
-    List<BusyClient> busy(Duration minAge) throws ServerException;
+    List<BusyClient> listBusyClients(Duration minAge) throws ServerException;
 
     /**
      * Sets {@code offline_mode}, which disconnects and refuses all clients except administrators. Takes effect at once,
@@ -53,5 +53,5 @@ public interface Clients {
      *
      * @param hasBacklog whether the replica has unapplied relay logs; InnoDB's transactions are examined only then
      */
-    Optional<Blockage> blockage(boolean hasBacklog) throws ServerException;
+    Optional<Blockage> findBlockage(boolean hasBacklog) throws ServerException;
 }

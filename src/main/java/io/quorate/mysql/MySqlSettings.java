@@ -23,20 +23,21 @@ public record MySqlSettings(
         TimeLimits limits,
         Tls tls,
         Probing probing,
-        Names names,
+        NameResolution names,
         Optional<InetAddress> bindAddress,
         Options options) {
 
-    public MySqlSettings(String user, Secret password, TimeLimits limits, Tls tls, Probing probing, Names names) {
+    public MySqlSettings(
+            String user, Secret password, TimeLimits limits, Tls tls, Probing probing, NameResolution names) {
         this(user, password, limits, tls, probing, names, Optional.empty(), Options.DEFAULT);
     }
 
     /** @param address an IP address; empty to let the system choose */
-    public MySqlSettings boundTo(String address) {
+    public MySqlSettings withBindAddress(String address) {
         try {
-            Optional<InetAddress> local =
+            Optional<InetAddress> localAddress =
                     address.isEmpty() ? Optional.empty() : Optional.of(InetAddress.getByName(address));
-            return new MySqlSettings(user, password, limits, tls, probing, names, local, options);
+            return new MySqlSettings(user, password, limits, tls, probing, names, localAddress, options);
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("MySQLTopologyBindAddress: " + address + " is not an IP address", e);
         }
@@ -44,7 +45,8 @@ public record MySqlSettings(
 
     /** The defaults of all settings, with this account. */
     public static MySqlSettings withAccount(String user, Secret password) {
-        return new MySqlSettings(user, password, TimeLimits.DEFAULT, Tls.DEFAULT, Probing.DEFAULT, Names.DEFAULT);
+        return new MySqlSettings(
+                user, password, TimeLimits.DEFAULT, Tls.DEFAULT, Probing.DEFAULT, NameResolution.DEFAULT);
     }
 
     public MySqlSettings with(TimeLimits newLimits) {
@@ -59,7 +61,7 @@ public record MySqlSettings(
         return new MySqlSettings(user, password, limits, tls, newProbing, names, bindAddress, options);
     }
 
-    public MySqlSettings with(Names newNames) {
+    public MySqlSettings with(NameResolution newNames) {
         return new MySqlSettings(user, password, limits, tls, probing, newNames, bindAddress, options);
     }
 
@@ -184,9 +186,9 @@ public record MySqlSettings(
      * @param dnsTimeout for one DNS lookup
      * @param defaultPort {@code DefaultInstancePort}
      */
-    public record Names(
+    public record NameResolution(
             ResolveMethod resolve,
-            OwnName ownName,
+            OwnNameSource ownName,
             Optional<UserPattern> rejectPattern,
             Duration expiry,
             Duration dnsTimeout,
@@ -206,7 +208,7 @@ public record MySqlSettings(
         }
 
         /** Where a server's own name comes from. */
-        public enum OwnName {
+        public enum OwnNameSource {
             AS_CONNECTED,
             /** {@code @@hostname}. */
             HOSTNAME,
@@ -214,9 +216,9 @@ public record MySqlSettings(
             REPORT_HOST
         }
 
-        public static final Names DEFAULT = new Names(
+        public static final NameResolution DEFAULT = new NameResolution(
                 ResolveMethod.DEFAULT,
-                OwnName.HOSTNAME,
+                OwnNameSource.HOSTNAME,
                 Optional.empty(),
                 Duration.ofMinutes(60),
                 Duration.ofSeconds(2),

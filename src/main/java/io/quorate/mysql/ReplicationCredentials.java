@@ -25,10 +25,10 @@ public record ReplicationCredentials(String user, Secret password, String tlsCa,
     }
 
     /** Why {@code CHANGE REPLICATION SOURCE TO} would reject the password. The reason never contains the password. */
-    public Optional<String> whyUnusableOn(ServerVersion version) {
-        int limit = version.isMariaDb() ? 96 : 32;
-        if (password.reveal().getBytes(StandardCharsets.UTF_8).length > limit) {
-            return Optional.of("the password is longer than " + limit + " bytes");
+    public Optional<String> passwordRejectionReason(ServerVersion version) {
+        int maxPasswordBytes = version.isMariaDb() ? 96 : 32;
+        if (password.reveal().getBytes(StandardCharsets.UTF_8).length > maxPasswordBytes) {
+            return Optional.of("the password is longer than " + maxPasswordBytes + " bytes");
         }
         return !version.isMariaDb() && password.reveal().contains("\n")
                 ? Optional.of("the password contains a line break")

@@ -76,8 +76,8 @@ public final class ScopedGateways implements ServerGateways {
             throws Throwable {
         try {
             Object result = method.invoke(gateway, arguments);
-            if (result instanceof Instance probed) {
-                return scope.view(probed);
+            if (result instanceof Instance probedInstance) {
+                return scope.view(probedInstance);
             }
             return result instanceof ReplicationStatus status ? restrict(server, status) : result;
         } catch (InvocationTargetException e) {

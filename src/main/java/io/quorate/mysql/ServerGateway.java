@@ -158,11 +158,11 @@ public interface ServerGateway extends AutoCloseable {
      * @param lockWaitTimeout how long setting read-only may wait for other sessions' statements, commits and table
      *     locks before the server aborts the statement; whole seconds, at least one
      */
-    void setReadOnly(boolean readOnly, boolean withSuper, Duration lockWaitTimeout) throws ServerException;
+    void setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout) throws ServerException;
 
     /** Uses a lock wait timeout of 30 seconds. */
-    default void setReadOnly(boolean readOnly, boolean withSuper) throws ServerException {
-        setReadOnly(readOnly, withSuper, Duration.ofSeconds(30));
+    default void setReadOnly(boolean readOnly, boolean withSuperReadOnly) throws ServerException {
+        setReadOnly(readOnly, withSuperReadOnly, Duration.ofSeconds(30));
     }
 
     /**

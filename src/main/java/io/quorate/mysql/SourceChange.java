@@ -46,6 +46,7 @@ public record SourceChange(
     }
 
     public BinlogCoordinates requireCoordinates() {
-        return coordinates.orElseThrow(() -> new IllegalArgumentException("The source change has no binlog coordinates: " + this));
+        return coordinates.orElseThrow(
+                () -> new IllegalArgumentException("The source change has no binlog coordinates: " + this));
     }
 }

@@ -53,5 +53,5 @@ public interface TransactionHistory {
      * Ensures that a MariaDB server's next transactions get higher sequence numbers than those it has replicated, even
      * if its binary log has been reset since. Does nothing on MySQL.
      */
-    void continueNumbering() throws ServerException;
+    void continueSequenceNumbers() throws ServerException;
 }

@@ -29,11 +29,11 @@ public record ClusterPolicy(
 
     /** Whether a dead primary is replaced automatically. */
     public boolean recoversPrimary(String clusterName, String clusterAlias) {
-        return recovery.scope().primaries().covers(clusterName, clusterAlias);
+        return recovery.scope().primaryFilter().matches(clusterName, clusterAlias);
     }
 
     /** Whether the replicas of a dead intermediate source are moved automatically. */
     public boolean recoversIntermediate(String clusterName, String clusterAlias) {
-        return recovery.scope().intermediateSources().covers(clusterName, clusterAlias);
+        return recovery.scope().intermediateSourceFilter().matches(clusterName, clusterAlias);
     }
 }

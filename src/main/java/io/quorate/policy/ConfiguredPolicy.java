@@ -24,8 +24,8 @@ public final class ConfiguredPolicy {
 
     private final Values values;
     private final Set<String> explicitKeys;
-    private final String owner;
-    private final ClusterPolicy withoutOverrides;
+    private final String downtimeOwner;
+    private final ClusterPolicy basePolicy;
 
     /**
      * Policies by cluster overrides. Cached because every probe asks for a policy, and deriving a policy compiles
@@ -37,13 +37,13 @@ public final class ConfiguredPolicy {
      * Derives the policy of clusters without overrides.
      *
      * @param explicitKeys the names of the keys that a configuration file sets
-     * @param owner the owner of the downtime given to lost servers
+     * @param downtimeOwner the owner of the downtime given to lost servers
      */
-    public ConfiguredPolicy(Values values, Set<String> explicitKeys, String owner) {
+    public ConfiguredPolicy(Values values, Set<String> explicitKeys, String downtimeOwner) {
         this.values = values;
         this.explicitKeys = Set.copyOf(explicitKeys);
-        this.owner = owner;
-        this.withoutOverrides = derive(Map.of());
+        this.downtimeOwner = downtimeOwner;
+        this.basePolicy = derive(Map.of());
     }
 
     /** Where the value of a setting comes from. */
@@ -63,34 +63,35 @@ public final class ConfiguredPolicy {
         if (cache.size() > CACHE_LIMIT) {
             cache.clear();
         }
-        return settings.isEmpty() ? withoutOverrides : cache.computeIfAbsent(Map.copyOf(settings), this::derive);
+        return settings.isEmpty() ? basePolicy : cache.computeIfAbsent(Map.copyOf(settings), this::derive);
     }
 
     private ClusterPolicy derive(Map<String, String> settings) {
-        Map<String, Object> replaced = new HashMap<>();
-        Map<String, String> labels = new HashMap<>();
+        Map<String, Object> overriddenValues = new HashMap<>();
+        Map<String, String> settingLabelsByKey = new HashMap<>();
         settings.forEach((label, text) -> Setting.byLabel(label)
                 .flatMap(setting -> setting.parse(text))
                 .orElse(Map.of())
                 .forEach((key, value) -> {
-                    replaced.put(key.name(), value);
-                    labels.put(key.name(), label);
+                    overriddenValues.put(key.name(), value);
+                    settingLabelsByKey.put(key.name(), label);
                 }));
-        Values merged = new Overlay(values, replaced, Map.copyOf(labels));
+        Values merged = new Overlay(values, overriddenValues, Map.copyOf(settingLabelsByKey));
         return new ClusterPolicy(
-                RecoveryPolicy.of(merged, owner),
+                RecoveryPolicy.of(merged, downtimeOwner),
                 AnalysisSettings.of(merged),
                 settings.getOrDefault(Setting.HOOK_SET.label(), ""),
                 settings.getOrDefault(Setting.CREDENTIAL_SET.label(), ""),
                 merged);
     }
 
-    private record Overlay(Values base, Map<String, Object> replaced, Map<String, String> overrides) implements Values {
+    private record Overlay(Values base, Map<String, Object> overriddenValues, Map<String, String> overrides)
+            implements Values {
 
         @Override
         @SuppressWarnings("unchecked") // Setting.parse returns values of each key's type
         public <T> T get(Key<T> key) {
-            return (T) replaced.getOrDefault(key.name(), base.get(key));
+            return (T) overriddenValues.getOrDefault(key.name(), base.get(key));
         }
     }
 
@@ -110,27 +111,29 @@ public final class ConfiguredPolicy {
     }
 
     /** Why a cluster cannot have this override; empty if it can. */
-    public Optional<String> objection(String label, String value) {
+    public Optional<String> validationError(String label, String value) {
         Optional<Setting> setting = Setting.byLabel(label);
         if (setting.isEmpty()) {
             return Optional.of("there is no setting '" + label + "'; the valid settings are "
                     + Setting.ALL.stream().map(Setting::label).collect(Collectors.joining(", ")));
         }
-        String found = "'" + label + "' is '" + value + "'";
+        String messagePrefix = "'" + label + "' is '" + value + "'";
         Key<?> key = setting.get().keys().get(0);
-        if (values.get(key) instanceof Map<?, ?> sets && !sets.containsKey(value)) {
-            String names = sets.keySet().stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
-            return Optional.of(found + "; " + key + " in the configuration of this node defines "
+        if (values.get(key) instanceof Map<?, ?> namedSets && !namedSets.containsKey(value)) {
+            String names =
+                    namedSets.keySet().stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
+            return Optional.of(messagePrefix + "; " + key + " in the configuration of this node defines "
                     + (names.isEmpty() ? "no set" : names));
         }
         if (setting.get().parse(value).isEmpty()) {
-            return Optional.of(found + "; expected " + setting.get().expectation());
+            return Optional.of(messagePrefix + "; expected " + setting.get().expectation());
         }
         boolean limitsLag =
                 key.equals(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) && Integer.parseInt(value) > 0;
         return limitsLag && values.get(ClassificationKeys.REPLICATION_LAG_QUERY).isEmpty()
-                ? Optional.of(found + ", but ReplicationLagQuery is empty in the configuration of this node. Without"
-                        + " it, lag is unknown once the source is dead, and no replica would be promoted")
+                ? Optional.of(
+                        messagePrefix + ", but ReplicationLagQuery is empty in the configuration of this node. Without"
+                                + " it, lag is unknown once the source is dead, and no replica would be promoted")
                 : Optional.empty();
     }
 }

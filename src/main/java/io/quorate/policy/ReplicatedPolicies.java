@@ -8,15 +8,15 @@ import java.util.function.Supplier;
  * Applies each cluster's overrides from the replicated state to the configuration. A change takes effect with the next
  * call.
  *
- * @param configured supplies the current configuration
+ * @param configuredPolicy supplies the current configuration
  * @param clusters supplies the current cluster records
  */
-public record ReplicatedPolicies(Supplier<ConfiguredPolicy> configured, Supplier<ClusterRegistry> clusters)
+public record ReplicatedPolicies(Supplier<ConfiguredPolicy> configuredPolicy, Supplier<ClusterRegistry> clusters)
         implements Policies {
 
     @Override
     public ClusterPolicy of(String clusterName) {
-        return configured
+        return configuredPolicy
                 .get()
                 .forCluster(clusters.get()
                         .of(clusterName)

@@ -35,35 +35,35 @@ public record Setting(
         BiFunction<ClusterPolicy, Cluster, Object> getter) {
 
     public static final Setting NEVER_PROMOTE =
-            hostPattern("neverPromote", RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS);
-    static final Setting HOOK_SET = namedSet(
+            hostPatternSetting("neverPromote", RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS);
+    static final Setting HOOK_SET = namedSetSetting(
             "hookSet",
             "The hooks for this cluster; empty for the top-level hooks.",
             HookKeys.HOOK_SETS,
             ClusterPolicy::hookSet);
-    static final Setting CREDENTIAL_SET = namedSet(
+    static final Setting CREDENTIAL_SET = namedSetSetting(
             "credentialSet",
             "The account for this cluster's servers. If a server rejects it, MySQLTopologyUser is used.",
             TopologyKeys.CREDENTIAL_SETS,
             ClusterPolicy::credentialSet);
 
-    private static final List<Setting> CONVERTED = List.of(
-            filter(
+    private static final List<Setting> CONVERTED_SETTINGS = List.of(
+            clusterFilterSetting(
                     RecoveryKindRule.RECOVER_PRIMARY,
                     "Fail over a dead primary automatically.",
                     RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS),
-            filter(
+            clusterFilterSetting(
                     RecoveryKindRule.RECOVER_INTERMEDIATE,
                     "Repoint the replicas of a dead intermediate source automatically.",
                     RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS),
-            twoFlags(
+            twoFlagSetting(
                     "semiSync",
                     "Which replicas acknowledge commits. all: every eligible replica, with no recovery; enough: enable"
                             + " more when the primary is blocked; exact: exactly as many as the primary waits for.",
                     List.of("all", "enough", "exact"),
                     RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
                     RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS),
-            twoFlags(
+            twoFlagSetting(
                     "relayLogs",
                     "What to do if the best candidate has unapplied relay logs: wait up to ten minutes, refuse, or"
                             + " wait up to a day.",
@@ -75,7 +75,7 @@ public record Setting(
             CREDENTIAL_SET);
 
     public static final List<Setting> ALL = Stream.concat(
-                    CONVERTED.stream(),
+                    CONVERTED_SETTINGS.stream(),
                     Catalogue.keys().stream()
                             .filter(key -> key.policyName().isPresent())
                             .map(Setting::of))
@@ -103,12 +103,12 @@ public record Setting(
 
     private static Setting of(Key<?> key) {
         return switch (key.type()) {
-            case FLAG -> of(key, "true or false", Setting::flag);
+            case FLAG -> of(key, "true or false", Setting::parseFlag);
             case WORD ->
                 of(
                         key,
-                        "one of " + String.join(", ", key.words()),
-                        text -> Optional.of(text).filter(key.words()::contains));
+                        "one of " + String.join(", ", key.allowedWords()),
+                        text -> Optional.of(text).filter(key.allowedWords()::contains));
             case INTEGER ->
                 of(
                         key,
@@ -136,21 +136,21 @@ public record Setting(
         return key.unit()
                         .map(unit -> " of " + unit.name().toLowerCase(Locale.ROOT))
                         .orElse("")
-                + (key.min() > 0 || key.max() < Integer.MAX_VALUE ? " " + key.range() : "");
+                + (key.min() > 0 || key.max() < Integer.MAX_VALUE ? " " + key.describeRange() : "");
     }
 
-    private static Optional<Boolean> flag(String text) {
+    private static Optional<Boolean> parseFlag(String text) {
         return Optional.of(text).filter(List.of("true", "false")::contains).map(Boolean::valueOf);
     }
 
-    private static Setting filter(String label, String description, Key<List<String>> key) {
+    private static Setting clusterFilterSetting(String label, String description, Key<List<String>> key) {
         return new Setting(
                 label,
                 description,
                 List.of(key),
                 "true or false",
-                text -> flag(text).map(isOn -> Map.of(key, isOn ? List.of("*") : List.of())),
-                (policy, cluster) -> policy.values().clusterFilter(key).covers(cluster.name(), cluster.alias()));
+                text -> parseFlag(text).map(isOn -> Map.of(key, isOn ? List.of("*") : List.of())),
+                (policy, cluster) -> policy.values().clusterFilter(key).matches(cluster.name(), cluster.alias()));
     }
 
     /**
@@ -158,7 +158,7 @@ public record Setting(
      *
      * @param choices three values, meaning neither flag, the first flag and the second flag
      */
-    private static Setting twoFlags(
+    private static Setting twoFlagSetting(
             String label, String description, List<String> choices, Key<Boolean> first, Key<Boolean> second) {
         return new Setting(
                 label,
@@ -173,7 +173,7 @@ public record Setting(
                         : choices.get(policy.values().get(first) ? 1 : 0));
     }
 
-    private static Setting hostPattern(String label, Key<List<String>> key) {
+    private static Setting hostPatternSetting(String label, Key<List<String>> key) {
         return new Setting(
                 label,
                 key.description(),
@@ -196,7 +196,7 @@ public record Setting(
      * A setting whose value names an entry of a map-valued key, such as a hook set. The setting does not override the
      * key's own value.
      */
-    private static Setting namedSet(
+    private static Setting namedSetSetting(
             String label, String description, Key<?> key, Function<ClusterPolicy, String> getter) {
         return new Setting(
                 label,

@@ -38,6 +38,6 @@ public record ActorProbers(ActorRef<ProberManager.Command> manager, Scheduler sc
 
     @Override
     public void awaitReturn(Set<InstanceKey> servers) {
-        manager.tell(new ProberManager.Await(servers));
+        manager.tell(new ProberManager.AwaitReturn(servers));
     }
 }

@@ -18,14 +18,14 @@ final class GatewayCalls {
     /**
      * The outcome of a call.
      *
-     * @param began when the call left the queue, because time spent waiting in this node is not part of a server's
+     * @param startedAt when the call left the queue, because time spent waiting in this node is not part of a server's
      *     failure
      * @param instance present after a successful probe
      */
-    record Result(Instant began, Instant ended, Optional<Instance> instance, Optional<ProbeFailure> failure) {
-        Observation after(Observation before) {
-            return failure.map(cause -> before.failed(cause, began, ended))
-                    .orElseGet(() -> before.succeeded(instance.orElseThrow(), began, ended));
+    record Result(Instant startedAt, Instant endedAt, Optional<Instance> instance, Optional<ProbeFailure> failure) {
+        Observation applyTo(Observation previous) {
+            return failure.map(cause -> previous.failed(cause, startedAt, endedAt))
+                    .orElseGet(() -> previous.succeeded(instance.orElseThrow(), startedAt, endedAt));
         }
     }
 
@@ -64,12 +64,12 @@ final class GatewayCalls {
     }
 
     private Result run(Call call) {
-        Instant began = clock.instant();
-        runningSince = Optional.of(began);
+        Instant startedAt = clock.instant();
+        runningSince = Optional.of(startedAt);
         ProbeFailure failure;
         try {
             Optional<Instance> instance = call.run();
-            return new Result(began, clock.instant(), instance, Optional.empty());
+            return new Result(startedAt, clock.instant(), instance, Optional.empty());
         } catch (ServerException e) {
             failure = e.failure();
         } catch (RuntimeException | Error e) {
@@ -78,11 +78,11 @@ final class GatewayCalls {
         } finally {
             runningSince = Optional.empty();
         }
-        return new Result(began, clock.instant(), Optional.empty(), Optional.of(failure));
+        return new Result(startedAt, clock.instant(), Optional.empty(), Optional.of(failure));
     }
 
     void raisePriority(Priority priority) {
-        ticket.ifPresent(current -> queue.raisePriority(current, priority));
+        ticket.ifPresent(currentTicket -> queue.raisePriority(currentTicket, priority));
     }
 
     boolean shouldYieldThread() {

@@ -9,14 +9,14 @@ import java.util.function.LongSupplier;
  * executors that a probe passes, and times it. Thread-safe.
  */
 public final class LagMeter {
-    private final Executor path;
+    private final Executor executor;
     private final LongSupplier nanoTime;
-    private long sentAt;
-    private long lastNanos;
+    private long submittedAtNanos;
+    private long lastDelayNanos;
     private boolean isInFlight;
 
-    public LagMeter(Executor path, LongSupplier nanoTime) {
-        this.path = path;
+    public LagMeter(Executor executor, LongSupplier nanoTime) {
+        this.executor = executor;
         this.nanoTime = nanoTime;
     }
 
@@ -24,14 +24,14 @@ public final class LagMeter {
     public synchronized Duration measure() {
         if (!isInFlight) {
             isInFlight = true;
-            sentAt = nanoTime.getAsLong();
-            path.execute(this::arrived);
+            submittedAtNanos = nanoTime.getAsLong();
+            executor.execute(this::onTaskRun);
         }
-        return Duration.ofNanos(Math.max(lastNanos, nanoTime.getAsLong() - sentAt));
+        return Duration.ofNanos(Math.max(lastDelayNanos, nanoTime.getAsLong() - submittedAtNanos));
     }
 
-    private synchronized void arrived() {
-        lastNanos = nanoTime.getAsLong() - sentAt;
+    private synchronized void onTaskRun() {
+        lastDelayNanos = nanoTime.getAsLong() - submittedAtNanos;
         isInFlight = false;
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 final class PeerResults {
 
     /** What to do with another node's result: ignore it, use it as this node's own, or probe locally. */
-    enum Use {
+    enum ResultHandling {
         IGNORE,
         ADOPT,
         PROBE
@@ -25,9 +25,9 @@ final class PeerResults {
     /**
      * Added to a standby node's poll interval, to allow time for the owner's probe and for the transfer of its result.
      */
-    private static final Duration GRACE = Duration.ofSeconds(1);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
-    private static final Duration SECOND_OPINION_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration PEER_CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * For how long after an on-demand probe other nodes' results are ignored. Longer than the interval between
@@ -37,11 +37,11 @@ final class PeerResults {
 
     private final ProbeSharing sharing;
     private final Supplier<ProbeSettings> settings;
-    private Optional<Observation> offered = Optional.empty();
-    private Instant demandedAt = Instant.MIN;
-    private Instant probedAt = Instant.MIN;
+    private Optional<Observation> pendingResult = Optional.empty();
+    private Instant lastOnDemandProbeAt = Instant.MIN;
+    private Instant lastLocalProbeAt = Instant.MIN;
     private boolean hasLocalProbeFailed;
-    private boolean awaitsSecondOpinion;
+    private boolean isAwaitingPeerConfirmation;
 
     PeerResults(ProbeSharing sharing, Supplier<ProbeSettings> settings) {
         this.sharing = sharing;
@@ -49,11 +49,11 @@ final class PeerResults {
     }
 
     void recordOnDemandProbe(Instant now) {
-        demandedAt = now;
+        lastOnDemandProbeAt = now;
     }
 
     boolean wasRecentlyRequested(Instant now) {
-        return now.isBefore(demandedAt.plus(LOCAL_ONLY_PERIOD));
+        return now.isBefore(lastOnDemandProbeAt.plus(LOCAL_ONLY_PERIOD));
     }
 
     /**
@@ -61,39 +61,41 @@ final class PeerResults {
      * still waiting.
      */
     void offer(Observation result) {
-        if (offered.isEmpty() || result.isLastCheckValid()) {
-            offered = Optional.of(result);
+        if (pendingResult.isEmpty() || result.isLastCheckValid()) {
+            pendingResult = Optional.of(result);
         }
     }
 
-    Optional<Observation> takeOffer() {
-        Optional<Observation> taken = offered;
-        offered = Optional.empty();
-        return taken;
+    Optional<Observation> takePendingResult() {
+        Optional<Observation> result = pendingResult;
+        pendingResult = Optional.empty();
+        return result;
     }
 
-    Use useOf(Observation result, ProberState state, Instant now) {
+    ResultHandling decide(Observation result, ProberState state, Instant now) {
         if (state.isAwaited() || (state.isSource() && state.isFailing()) || wasRecentlyRequested(now)) {
-            return Use.IGNORE;
+            return ResultHandling.IGNORE;
         }
         if (!result.isLastCheckValid()) {
             // Another node's failed probe triggers a local probe, but not right after the last local probe. Otherwise
             // two nodes that cannot reach the server would keep triggering each other.
             return state.isFailing()
-                            || now.isBefore(
-                                    probedAt.plus(settings.get().pollPeriod().dividedBy(2)))
-                    ? Use.IGNORE
-                    : Use.PROBE;
+                            || now.isBefore(lastLocalProbeAt.plus(
+                                    settings.get().pollPeriod().dividedBy(2)))
+                    ? ResultHandling.IGNORE
+                    : ResultHandling.PROBE;
         }
-        Observation known = state.observation();
-        if (!result.lastSeen().orElseThrow().isAfter(known.lastChecked().orElse(Instant.MIN))) {
-            return Use.IGNORE;
+        Observation lastObservation = state.observation();
+        if (!result.lastSeen()
+                .orElseThrow()
+                .isAfter(lastObservation.lastChecked().orElse(Instant.MIN))) {
+            return ResultHandling.IGNORE;
         }
         // Probe locally if the server's identity or source has changed, because a node learns the names and identities
         // of servers only from its own probes.
-        boolean isSameServerAndSource =
-                known.upstream().equals(result.upstream()) && identity(known).equals(identity(result));
-        return isSameServerAndSource || hasLocalProbeFailed ? Use.ADOPT : Use.PROBE;
+        boolean isSameServerAndSource = lastObservation.upstream().equals(result.upstream())
+                && identity(lastObservation).equals(identity(result));
+        return isSameServerAndSource || hasLocalProbeFailed ? ResultHandling.ADOPT : ResultHandling.PROBE;
     }
 
     private static Optional<String> identity(Observation observation) {
@@ -104,9 +106,9 @@ final class PeerResults {
      * Called when another node's result was used. Returns whether the next local probe is postponed; the owner keeps
      * its own schedule.
      */
-    boolean adopted(ProberState state) {
-        boolean wasWaiting = awaitsSecondOpinion;
-        awaitsSecondOpinion = false;
+    boolean onResultAdopted(ProberState state) {
+        boolean wasWaiting = isAwaitingPeerConfirmation;
+        isAwaitingPeerConfirmation = false;
         return role(state) == ProbeSharing.Role.STANDBY || wasWaiting;
     }
 
@@ -114,34 +116,34 @@ final class PeerResults {
      * Shares a local probe with the other nodes, and returns whether to report its result. Returns false for the first
      * failure of a replica's regular probe, so that the other nodes can check the server first.
      */
-    boolean probed(Observation result, ProberState before) {
-        sharing.probed(result);
-        probedAt = result.lastChecked().orElseThrow();
+    boolean onLocalProbe(Observation result, ProberState previousState) {
+        sharing.onProbed(result);
+        lastLocalProbeAt = result.lastChecked().orElseThrow();
         hasLocalProbeFailed = !result.isLastCheckValid();
-        awaitsSecondOpinion = hasLocalProbeFailed
-                && !awaitsSecondOpinion
-                && before.observation().isLastCheckValid()
-                && !before.isSource()
-                && !before.isAwaited()
-                && before.waiting().isEmpty()
+        isAwaitingPeerConfirmation = hasLocalProbeFailed
+                && !isAwaitingPeerConfirmation
+                && previousState.observation().isLastCheckValid()
+                && !previousState.isSource()
+                && !previousState.isAwaited()
+                && previousState.waitingRequesters().isEmpty()
                 && !wasRecentlyRequested(result.lastAttempted().orElseThrow())
-                && role(before) != ProbeSharing.Role.INDEPENDENT;
-        return !awaitsSecondOpinion;
+                && role(previousState) != ProbeSharing.Role.INDEPENDENT;
+        return !isAwaitingPeerConfirmation;
     }
 
-    Duration untilNextProbe(ProberState state) {
-        if (awaitsSecondOpinion) {
-            return SECOND_OPINION_TIMEOUT;
+    Duration delayUntilNextProbe(ProberState state) {
+        if (isAwaitingPeerConfirmation) {
+            return PEER_CONFIRMATION_TIMEOUT;
         }
         boolean usesPeerResults = role(state) == ProbeSharing.Role.STANDBY && !state.isFailing() && !state.isAwaited();
         if (state.isFailing() && !state.isSource() && !state.isAwaited()) {
-            return settings.get().backoff(state.failures());
+            return settings.get().backoff(state.consecutiveFailures());
         }
         Duration pollPeriod = settings.get().pollPeriod();
-        return usesPeerResults ? pollPeriod.plus(GRACE) : pollPeriod;
+        return usesPeerResults ? pollPeriod.plus(GRACE_PERIOD) : pollPeriod;
     }
 
     private ProbeSharing.Role role(ProberState state) {
-        return sharing.assign(state.observation(), state.isSource());
+        return sharing.assignRole(state.observation(), state.isSource());
     }
 }

@@ -14,9 +14,9 @@ enum Priority {
      */
     REPEATED,
     /** Further attempts to reach a source that has timed out. */
-    SILENT_SOURCE,
+    TIMED_OUT_SOURCE,
     /** Requested probes of the replicas of a source that has timed out. They are likely to time out too. */
-    EVIDENCE,
+    REPLICA_OF_TIMED_OUT_SOURCE,
     /** Regular probes of replicas, and first probes. */
     ROUTINE,
     /**
@@ -28,12 +28,12 @@ enum Priority {
     DEAD;
 
     /** Whether the queue starts fewer calls of this priority while the node is short of CPU time. */
-    boolean isPaced() {
+    boolean isThrottled() {
         return compareTo(REPEATED) >= 0;
     }
 
     /** Whether a hung probe of a replica at this priority is interrupted when other calls are waiting for a thread. */
-    boolean yieldsThread() {
-        return this == REQUESTED || this == REPEATED || this == EVIDENCE || this == ROUTINE;
+    boolean isPreemptible() {
+        return this == REQUESTED || this == REPEATED || this == REPLICA_OF_TIMED_OUT_SOURCE || this == ROUTINE;
     }
 }

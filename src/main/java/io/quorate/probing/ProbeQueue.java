@@ -22,22 +22,22 @@ public final class ProbeQueue {
 
     private static final int CONCURRENCY = 300;
     private static final int RETRY_CONCURRENCY = 150;
-    private static final int MIN_ALLOWANCE = 10;
-    private static final int MAX_ALLOWANCE = 5_000;
+    private static final int MIN_CALLS_PER_TICK = 10;
+    private static final int MAX_CALLS_PER_TICK = 5_000;
     private static final int MAX_MISSED_TICKS = 5;
     private static final Duration TOLERATED_LAG = Duration.ofMillis(40);
     private static final Duration LATE_THRESHOLD = Duration.ofSeconds(1);
     private static final int TICKS_UNTIL_OVERLOADED = 60;
 
     private final Supplier<ProbeSettings> settings;
-    private final Executor routine;
-    private final Executor urgent;
+    private final Executor routineExecutor;
+    private final Executor urgentExecutor;
     private final LongSupplier nanoTime;
     private final List<Lane> lanes = Stream.of(Priority.values()).map(Lane::new).toList();
-    private boolean isPacing;
-    private int allowance = 2 * MIN_ALLOWANCE;
+    private boolean isThrottling;
+    private int maxCallsPerTick = 2 * MIN_CALLS_PER_TICK;
     private int lateTicks;
-    private long tickedAt;
+    private long lastTickNanos;
     private volatile boolean isOverloaded;
 
     /** One call, waiting or running. */
@@ -56,8 +56,8 @@ public final class ProbeQueue {
     /** The waiting and running calls of one priority. */
     private static final class Lane {
         final Priority priority;
-        final Set<Ticket> waiting = new LinkedHashSet<>();
-        int running;
+        final Set<Ticket> waitingCalls = new LinkedHashSet<>();
+        int runningCount;
         int startedInTick;
 
         Lane(Priority priority) {
@@ -68,21 +68,25 @@ public final class ProbeQueue {
     /**
      * Creates an empty queue.
      *
-     * @param urgent runs all calls except {@link Priority#ROUTINE} ones
+     * @param urgentExecutor runs all calls except {@link Priority#ROUTINE} ones
      */
-    public ProbeQueue(Supplier<ProbeSettings> settings, Executor routine, Executor urgent, LongSupplier nanoTime) {
+    public ProbeQueue(
+            Supplier<ProbeSettings> settings,
+            Executor routineExecutor,
+            Executor urgentExecutor,
+            LongSupplier nanoTime) {
         this.settings = settings;
-        this.routine = routine;
-        this.urgent = urgent;
+        this.routineExecutor = routineExecutor;
+        this.urgentExecutor = urgentExecutor;
         this.nanoTime = nanoTime;
     }
 
     Ticket submit(Priority priority, Runnable call) {
         Ticket ticket = new Ticket(call, nanoTime.getAsLong(), priority);
         synchronized (this) {
-            lane(priority).waiting.add(ticket);
+            lane(priority).waitingCalls.add(ticket);
         }
-        startDue(lane(priority));
+        startDueCalls(lane(priority));
         return ticket;
     }
 
@@ -90,17 +94,17 @@ public final class ProbeQueue {
     void raisePriority(Ticket ticket, Priority priority) {
         synchronized (this) {
             if (priority.compareTo(ticket.priority) >= 0
-                    || !lane(ticket.priority).waiting.remove(ticket)) {
+                    || !lane(ticket.priority).waitingCalls.remove(ticket)) {
                 return;
             }
             ticket.priority = priority;
-            lane(priority).waiting.add(ticket);
+            lane(priority).waitingCalls.add(ticket);
         }
-        startDue(lane(priority));
+        startDueCalls(lane(priority));
     }
 
     synchronized void cancel(Ticket ticket) {
-        lane(ticket.priority).waiting.remove(ticket);
+        lane(ticket.priority).waitingCalls.remove(ticket);
     }
 
     /**
@@ -109,7 +113,9 @@ public final class ProbeQueue {
      */
     synchronized boolean shouldYieldThread(Ticket ticket) {
         Lane lane = lane(ticket.priority);
-        return lane.priority.yieldsThread() && !lane.waiting.isEmpty() && 2 * lane.running > limit(lane.priority);
+        return lane.priority.isPreemptible()
+                && !lane.waitingCalls.isEmpty()
+                && 2 * lane.runningCount > concurrencyLimit(lane.priority);
     }
 
     /**
@@ -118,8 +124,8 @@ public final class ProbeQueue {
      * @param lag how long work currently waits inside this node
      */
     public void tick(Duration lag) {
-        adapt(lag);
-        lanes.forEach(this::startDue);
+        adjustCallsPerTick(lag);
+        lanes.forEach(this::startDueCalls);
     }
 
     /** Whether probes of reachable servers, or their results, have been late for some seconds. */
@@ -127,35 +133,36 @@ public final class ProbeQueue {
         return isOverloaded;
     }
 
-    private synchronized void adapt(Duration lag) {
+    private synchronized void adjustCallsPerTick(Duration lag) {
         // A late tick makes up for some missed ticks, so that a starved timer does not stop probing.
         long now = nanoTime.getAsLong();
-        int missed =
-                isPacing ? (int) Math.max(0, Math.min(MAX_MISSED_TICKS, (now - tickedAt) / TICK.toNanos() - 1)) : 0;
-        tickedAt = now;
-        isPacing = true;
+        int missedTicks = isThrottling
+                ? (int) Math.max(0, Math.min(MAX_MISSED_TICKS, (now - lastTickNanos) / TICK.toNanos() - 1))
+                : 0;
+        lastTickNanos = now;
+        isThrottling = true;
         boolean isLate = lag.compareTo(LATE_THRESHOLD) > 0;
-        boolean isExhausted = false;
+        boolean isTickLimitReached = false;
         for (Lane lane : lanes) {
-            isExhausted |= lane.priority.isPaced() && lane.startedInTick >= allowance;
-            lane.startedInTick = -missed * MIN_ALLOWANCE;
-            isLate |= (!lane.priority.isPaced() || lane.priority == Priority.ROUTINE)
-                    && !lane.waiting.isEmpty()
-                    && now - lane.waiting.iterator().next().queuedAt > LATE_THRESHOLD.toNanos();
+            isTickLimitReached |= lane.priority.isThrottled() && lane.startedInTick >= maxCallsPerTick;
+            lane.startedInTick = -missedTicks * MIN_CALLS_PER_TICK;
+            isLate |= (!lane.priority.isThrottled() || lane.priority == Priority.ROUTINE)
+                    && !lane.waitingCalls.isEmpty()
+                    && now - lane.waitingCalls.iterator().next().queuedAt > LATE_THRESHOLD.toNanos();
         }
         if (lag.compareTo(TOLERATED_LAG) > 0) {
-            allowance = Math.max(MIN_ALLOWANCE, allowance * 3 / 4);
-        } else if (isExhausted) {
-            allowance = Math.min(MAX_ALLOWANCE, allowance + 2 + allowance / 16);
+            maxCallsPerTick = Math.max(MIN_CALLS_PER_TICK, maxCallsPerTick * 3 / 4);
+        } else if (isTickLimitReached) {
+            maxCallsPerTick = Math.min(MAX_CALLS_PER_TICK, maxCallsPerTick + 2 + maxCallsPerTick / 16);
         }
         lateTicks = isLate ? Math.min(TICKS_UNTIL_OVERLOADED, lateTicks + 1) : Math.max(0, lateTicks - 1);
         isOverloaded = lateTicks == TICKS_UNTIL_OVERLOADED || (isOverloaded && lateTicks > 0);
     }
 
-    private void startDue(Lane lane) {
-        for (Ticket next = take(lane); next != null; next = take(lane)) {
+    private void startDueCalls(Lane lane) {
+        for (Ticket next = pollStartableCall(lane); next != null; next = pollStartableCall(lane)) {
             Runnable call = next.call;
-            (lane.priority == Priority.ROUTINE ? routine : urgent).execute(() -> run(lane, call));
+            (lane.priority == Priority.ROUTINE ? routineExecutor : urgentExecutor).execute(() -> run(lane, call));
         }
     }
 
@@ -164,30 +171,30 @@ public final class ProbeQueue {
             call.run();
         } finally {
             synchronized (this) {
-                lane.running--;
+                lane.runningCount--;
             }
-            startDue(lane);
+            startDueCalls(lane);
         }
     }
 
-    private synchronized @Nullable Ticket take(Lane lane) {
-        if (lane.waiting.isEmpty()
-                || lane.running >= limit(lane.priority)
-                || (isPacing && lane.priority.isPaced() && lane.startedInTick >= allowance)) {
+    private synchronized @Nullable Ticket pollStartableCall(Lane lane) {
+        if (lane.waitingCalls.isEmpty()
+                || lane.runningCount >= concurrencyLimit(lane.priority)
+                || (isThrottling && lane.priority.isThrottled() && lane.startedInTick >= maxCallsPerTick)) {
             return null;
         }
-        Ticket first = lane.waiting.iterator().next();
-        lane.waiting.remove(first);
-        lane.running++;
+        Ticket first = lane.waitingCalls.iterator().next();
+        lane.waitingCalls.remove(first);
+        lane.runningCount++;
         lane.startedInTick++;
         return first;
     }
 
-    private int limit(Priority priority) {
+    private int concurrencyLimit(Priority priority) {
         ProbeSettings.Limits limits = settings.get().limits();
         return switch (priority) {
             case IMMEDIATE -> Integer.MAX_VALUE;
-            case REQUESTED, SOURCE, SILENT_SOURCE, EVIDENCE -> CONCURRENCY;
+            case REQUESTED, SOURCE, TIMED_OUT_SOURCE, REPLICA_OF_TIMED_OUT_SOURCE -> CONCURRENCY;
             case ROUTINE -> limits.concurrency();
             case REPEATED, RETRY -> RETRY_CONCURRENCY;
             case DEAD -> limits.deadConcurrency() > 0 ? limits.deadConcurrency() : RETRY_CONCURRENCY;

@@ -28,14 +28,14 @@ public record ProbeServices(
     ProbeServices(
             Consumer<Observation> sink,
             ProbeSettings settings,
-            Executor routine,
-            Executor urgent,
+            Executor routineExecutor,
+            Executor urgentExecutor,
             ProbeSharing sharing,
             InstantSource clock) {
         this(
                 sink,
                 () -> settings,
-                new ProbeQueue(() -> settings, routine, urgent, System::nanoTime),
+                new ProbeQueue(() -> settings, routineExecutor, urgentExecutor, System::nanoTime),
                 sharing,
                 key -> Optional.empty(),
                 clock);

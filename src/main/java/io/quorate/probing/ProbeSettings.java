@@ -26,7 +26,7 @@ public record ProbeSettings(
      * {@code MaxPingsPerSecond} never lengthens the ping interval beyond this, so that a hung source is still noticed
      * soon.
      */
-    private static final Duration MAX_BUDGETED_PING_PERIOD = Duration.ofSeconds(2);
+    private static final Duration MAX_RATE_LIMITED_PING_PERIOD = Duration.ofSeconds(2);
 
     /**
      * Bounds on the work of probing.
@@ -34,17 +34,17 @@ public record ProbeSettings(
      * @param pingsPerSecond {@code MaxPingsPerSecond}; 0 for no limit
      * @param concurrency {@code DiscoveryMaxConcurrency}
      * @param deadConcurrency {@code DeadInstanceDiscoveryMaxConcurrency}; 0 for the default
-     * @param deadFactor {@code DeadInstancePollSecondsMultiplyFactor}
-     * @param deadPollMax {@code DeadInstancePollSecondsMax}
-     * @param logsDead {@code DeadInstanceDiscoveryLogsEnabled}
+     * @param deadBackoffFactor {@code DeadInstancePollSecondsMultiplyFactor}
+     * @param maxDeadPollPeriod {@code DeadInstancePollSecondsMax}
+     * @param logsDeadInstances {@code DeadInstanceDiscoveryLogsEnabled}
      */
     public record Limits(
             int pingsPerSecond,
             int concurrency,
             int deadConcurrency,
-            double deadFactor,
-            Duration deadPollMax,
-            boolean logsDead) {
+            double deadBackoffFactor,
+            Duration maxDeadPollPeriod,
+            boolean logsDeadInstances) {
         public static final Limits DEFAULT = new Limits(300, 300, 0, 1, Duration.ofMinutes(5), false);
     }
 
@@ -65,17 +65,17 @@ public record ProbeSettings(
     }
 
     /** The ping interval that keeps the given number of sources within {@code MaxPingsPerSecond}. */
-    Duration pingPeriod(int sources) {
-        long budgeted = limits.pingsPerSecond() == 0
+    Duration pingPeriod(int sourceCount) {
+        long rateLimitedMillis = limits.pingsPerSecond() == 0
                 ? 0
-                : Math.min(1000L * sources / limits.pingsPerSecond(), MAX_BUDGETED_PING_PERIOD.toMillis());
-        return budgeted > minPingPeriod.toMillis() ? Duration.ofMillis(budgeted) : minPingPeriod;
+                : Math.min(1000L * sourceCount / limits.pingsPerSecond(), MAX_RATE_LIMITED_PING_PERIOD.toMillis());
+        return rateLimitedMillis > minPingPeriod.toMillis() ? Duration.ofMillis(rateLimitedMillis) : minPingPeriod;
     }
 
     /** The probe interval of a server that is not pinged, after the given number of consecutive failures. */
     Duration backoff(int failures) {
-        double millis = Math.min(pollPeriod.toMillis() * Math.pow(limits.deadFactor(), failures), (double)
-                limits.deadPollMax().toMillis());
+        double millis = Math.min(pollPeriod.toMillis() * Math.pow(limits.deadBackoffFactor(), failures), (double)
+                limits.maxDeadPollPeriod().toMillis());
         return Duration.ofMillis(Math.max(pollPeriod.toMillis(), (long) millis));
     }
 

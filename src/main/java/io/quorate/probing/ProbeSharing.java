@@ -15,16 +15,16 @@ public interface ProbeSharing {
         STANDBY
     }
 
-    ProbeSharing NONE = (known, isSource) -> Role.INDEPENDENT;
+    ProbeSharing NONE = (lastObservation, isSource) -> Role.INDEPENDENT;
 
     /** This node's role for the server. Called each time a probe is scheduled. */
-    Role assign(Observation known, boolean isSource);
+    Role assignRole(Observation lastObservation, boolean isSource);
 
     /** This node has finished a full probe. */
-    default void probed(Observation result) {}
+    default void onProbed(Observation result) {}
 
     /** This node has finished a ping. */
-    default void pinged(InstanceKey server, boolean isReached) {}
+    default void onPinged(InstanceKey server, boolean isReachable) {}
 
     default void forget(InstanceKey server) {}
 }

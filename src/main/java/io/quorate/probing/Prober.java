@@ -46,7 +46,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
      * This many consecutive calls to a failing server get a high priority and the shortest ping interval. That is
      * enough to confirm a crash.
      */
-    private static final int MAX_PROMPT_CALLS = 3;
+    private static final int MAX_HIGH_PRIORITY_CALLS = 3;
 
     private static final Duration AWAITED_PING_INTERVAL = Duration.ofMillis(200);
 
@@ -67,7 +67,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     public record SetAwaited(boolean isAwaited) implements Command {}
 
     /** Another node has probed the server. */
-    record Offer(Observation result) implements Command {}
+    record PeerResult(Observation result) implements Command {}
 
     /** Closes the connection and stops the prober. */
     public enum Stop implements Command {
@@ -114,7 +114,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     private final ProbeServices services;
     private final Sources sources;
     private final GatewayCalls calls;
-    private final PeerResults peers;
+    private final PeerResults peerResults;
     private ProberState state;
     private Phase phase = Phase.IDLE;
 
@@ -122,22 +122,22 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
      * How many of the waiting requests arrived before the running probe began. Only those requests are answered with
      * its result.
      */
-    private int answerable;
+    private int answerableRequestCount;
 
     /**
      * The number of consecutive calls that failed or were made on demand. After {@code MAX_HIGH_PRIORITY_CALLS}, further calls
      * get a lower priority.
      */
-    private int repeats;
+    private int consecutiveUrgentCalls;
 
     private boolean isDisconnected;
     private boolean isReportedOverdue;
 
     /** Whether the running probe was interrupted to free its thread. That is not a failure of the server. */
-    private boolean isYielding;
+    private boolean isPreempted;
 
     /** Whether the running probe is the repeat of a probe that was interrupted to free its thread. */
-    private boolean hasYielded;
+    private boolean isRetryAfterPreemption;
 
     private Prober(
             ActorContext<Command> context,
@@ -151,7 +151,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         this.services = services;
         this.sources = sources;
         this.calls = new GatewayCalls(gateway, services.queue(), services.clock());
-        this.peers = new PeerResults(services.sharing(), services.settings());
+        this.peerResults = new PeerResults(services.sharing(), services.settings());
         this.state = ProberState.ofUnprobed(gateway.key());
     }
 
@@ -160,15 +160,17 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
      *
      * @param gateway owned by the prober, which closes it when it stops
      * @param sink receives each observation on the prober's thread; must be quick
-     * @param blocking runs the calls to the server
+     * @param blockingExecutor runs the calls to the server
      */
     public static Behavior<Command> create(
             ServerGateway gateway,
             Consumer<Observation> sink,
             ProbeSettings settings,
-            Executor blocking,
+            Executor blockingExecutor,
             InstantSource clock) {
-        return create(gateway, new ProbeServices(sink, settings, blocking, blocking, ProbeSharing.NONE, clock));
+        return create(
+                gateway,
+                new ProbeServices(sink, settings, blockingExecutor, blockingExecutor, ProbeSharing.NONE, clock));
     }
 
     static Behavior<Command> create(ServerGateway gateway, ProbeServices services) {
@@ -199,11 +201,11 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
                 .onMessage(PingDue.class, m -> phase == Phase.IDLE ? startPing() : this)
                 .onMessage(ProbeDue.class, m -> phase == Phase.PROBING ? this : requestProbe(Optional.empty()))
                 .onMessage(ProbeNow.class, this::onProbeNow)
-                .onMessage(Offer.class, this::onOffer)
+                .onMessage(PeerResult.class, this::onPeerResult)
                 .onMessage(ProbeOverdue.class, m -> onProbeOverdue())
                 .onMessage(Disconnected.class, m -> onDisconnected())
-                .onMessage(SetSource.class, m -> onRole(state.withSource(m.isSource())))
-                .onMessage(SetAwaited.class, m -> onRole(state.withAwaited(m.isAwaited())))
+                .onMessage(SetSource.class, m -> onRoleChanged(state.withSource(m.isSource())))
+                .onMessage(SetAwaited.class, m -> onRoleChanged(state.withAwaited(m.isAwaited())))
                 .onMessage(Reschedule.class, m -> phase == Phase.PROBING ? this : scheduleProbe())
                 .onMessage(Stop.class, m -> Behaviors.stopped())
                 .onSignal(PreRestart.class, s -> onStop())
@@ -211,31 +213,32 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
                 .build();
     }
 
-    private Behavior<Command> onRole(ProberState next) {
-        state = next;
+    private Behavior<Command> onRoleChanged(ProberState newState) {
+        state = newState;
         if (phase != Phase.IDLE) {
             return reprioritize();
         }
         return state.isPinged() && state.observation().lastChecked().isEmpty() ? startProbe() : schedulePing();
     }
 
-    private Behavior<Command> onCallEnded(CallEnded ended) {
-        if (!ended.caller().equals(calls)) {
+    private Behavior<Command> onCallEnded(CallEnded callEnded) {
+        if (!callEnded.caller().equals(calls)) {
             return this;
         }
-        Phase before = phase;
+        Phase previousPhase = phase;
         phase = Phase.IDLE;
         isDisconnected = false;
-        repeats = ended.result().failure().isPresent()
-                        || (before == Phase.PROBING
-                                && peers.wasRecentlyRequested(ended.result().began()))
-                ? repeats + 1
+        consecutiveUrgentCalls = callEnded.result().failure().isPresent()
+                        || (previousPhase == Phase.PROBING
+                                && peerResults.wasRecentlyRequested(
+                                        callEnded.result().startedAt()))
+                ? consecutiveUrgentCalls + 1
                 : 0;
-        return before == Phase.PROBING ? onProbeEnded(ended.result()) : onPingEnded(ended.result());
+        return previousPhase == Phase.PROBING ? onProbeEnded(callEnded.result()) : onPingEnded(callEnded.result());
     }
 
     private void report(Observation observation) {
-        if (settings().limits().logsDead()) {
+        if (settings().limits().logsDeadInstances()) {
             if (observation.failure().isPresent() && (!state.isFailing() || !state.isPinged())) {
                 LOG.info(
                         "Attempt {} to reach {} failed: {}",
@@ -246,24 +249,24 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
                 LOG.info("{} is reachable again", observation.key());
             }
         }
-        sources.observed(observation);
+        sources.recordObservation(observation);
         services.sink().accept(observation);
-        state = state.with(observation);
+        state = state.withObservation(observation);
     }
 
     // ---- results of other nodes
 
-    private Behavior<Command> onOffer(Offer offer) {
-        peers.offer(offer.result());
+    private Behavior<Command> onPeerResult(PeerResult peerResult) {
+        peerResults.offer(peerResult.result());
         return phase == Phase.IDLE ? applyPeerResult() : this;
     }
 
     private Behavior<Command> applyPeerResult() {
-        return peers.takeOffer().map(this::consider).orElse(this);
+        return peerResults.takePendingResult().map(this::handlePeerResult).orElse(this);
     }
 
-    private Behavior<Command> consider(Observation result) {
-        return switch (peers.useOf(result, state, services.clock().instant())) {
+    private Behavior<Command> handlePeerResult(Observation result) {
+        return switch (peerResults.decide(result, state, services.clock().instant())) {
             case IGNORE -> this;
             case PROBE -> startProbe();
             case ADOPT -> adopt(result);
@@ -276,7 +279,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
      */
     private Behavior<Command> adopt(Observation result) {
         report(result);
-        if (peers.adopted(state)) {
+        if (peerResults.onResultAdopted(state)) {
             scheduleProbe();
         }
         return startPing();
@@ -285,7 +288,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     // ---- probes
 
     private Behavior<Command> onProbeNow(ProbeNow request) {
-        peers.recordOnDemandProbe(services.clock().instant());
+        peerResults.recordOnDemandProbe(services.clock().instant());
         return requestProbe(request.replyTo());
     }
 
@@ -305,9 +308,9 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     private Behavior<Command> startProbe() {
         timers.cancelAll();
         phase = Phase.PROBING;
-        answerable = state.waiting().size();
+        answerableRequestCount = state.waitingRequesters().size();
         isReportedOverdue = false;
-        state = state.attempting(services.clock().instant());
+        state = state.withProbeStarted(services.clock().instant());
         calls.probe(priority(), result -> self.tell(new CallEnded(calls, result)));
         timers.startSingleTimer(ProbeOverdue.INSTANCE, settings().probeTimeout());
         return this;
@@ -326,17 +329,17 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
             calls.disconnect();
             return this;
         }
-        if (!isReportedOverdue && !hasYielded) {
+        if (!isReportedOverdue && !isRetryAfterPreemption) {
             // Report the probe as still running, so that a recovery of this replica's source does not wait for the
             // answer.
             isReportedOverdue = true;
             services.sink()
                     .accept(calls.runningSince()
-                            .map(state.observation()::attempted)
+                            .map(state.observation()::withProbeStarted)
                             .orElse(state.observation()));
         }
-        if (!hasYielded && calls.shouldYieldThread()) {
-            isYielding = true;
+        if (!isRetryAfterPreemption && calls.shouldYieldThread()) {
+            isPreempted = true;
             calls.disconnect();
         }
         return this;
@@ -344,16 +347,16 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
 
     private Behavior<Command> onProbeEnded(GatewayCalls.Result result) {
         timers.cancel(ProbeOverdue.INSTANCE);
-        hasYielded = isYielding && result.failure().isPresent();
-        isYielding = false;
-        if (hasYielded) {
+        isRetryAfterPreemption = isPreempted && result.failure().isPresent();
+        isPreempted = false;
+        if (isRetryAfterPreemption) {
             return startProbe();
         }
-        Observation observation = result.after(state.observation());
-        if (peers.probed(observation, state)) {
+        Observation observation = result.applyTo(state.observation());
+        if (peerResults.onLocalProbe(observation, state)) {
             report(observation);
-            state.waiting().subList(0, answerable).forEach(replyTo -> replyTo.tell(observation));
-            state = state.withoutAnswered(answerable);
+            state.waitingRequesters().subList(0, answerableRequestCount).forEach(replyTo -> replyTo.tell(observation));
+            state = state.withoutAnsweredRequests(answerableRequestCount);
             if (state.isProbeRequested()) {
                 return probeOrPing();
             }
@@ -381,7 +384,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     }
 
     private Behavior<Command> onPingEnded(GatewayCalls.Result result) {
-        services.sharing().pinged(state.observation().key(), result.failure().isEmpty());
+        services.sharing().onPinged(state.observation().key(), result.failure().isEmpty());
         // A failed keep-alive ping of a replica is not reported, because a replica is allowed more time to answer than
         // the ping timeout.
         boolean isKeepAlive = !state.isPinged() && !state.isFailing();
@@ -390,8 +393,8 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
                 return startProbe();
             }
         } else if (state.isProbeRequested() || shouldPingFrequently()) {
-            report(result.after(state.observation()));
-            state.waiting().forEach(replyTo -> replyTo.tell(state.observation()));
+            report(result.applyTo(state.observation()));
+            state.waitingRequesters().forEach(replyTo -> replyTo.tell(state.observation()));
             state = state.withoutRequests();
             return scheduleProbe();
         }
@@ -407,46 +410,49 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     }
 
     private Priority priority() {
-        if (state.isAwaited() || !state.waiting().isEmpty()) {
+        if (state.isAwaited() || !state.waitingRequesters().isEmpty()) {
             return Priority.IMMEDIATE;
         }
-        boolean isRequested =
-                isDisconnected || peers.wasRecentlyRequested(services.clock().instant());
-        Priority requested = repeats < MAX_PROMPT_CALLS ? Priority.REQUESTED : Priority.REPEATED;
-        boolean isSilent = Sources.hasTimedOut(state.observation());
+        boolean isRequested = isDisconnected
+                || peerResults.wasRecentlyRequested(services.clock().instant());
+        Priority requestPriority =
+                consecutiveUrgentCalls < MAX_HIGH_PRIORITY_CALLS ? Priority.REQUESTED : Priority.REPEATED;
+        boolean hasTimedOut = Sources.hasTimedOut(state.observation());
         if (state.isSource()) {
-            if (isSilent) {
-                return Priority.SILENT_SOURCE;
+            if (hasTimedOut) {
+                return Priority.TIMED_OUT_SOURCE;
             }
-            return isRequested || state.isFailing() ? requested : Priority.SOURCE;
+            return isRequested || state.isFailing() ? requestPriority : Priority.SOURCE;
         }
-        if (hasYielded || (isRequested && isSilent)) {
+        if (isRetryAfterPreemption || (isRequested && hasTimedOut)) {
             return Priority.RETRY;
         }
         if (isRequested) {
-            return state.observation().upstream().filter(sources::isSilent).isPresent() ? Priority.EVIDENCE : requested;
+            return state.observation().upstream().filter(sources::isTimingOut).isPresent()
+                    ? Priority.REPLICA_OF_TIMED_OUT_SOURCE
+                    : requestPriority;
         }
         return state.isFailing() ? Priority.DEAD : Priority.ROUTINE;
     }
 
     private Behavior<Command> scheduleProbe() {
-        timers.startSingleTimer(ProbeDue.INSTANCE, peers.untilNextProbe(state));
+        timers.startSingleTimer(ProbeDue.INSTANCE, peerResults.delayUntilNextProbe(state));
         return schedulePing();
     }
 
     private boolean shouldPingFrequently() {
-        return (state.isSource() && state.failures() <= settings().fastRetries())
+        return (state.isSource() && state.consecutiveFailures() <= settings().fastRetries())
                 || (state.isAwaited() && !state.isFailing());
     }
 
     private Behavior<Command> schedulePing() {
         if (shouldPingFrequently()) {
             ProbeSettings settings = settings();
-            boolean isBudgeted = !state.isAwaited()
+            boolean isRateLimited = !state.isAwaited()
                     && !isDisconnected
-                    && (!state.isFailing() || state.failures() >= MAX_PROMPT_CALLS);
-            Duration period = isBudgeted
-                    ? settings.pingPeriod(state.isFailing() ? sources.failing() : sources.count())
+                    && (!state.isFailing() || state.consecutiveFailures() >= MAX_HIGH_PRIORITY_CALLS);
+            Duration period = isRateLimited
+                    ? settings.pingPeriod(state.isFailing() ? sources.failingCount() : sources.count())
                     : settings.minPingPeriod();
             timers.startSingleTimer(PingDue.INSTANCE, period);
             if (!period.equals(settings.minPingPeriod())) {
@@ -467,7 +473,7 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
     private Behavior<Command> onStop() {
         services.sharing().forget(state.observation().key());
         calls.close();
-        state.waiting().forEach(replyTo -> replyTo.tell(state.observation()));
+        state.waitingRequesters().forEach(replyTo -> replyTo.tell(state.observation()));
         return this;
     }
 }

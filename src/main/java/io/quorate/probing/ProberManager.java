@@ -57,14 +57,14 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
     public record ProbeIfWatched(InstanceKey key, ActorRef<Observation> replyTo) implements Command {}
 
     /** Another node has probed a server. */
-    public record Offer(Observation result) implements Command {}
+    public record PeerResult(Observation result) implements Command {}
 
     /** The server has gained its first replica and is pinged from now on, or has lost its last one. */
     public record SetSource(InstanceKey key, boolean isSource) implements Command {}
 
     /** Replaces the set of servers whose return must be noticed immediately. */
-    public record Await(Set<InstanceKey> keys) implements Command {
-        public Await {
+    public record AwaitReturn(Set<InstanceKey> keys) implements Command {
+        public AwaitReturn {
             keys = Set.copyOf(keys);
         }
     }
@@ -91,16 +91,16 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
     private final ServerGateways gateways;
     private final ProbeServices services;
     private final Map<InstanceKey, ActorRef<Prober.Command>> probers = new HashMap<>();
-    private final Set<InstanceKey> stopping = new HashSet<>();
+    private final Set<InstanceKey> stoppingProbers = new HashSet<>();
     private long startedCount;
     private ProbeSettings appliedSettings;
-    private Set<InstanceKey> watched = Set.of();
+    private Set<InstanceKey> watchedServers = Set.of();
 
     /** Read by probers when they start or restart. */
     private final Sources sources = new Sources();
 
     /** Read by probers when they start or restart. */
-    private volatile Set<InstanceKey> awaited = Set.of();
+    private volatile Set<InstanceKey> awaitedServers = Set.of();
 
     private ProberManager(ActorContext<Command> context, ServerGateways gateways, ProbeServices services) {
         super(context);
@@ -113,15 +113,17 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
      * Starts with no servers.
      *
      * @param sink receives every observation, on the probers' threads
-     * @param blocking runs the calls to servers
+     * @param blockingExecutor runs the calls to servers
      */
     public static Behavior<Command> create(
             ServerGateways gateways,
             Consumer<Observation> sink,
             ProbeSettings settings,
-            Executor blocking,
+            Executor blockingExecutor,
             InstantSource clock) {
-        return create(gateways, new ProbeServices(sink, settings, blocking, blocking, ProbeSharing.NONE, clock));
+        return create(
+                gateways,
+                new ProbeServices(sink, settings, blockingExecutor, blockingExecutor, ProbeSharing.NONE, clock));
     }
 
     public static Behavior<Command> create(ServerGateways gateways, ProbeServices services) {
@@ -137,24 +139,24 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
                 .onMessage(ProbeNow.class, this::onProbeNow)
                 .onMessage(ProbeAndReply.class, this::onProbeAndReply)
                 .onMessage(ProbeIfWatched.class, this::onProbeIfWatched)
-                .onMessage(Offer.class, m -> tell(m.result().key(), new Prober.Offer(m.result())))
+                .onMessage(PeerResult.class, m -> tell(m.result().key(), new Prober.PeerResult(m.result())))
                 .onMessage(SetSource.class, this::onSetSource)
-                .onMessage(Await.class, this::onAwait)
+                .onMessage(AwaitReturn.class, this::onAwaitReturn)
                 .onMessage(SettingsChanged.class, m -> onSettingsChanged())
                 .onMessage(ProberStopped.class, this::onProberStopped)
                 .build();
     }
 
     private Behavior<Command> onWatch(Watch watch) {
-        watched = watch.keys();
+        watchedServers = watch.keys();
         probers.forEach((key, prober) -> {
-            if (!watched.contains(key) && stopping.add(key)) {
+            if (!watchedServers.contains(key) && stoppingProbers.add(key)) {
                 prober.tell(Prober.Stop.INSTANCE);
             }
         });
-        List<InstanceKey> added =
-                watched.stream().filter(key -> !probers.containsKey(key)).toList();
-        added.forEach(key -> start(key, firstDelay(key, added.size())));
+        List<InstanceKey> addedServers =
+                watchedServers.stream().filter(key -> !probers.containsKey(key)).toList();
+        addedServers.forEach(key -> startProber(key, firstProbeDelay(key, addedServers.size())));
         return this;
     }
 
@@ -162,19 +164,20 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
      * The delay of a server's first probe, which spreads first probes over the poll interval. The servers of a cluster
      * get the same delay, so that no topology stays incomplete.
      */
-    private Duration firstDelay(InstanceKey key, int added) {
-        long spreadMillis = Math.min(appliedSettings.pollPeriod().toMillis(), SPREAD_PER_SERVER.toMillis() * added);
+    private Duration firstProbeDelay(InstanceKey key, int addedCount) {
+        long spreadMillis =
+                Math.min(appliedSettings.pollPeriod().toMillis(), SPREAD_PER_SERVER.toMillis() * addedCount);
         return services.clusterIds()
                 .apply(key)
-                .filter(id -> added > SPREAD_THRESHOLD)
+                .filter(id -> addedCount > SPREAD_THRESHOLD)
                 .map(id -> Duration.ofMillis(new SplittableRandom(id.hashCode()).nextLong(spreadMillis)))
                 .orElse(Duration.ZERO);
     }
 
     private Behavior<Command> onSettingsChanged() {
-        ProbeSettings before = appliedSettings;
+        ProbeSettings previousSettings = appliedSettings;
         appliedSettings = services.settings().get();
-        if (!before.equals(appliedSettings)) {
+        if (!previousSettings.equals(appliedSettings)) {
             probers.values().forEach(prober -> prober.tell(Prober.Reschedule.INSTANCE));
         }
         return this;
@@ -191,23 +194,23 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
     }
 
     private Behavior<Command> onProbeAndReply(ProbeAndReply request) {
-        if (stopping.remove(request.key())) {
+        if (stoppingProbers.remove(request.key())) {
             // The old prober is stopping, and its termination must not remove the new one.
             probers.remove(request.key());
         }
         ActorRef<Prober.Command> prober = probers.get(request.key());
-        (prober == null ? start(request.key(), Duration.ZERO) : prober)
+        (prober == null ? startProber(request.key(), Duration.ZERO) : prober)
                 .tell(new Prober.ProbeNow(Optional.of(request.replyTo())));
         return this;
     }
 
     private Behavior<Command> onSetSource(SetSource message) {
-        sources.set(message.key(), message.isSource());
+        sources.setSource(message.key(), message.isSource());
         return tell(message.key(), new Prober.SetSource(message.isSource()));
     }
 
     private Behavior<Command> onProbeIfWatched(ProbeIfWatched probeIfWatched) {
-        if (!watched.contains(probeIfWatched.key())) {
+        if (!watchedServers.contains(probeIfWatched.key())) {
             probeIfWatched.replyTo().tell(Observation.unprobed(probeIfWatched.key()));
             return this;
         }
@@ -219,19 +222,23 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
         return this;
     }
 
-    private Behavior<Command> onAwait(Await await) {
-        Set<InstanceKey> before = awaited;
-        awaited = await.keys();
-        before.stream().filter(key -> !awaited.contains(key)).forEach(key -> tell(key, new Prober.SetAwaited(false)));
-        awaited.stream().filter(key -> !before.contains(key)).forEach(key -> tell(key, new Prober.SetAwaited(true)));
+    private Behavior<Command> onAwaitReturn(AwaitReturn request) {
+        Set<InstanceKey> previouslyAwaited = awaitedServers;
+        awaitedServers = request.keys();
+        previouslyAwaited.stream()
+                .filter(key -> !awaitedServers.contains(key))
+                .forEach(key -> tell(key, new Prober.SetAwaited(false)));
+        awaitedServers.stream()
+                .filter(key -> !previouslyAwaited.contains(key))
+                .forEach(key -> tell(key, new Prober.SetAwaited(true)));
         return this;
     }
 
-    private ActorRef<Prober.Command> start(InstanceKey key, Duration delay) {
+    private ActorRef<Prober.Command> startProber(InstanceKey key, Duration delay) {
         // A restart creates a new gateway, so that a broken gateway is not reused.
         Behavior<Prober.Command> behavior = Behaviors.supervise(Behaviors.<Prober.Command>setup(context -> {
                     context.getSelf().tell(new Prober.SetSource(sources.contains(key)));
-                    context.getSelf().tell(new Prober.SetAwaited(awaited.contains(key)));
+                    context.getSelf().tell(new Prober.SetAwaited(awaitedServers.contains(key)));
                     return Prober.create(gateways.forProbing(key), services, sources, delay);
                 }))
                 .onFailure(SupervisorStrategy.restartWithBackoff(
@@ -245,10 +252,10 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
     }
 
     private Behavior<Command> onProberStopped(ProberStopped proberStopped) {
-        if (stopping.remove(proberStopped.key())) {
+        if (stoppingProbers.remove(proberStopped.key())) {
             probers.remove(proberStopped.key());
-            if (watched.contains(proberStopped.key())) {
-                start(proberStopped.key(), Duration.ZERO);
+            if (watchedServers.contains(proberStopped.key())) {
+                startProber(proberStopped.key(), Duration.ZERO);
             }
         }
         return this;

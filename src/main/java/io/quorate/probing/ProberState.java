@@ -13,57 +13,67 @@ import java.util.stream.Stream;
  *
  * @param isAwaited whether the server's return must be noticed immediately
  * @param isProbeRequested whether a full probe is to follow the running call
- * @param failures consecutive failed attempts
- * @param waiting the requesters that wait for the result of a probe
+ * @param consecutiveFailures consecutive failed attempts
+ * @param waitingRequesters the requesters that wait for the result of a probe
  */
 record ProberState(
         Observation observation,
         boolean isSource,
         boolean isAwaited,
         boolean isProbeRequested,
-        int failures,
-        List<ActorRef<Observation>> waiting) {
+        int consecutiveFailures,
+        List<ActorRef<Observation>> waitingRequesters) {
 
     static ProberState ofUnprobed(InstanceKey key) {
         return new ProberState(Observation.unprobed(key), false, false, false, 0, List.of());
     }
 
     /** Records the start of a full probe, and clears {@code isProbeRequested}. */
-    ProberState attempting(Instant began) {
-        return new ProberState(observation.attempted(began), isSource, isAwaited, false, failures, waiting);
+    ProberState withProbeStarted(Instant startedAt) {
+        return new ProberState(
+                observation.withProbeStarted(startedAt),
+                isSource,
+                isAwaited,
+                false,
+                consecutiveFailures,
+                waitingRequesters);
     }
 
-    ProberState with(Observation next) {
-        int failed = next.failure().isPresent() ? failures + 1 : 0;
-        return new ProberState(next, isSource, isAwaited, isProbeRequested, failed, waiting);
+    ProberState withObservation(Observation newObservation) {
+        int newFailureCount = newObservation.failure().isPresent() ? consecutiveFailures + 1 : 0;
+        return new ProberState(
+                newObservation, isSource, isAwaited, isProbeRequested, newFailureCount, waitingRequesters);
     }
 
     ProberState withRequest(Optional<ActorRef<Observation>> replyTo) {
-        List<ActorRef<Observation>> all = replyTo.map(r -> append(waiting, r)).orElse(waiting);
-        return new ProberState(observation, isSource, isAwaited, true, failures, all);
+        List<ActorRef<Observation>> requesters =
+                replyTo.map(r -> append(waitingRequesters, r)).orElse(waitingRequesters);
+        return new ProberState(observation, isSource, isAwaited, true, consecutiveFailures, requesters);
     }
 
     /** A copy without the {@code count} oldest requests, which have been answered. */
-    ProberState withoutAnswered(int count) {
+    ProberState withoutAnsweredRequests(int count) {
         return new ProberState(
                 observation,
                 isSource,
                 isAwaited,
                 isProbeRequested,
-                failures,
-                List.copyOf(waiting.subList(count, waiting.size())));
+                consecutiveFailures,
+                List.copyOf(waitingRequesters.subList(count, waitingRequesters.size())));
     }
 
     ProberState withoutRequests() {
-        return new ProberState(observation, isSource, isAwaited, false, failures, List.of());
+        return new ProberState(observation, isSource, isAwaited, false, consecutiveFailures, List.of());
     }
 
     ProberState withSource(boolean source) {
-        return new ProberState(observation, source, isAwaited, isProbeRequested, failures, waiting);
+        return new ProberState(
+                observation, source, isAwaited, isProbeRequested, consecutiveFailures, waitingRequesters);
     }
 
     ProberState withAwaited(boolean awaited) {
-        return new ProberState(observation, isSource, awaited, isProbeRequested, failures, waiting);
+        return new ProberState(
+                observation, isSource, awaited, isProbeRequested, consecutiveFailures, waitingRequesters);
     }
 
     boolean isPinged() {
@@ -74,7 +84,7 @@ record ProberState(
         return observation.failure().isPresent();
     }
 
-    private static <T> List<T> append(List<T> list, T added) {
-        return Stream.concat(list.stream(), Stream.of(added)).toList();
+    private static <T> List<T> append(List<T> list, T element) {
+        return Stream.concat(list.stream(), Stream.of(element)).toList();
     }
 }

@@ -9,20 +9,20 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The servers that have replicas, shared by all probers. Thread-safe. */
 final class Sources {
-    private final Set<InstanceKey> all = ConcurrentHashMap.newKeySet();
+    private final Set<InstanceKey> sourceKeys = ConcurrentHashMap.newKeySet();
     private final Map<InstanceKey, ProbeFailure.Kind> failures = new ConcurrentHashMap<>();
 
-    void set(InstanceKey server, boolean isSource) {
+    void setSource(InstanceKey server, boolean isSource) {
         if (isSource) {
-            all.add(server);
+            sourceKeys.add(server);
         } else {
-            all.remove(server);
+            sourceKeys.remove(server);
             failures.remove(server);
         }
     }
 
-    void observed(Observation observation) {
-        if (observation.failure().isPresent() && all.contains(observation.key())) {
+    void recordObservation(Observation observation) {
+        if (observation.failure().isPresent() && sourceKeys.contains(observation.key())) {
             failures.put(observation.key(), observation.failure().get().kind());
         } else {
             failures.remove(observation.key());
@@ -37,18 +37,18 @@ final class Sources {
     }
 
     boolean contains(InstanceKey server) {
-        return all.contains(server);
+        return sourceKeys.contains(server);
     }
 
-    boolean isSilent(InstanceKey server) {
+    boolean isTimingOut(InstanceKey server) {
         return failures.get(server) == ProbeFailure.Kind.TIMEOUT;
     }
 
     int count() {
-        return all.size();
+        return sourceKeys.size();
     }
 
-    int failing() {
+    int failingCount() {
         return failures.size();
     }
 }

@@ -27,27 +27,27 @@ public final class WriteProber {
     private static final Logger LOG = LoggerFactory.getLogger(WriteProber.class);
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
-    private final Function<InstanceKey, WriteProbeConnection> connections;
+    private final Function<InstanceKey, WriteProbeConnection> connectionFactory;
     private final Consumer<WriteCheckResult> sink;
-    private final Executor blocking;
+    private final Executor blockingExecutor;
     private final InstantSource clock;
     private final Map<InstanceKey, Writer> writers = new ConcurrentHashMap<>();
 
     /**
      * Starts with no primaries.
      *
-     * @param connections opens a connection to a server
+     * @param connectionFactory opens a connection to a server
      * @param sink receives the result of each write, and one final result when a server is no longer probed
-     * @param blocking runs the writes
+     * @param blockingExecutor runs the writes
      */
     public WriteProber(
-            Function<InstanceKey, WriteProbeConnection> connections,
+            Function<InstanceKey, WriteProbeConnection> connectionFactory,
             Consumer<WriteCheckResult> sink,
-            Executor blocking,
+            Executor blockingExecutor,
             InstantSource clock) {
-        this.connections = connections;
+        this.connectionFactory = connectionFactory;
         this.sink = sink;
-        this.blocking = blocking;
+        this.blockingExecutor = blockingExecutor;
         this.clock = clock;
     }
 
@@ -55,14 +55,14 @@ public final class WriteProber {
      * Starts one write on each target, and closes the connections to all other servers. Does not block. Must not be
      * called concurrently.
      */
-    public void round(Set<InstanceKey> targets) {
+    public void probeAll(Set<InstanceKey> targets) {
         writers.forEach((key, writer) -> {
             if (!targets.contains(key)) {
                 writers.remove(key);
-                writer.end();
+                writer.stop();
             }
         });
-        targets.forEach(key -> writers.computeIfAbsent(key, Writer::new).begin());
+        targets.forEach(key -> writers.computeIfAbsent(key, Writer::new).startWrite());
     }
 
     private final class Writer {
@@ -70,17 +70,17 @@ public final class WriteProber {
         private final InstanceKey key;
         private final WriteProbeConnection connection;
         private final AtomicBoolean isBusy = new AtomicBoolean();
-        private boolean hasEnded;
+        private boolean isStopped;
         private @Nullable Instant lastWarningAt;
 
         Writer(InstanceKey key) {
             this.key = key;
-            this.connection = connections.apply(key);
+            this.connection = connectionFactory.apply(key);
         }
 
-        void begin() {
+        void startWrite() {
             if (isBusy.compareAndSet(false, true)) {
-                blocking.execute(() -> {
+                blockingExecutor.execute(() -> {
                     try {
                         report(connection.attempt(clock.instant()));
                     } finally {
@@ -91,24 +91,25 @@ public final class WriteProber {
         }
 
         /** Interrupts a running write. Its result is meaningless and is not reported. */
-        void end() {
+        void stop() {
             synchronized (this) {
-                hasEnded = true;
+                isStopped = true;
                 sink.accept(WriteCheckResult.notTried(key, clock.instant(), ""));
             }
-            blocking.execute(connection::close);
+            blockingExecutor.execute(connection::close);
         }
 
-        private synchronized void report(WriteCheckResult trial) {
-            if (hasEnded) {
+        private synchronized void report(WriteCheckResult checkResult) {
+            if (isStopped) {
                 return;
             }
-            sink.accept(trial);
-            Instant last = lastWarningAt;
-            boolean isWarningDue = last == null || !trial.began().isBefore(last.plus(WARNING_INTERVAL));
-            if (trial.result() == WriteCheckResult.Result.NOT_TRIED && isWarningDue) {
-                lastWarningAt = trial.began();
-                LOG.warn("the write probe was inconclusive [instance={}] {}", key, trial.message());
+            sink.accept(checkResult);
+            Instant previousWarningAt = lastWarningAt;
+            boolean isWarningDue = previousWarningAt == null
+                    || !checkResult.startedAt().isBefore(previousWarningAt.plus(WARNING_INTERVAL));
+            if (checkResult.result() == WriteCheckResult.Result.NOT_TRIED && isWarningDue) {
+                lastWarningAt = checkResult.startedAt();
+                LOG.warn("the write probe was inconclusive [instance={}] {}", key, checkResult.message());
             }
         }
     }

@@ -13,14 +13,14 @@ public final class Primaries {
     private Primaries() {}
 
     /** The cluster's primaries that were reached at least once: writable servers first, then by depth. */
-    static List<Member> probed(ClusterView cluster) {
+    static List<Member> reachedPrimaries(ClusterView cluster) {
         return cluster.topology().roots().stream()
                 .filter(primary -> primary.instance().isPresent())
                 .toList();
     }
 
-    static Optional<Member> first(ClusterView cluster) {
-        return probed(cluster).stream().findFirst();
+    static Optional<Member> firstPrimary(ClusterView cluster) {
+        return reachedPrimaries(cluster).stream().findFirst();
     }
 
     /**
@@ -28,7 +28,7 @@ public final class Primaries {
      * that it replaced; the successor is then returned.
      */
     public static Optional<Member> current(ClusterView cluster, ServerStatuses statuses) {
-        return first(cluster)
+        return firstPrimary(cluster)
                 .map(primary -> statuses.fenceOf(primary.key())
                         .flatMap(status -> cluster.member(status.primary()))
                         .filter(successor -> successor.instance().isPresent())
@@ -37,11 +37,11 @@ public final class Primaries {
 
     /** The primary to publish; empty if none is writable. */
     public static Optional<Member> firstWritable(ClusterView cluster) {
-        return first(cluster).filter(Primaries::isWritable);
+        return firstPrimary(cluster).filter(Primaries::isWritable);
     }
 
     public static List<InstanceKey> writable(ClusterView cluster) {
-        return probed(cluster).stream()
+        return reachedPrimaries(cluster).stream()
                 .filter(Primaries::isWritable)
                 .map(Member::key)
                 .toList();

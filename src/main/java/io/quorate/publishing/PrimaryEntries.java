@@ -11,34 +11,34 @@ import java.util.concurrent.CompletionStage;
 /** The key-value entries that are published for a cluster's primary. */
 public final class PrimaryEntries {
 
-    private static final List<String> PARTS = List.of("", "/hostname", "/port", "/ipv4", "/ipv6");
+    private static final List<String> KEY_SUFFIXES = List.of("", "/hostname", "/port", "/ipv4", "/ipv6");
 
     private PrimaryEntries() {}
 
     /** All keys that may be published under a base key, starting with the base key itself. */
-    public static List<String> partsOf(String base) {
-        return PARTS.stream().map(part -> base + part).toList();
+    public static List<String> keysUnder(String baseKey) {
+        return KEY_SUFFIXES.stream().map(suffix -> baseKey + suffix).toList();
     }
 
     /**
      * Omits the address keys if the lookup fails. A host without an IPv4 or an IPv6 address gets an empty value for
      * that key.
      */
-    public static CompletionStage<Map<String, String>> of(HostNames names, String base, InstanceKey primary) {
+    public static CompletionStage<Map<String, String>> of(HostNames hostNames, String baseKey, InstanceKey primary) {
         Map<String, String> pairs = new LinkedHashMap<>();
-        pairs.put(base, primary.toString());
-        pairs.put(base + "/hostname", primary.host());
-        pairs.put(base + "/port", Integer.toString(primary.port()));
-        return names.addresses(primary.host()).handle((addresses, failure) -> {
+        pairs.put(baseKey, primary.toString());
+        pairs.put(baseKey + "/hostname", primary.host());
+        pairs.put(baseKey + "/port", Integer.toString(primary.port()));
+        return hostNames.addresses(primary.host()).handle((addresses, failure) -> {
             if (failure == null) {
-                pairs.put(base + "/ipv4", first(addresses, true));
-                pairs.put(base + "/ipv6", first(addresses, false));
+                pairs.put(baseKey + "/ipv4", firstAddress(addresses, true));
+                pairs.put(baseKey + "/ipv6", firstAddress(addresses, false));
             }
             return pairs;
         });
     }
 
-    private static String first(List<InetAddress> addresses, boolean isIpv4) {
+    private static String firstAddress(List<InetAddress> addresses, boolean isIpv4) {
         return addresses.stream()
                 .filter(address -> address instanceof Inet4Address == isIpv4)
                 .map(InetAddress::getHostAddress)

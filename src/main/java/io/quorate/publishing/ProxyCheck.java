@@ -32,18 +32,18 @@ public record ProxyCheck(Topology cluster, ServerStatuses statuses, boolean hasQ
      * node has a Raft quorum and a replica is connected. That connection shows that the server is alive, and that no
      * failover has stopped the I/O threads.
      */
-    public Verdict primary(InstanceKey key) {
-        Optional<Member> found = cluster.member(key);
-        if (found.isEmpty()) {
+    public Verdict checkPrimary(InstanceKey key) {
+        Optional<Member> foundMember = cluster.member(key);
+        if (foundMember.isEmpty()) {
             return Verdict.NOT_IN_CLUSTER;
         }
         if (statuses.isFenced(key)) {
             return Verdict.FENCED;
         }
-        if (cluster.roots().stream().limit(1).noneMatch(top -> top.key().equals(key))) {
+        if (cluster.roots().stream().limit(1).noneMatch(root -> root.key().equals(key))) {
             return Verdict.NOT_PRIMARY;
         }
-        Member server = found.get();
+        Member server = foundMember.get();
         if (server.instance().map(Instance::isReadOnly).orElse(true)) {
             return Verdict.READ_ONLY;
         }
@@ -51,31 +51,31 @@ public record ProxyCheck(Topology cluster, ServerStatuses statuses, boolean hasQ
                 && (!hasQuorum || cluster.replicasOf(key).stream().noneMatch(ProxyCheck::isConnected))) {
             return Verdict.UNREACHABLE;
         }
-        return hasQuorum || isStillFollowed(server) ? Verdict.OK : Verdict.NO_QUORUM;
+        return hasQuorum || hasConnectedReplicas(server) ? Verdict.OK : Verdict.NO_QUORUM;
     }
 
     /**
      * Whether the proxy should send reads to the replica. A configured delay counts as lag, and each intermediate
      * source above the replica must also be within the lag limit.
      */
-    public Verdict replica(InstanceKey key, Duration maxLag) {
-        Optional<Member> found = cluster.member(key);
-        if (found.isEmpty()) {
+    public Verdict checkReplica(InstanceKey key, Duration maxLag) {
+        Optional<Member> foundMember = cluster.member(key);
+        if (foundMember.isEmpty()) {
             return Verdict.NOT_IN_CLUSTER;
         }
-        if (found.get().hasOwnDowntimeAt(now)) {
+        if (foundMember.get().hasOwnDowntimeAt(now)) {
             return Verdict.DOWNTIMED;
         }
         InstanceKey primary =
                 cluster.roots().stream().map(Member::key).findFirst().orElse(key);
-        Optional<Member> next = found.filter(member -> !key.equals(primary));
+        Optional<Member> next = foundMember.filter(member -> !key.equals(primary));
         for (int hops = 0; next.isPresent() && hops < cluster.members().size(); hops++) {
             Member server = next.get();
             if (statuses.isFenced(server.key())) {
                 return Verdict.FENCED;
             }
             if (server.key().equals(primary)) {
-                return hasQuorum || isStillFollowed(server) ? Verdict.OK : Verdict.NO_QUORUM;
+                return hasQuorum || hasConnectedReplicas(server) ? Verdict.OK : Verdict.NO_QUORUM;
             }
             Verdict verdict = checkReplication(server, maxLag);
             if (verdict != Verdict.OK) {
@@ -106,19 +106,20 @@ public record ProxyCheck(Topology cluster, ServerStatuses statuses, boolean hasQ
      * happened. Replicas in the primary's data center could be isolated along with it, so they count only if there are
      * no others, and then all of them must be reachable.
      */
-    private boolean isStillFollowed(Member primary) {
+    private boolean hasConnectedReplicas(Member primary) {
         List<Member> replicas = cluster.members().stream()
                 .filter(member -> !member.key().equals(primary.key()))
                 .toList();
-        List<Member> remote = replicas.stream()
-                .filter(member ->
-                        !member.place().dataCenter().equals(primary.place().dataCenter()))
+        List<Member> remoteReplicas = replicas.stream()
+                .filter(member -> !member.location()
+                        .dataCenter()
+                        .equals(primary.location().dataCenter()))
                 .toList();
         return primary.isLastCheckValid()
-                && (remote.isEmpty()
+                && (remoteReplicas.isEmpty()
                         ? replicas.stream().allMatch(Member::isLastCheckValid)
                                 && replicas.stream().anyMatch(ProxyCheck::isConnected)
-                        : remote.stream().anyMatch(ProxyCheck::isConnected));
+                        : remoteReplicas.stream().anyMatch(ProxyCheck::isConnected));
     }
 
     private static boolean isConnected(Member replica) {

@@ -34,54 +34,56 @@ public record ConfiguredFilters(
 
     public static final ConfiguredFilters NONE = new ConfiguredFilters(Map.of(), Map.of(), Map.of());
 
-    public static ConfiguredFilters of(Configuration c) {
+    public static ConfiguredFilters of(Configuration configuration) {
         Map<String, ClusterFilter> clusters = new LinkedHashMap<>();
         for (Key<List<String>> key : List.of(
                 RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS,
                 RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS)) {
-            clusters.put(key.name(), c.clusterFilter(key));
+            clusters.put(key.name(), configuration.clusterFilter(key));
         }
         Map<String, Map<String, UserPattern>> servers = new LinkedHashMap<>();
         for (Key<List<String>> key : List.of(
                 RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS,
                 ProcessKeys.PROBLEM_IGNORE_HOSTNAME_FILTERS,
                 ClassificationKeys.OSC_IGNORE_HOSTNAME_FILTERS)) {
-            servers.put(key.name(), patterns(key, c));
+            servers.put(key.name(), patterns(key, configuration));
         }
-        Key<List<String>> ignored = RecoveryKeys.RECOVERY_IGNORE_HOSTNAME_FILTERS;
-        return new ConfiguredFilters(clusters, Map.of(ignored.name(), patterns(ignored, c)), servers);
+        Key<List<String>> recoveryIgnoreKey = RecoveryKeys.RECOVERY_IGNORE_HOSTNAME_FILTERS;
+        return new ConfiguredFilters(
+                clusters, Map.of(recoveryIgnoreKey.name(), patterns(recoveryIgnoreKey, configuration)), servers);
     }
 
     /** Keyed by each pattern's text in the configuration. */
-    private static Map<String, UserPattern> patterns(Key<List<String>> key, Configuration c) {
+    private static Map<String, UserPattern> patterns(Key<List<String>> key, Configuration configuration) {
         Map<String, UserPattern> patterns = new LinkedHashMap<>();
-        List<String> texts = c.get(key);
-        for (int i = 0; i < texts.size(); i++) {
-            patterns.put(texts.get(i), c.patterns(key).get(i));
+        List<String> patternTexts = configuration.get(key);
+        for (int i = 0; i < patternTexts.size(); i++) {
+            patterns.put(patternTexts.get(i), configuration.patterns(key).get(i));
         }
         return patterns;
     }
 
     /** The entries that match nothing in the fleet; none while the fleet is empty. */
-    public List<UnmatchedFilterEntry> unmatched(FleetView fleet) {
+    public List<UnmatchedFilterEntry> unmatchedEntries(FleetView fleet) {
         if (fleet.clusters().isEmpty()) {
             return List.of();
         }
-        List<ClusterName> known = fleet.clusters().stream()
+        List<ClusterName> knownClusters = fleet.clusters().stream()
                 .map(cluster -> new ClusterName(cluster.name(), cluster.alias()))
                 .toList();
-        List<UnmatchedFilterEntry> unmatched = new ArrayList<>();
-        clusters.forEach((key, filter) -> unmatched.addAll(UnmatchedFilterEntry.ofClusters(key, filter, known)));
-        hosts.forEach((key, patterns) ->
-                unmatched.addAll(UnmatchedFilterEntry.ofHosts(key, patterns, fleet.keys(), InstanceKey::host)));
-        servers.forEach((key, patterns) ->
-                unmatched.addAll(UnmatchedFilterEntry.ofHosts(key, patterns, fleet.keys(), InstanceKey::toString)));
-        fleet.clusters().forEach(cluster -> unmatched.addAll(ofPolicy(cluster)));
-        return unmatched;
+        List<UnmatchedFilterEntry> unmatchedEntries = new ArrayList<>();
+        clusters.forEach(
+                (key, filter) -> unmatchedEntries.addAll(UnmatchedFilterEntry.ofClusters(key, filter, knownClusters)));
+        hosts.forEach((key, patterns) -> unmatchedEntries.addAll(
+                UnmatchedFilterEntry.ofHosts(key, patterns, fleet.serverKeys(), InstanceKey::host)));
+        servers.forEach((key, patterns) -> unmatchedEntries.addAll(
+                UnmatchedFilterEntry.ofHosts(key, patterns, fleet.serverKeys(), InstanceKey::toString)));
+        fleet.clusters().forEach(cluster -> unmatchedEntries.addAll(unmatchedPolicyEntries(cluster)));
+        return unmatchedEntries;
     }
 
     /** Checks the cluster's own {@code neverPromote} pattern against the cluster's servers. */
-    private static List<UnmatchedFilterEntry> ofPolicy(ClusterView cluster) {
+    private static List<UnmatchedFilterEntry> unmatchedPolicyEntries(ClusterView cluster) {
         String label = Setting.NEVER_PROMOTE.label();
         String text = cluster.settings().getOrDefault(label, "");
         List<InstanceKey> servers =

@@ -25,56 +25,59 @@ import java.util.function.Predicate;
 final class GapTags {
 
     /** A gap, and the probe that first showed it. */
-    private record Sighting(ReplicationGap gap, Optional<Instant> probed) {}
+    private record GapObservation(ReplicationGap gap, Optional<Instant> probedAt) {}
 
-    private Map<InstanceKey, Sighting> sightings = Map.of();
+    private Map<InstanceKey, GapObservation> gapObservations = Map.of();
 
     /**
      * The last probes of MariaDB servers without a source. A restored server shows which transactions it really has
      * only until it starts to replicate.
      */
-    private Map<InstanceKey, Instance> unattached = Map.of();
+    private Map<InstanceKey, Instance> probesWithoutSource = Map.of();
 
     /**
      * Returns the tag changes that the latest probes call for. Call with all clusters, once per round.
      *
-     * @param isExamined false for a server that has no new probe; its earlier findings are kept unchanged
+     * @param hasNewProbe false for a server that has no new probe; its earlier findings are kept unchanged
      */
-    synchronized List<MetadataChange> changes(Collection<Topology> clusters, Predicate<Member> isExamined) {
-        Map<InstanceKey, Sighting> nextSightings = new HashMap<>();
-        Map<InstanceKey, Instance> nextUnattached = new HashMap<>();
-        List<MetadataChange> changes = new ArrayList<>();
+    synchronized List<MetadataChange> tagChanges(Collection<Topology> clusters, Predicate<Member> hasNewProbe) {
+        Map<InstanceKey, GapObservation> nextGapObservations = new HashMap<>();
+        Map<InstanceKey, Instance> nextProbesWithoutSource = new HashMap<>();
+        List<MetadataChange> tagChanges = new ArrayList<>();
         for (Topology topology : clusters) {
             for (Member member : topology.members()) {
                 if (!member.isLastCheckValid()) {
                     continue;
                 }
-                if (!isExamined.test(member)) {
-                    carryOver(member.key(), sightings, nextSightings);
-                    carryOver(member.key(), unattached, nextUnattached);
+                if (!hasNewProbe.test(member)) {
+                    carryOver(member.key(), gapObservations, nextGapObservations);
+                    carryOver(member.key(), probesWithoutSource, nextProbesWithoutSource);
                     continue;
                 }
                 Instance server = member.instance().orElseThrow();
-                Optional<ReplicationGap> skipped = skippedOnAttaching(member, server, topology);
+                Optional<ReplicationGap> skippedGap = gapSkippedAtReplicationStart(member, server, topology);
                 if (!server.isReplica() && server.version().isMariaDb()) {
-                    nextUnattached.put(member.key(), server);
-                } else if (skipped.isPresent() && !member.annotations().tags().containsKey(ReplicationGap.TAG)) {
+                    nextProbesWithoutSource.put(member.key(), server);
+                } else if (skippedGap.isPresent()
+                        && !member.annotations().tags().containsKey(ReplicationGap.TAG)) {
                     // Keep the earlier probe until the tag is stored, because the proposal can fail.
-                    nextUnattached.put(member.key(), unattached.getOrDefault(member.key(), server));
+                    nextProbesWithoutSource.put(member.key(), probesWithoutSource.getOrDefault(member.key(), server));
                 }
-                Optional<ReplicationGap> confirmed = confirmed(member, topology, nextSightings);
-                change(member, server, topology, confirmed.or(() -> skipped)).ifPresent(changes::add);
+                Optional<ReplicationGap> confirmedGap = confirmedGap(member, topology, nextGapObservations);
+                tagChange(member, server, topology, confirmedGap.or(() -> skippedGap))
+                        .ifPresent(tagChanges::add);
             }
         }
-        sightings = nextSightings;
-        unattached = nextUnattached;
-        return changes;
+        gapObservations = nextGapObservations;
+        probesWithoutSource = nextProbesWithoutSource;
+        return tagChanges;
     }
 
-    private static <T> void carryOver(InstanceKey key, Map<InstanceKey, T> before, Map<InstanceKey, T> after) {
-        T finding = before.get(key);
+    private static <T> void carryOver(
+            InstanceKey key, Map<InstanceKey, T> previousFindings, Map<InstanceKey, T> nextFindings) {
+        T finding = previousFindings.get(key);
         if (finding != null) {
-            after.put(key, finding);
+            nextFindings.put(key, finding);
         }
     }
 
@@ -83,27 +86,29 @@ final class GapTags {
      * all its values atomically. The exception is a MariaDB replica that is about to skip events with its own
      * server ID: the gap could be invisible by the next probe, so it counts at once.
      */
-    private Optional<ReplicationGap> confirmed(
-            Member member, Topology topology, Map<InstanceKey, Sighting> nextSightings) {
+    private Optional<ReplicationGap> confirmedGap(
+            Member member, Topology topology, Map<InstanceKey, GapObservation> nextGapObservations) {
         Optional<ReplicationGap> gap =
-                ReplicationGaps.observed(member, topology).filter(ReplicationGap::isPermanent);
-        Sighting before = sightings.get(member.key());
+                ReplicationGaps.observedGapOf(member, topology).filter(ReplicationGap::isPermanent);
+        GapObservation previousObservation = gapObservations.get(member.key());
         if (gap.isEmpty()) {
             // Keep the earlier observation. While the source takes writes, each new probe of the source hides the gap
             // until the replica's next probe.
-            if (before != null && !before.gap().isFilledOn(member.instance().orElseThrow())) {
-                nextSightings.put(member.key(), before);
+            if (previousObservation != null
+                    && !previousObservation.gap().isFilledOn(member.instance().orElseThrow())) {
+                nextGapObservations.put(member.key(), previousObservation);
             }
             return gap;
         }
         if (gap.get().kind() == ReplicationGap.Kind.OWN_SERVER_ID) {
             return gap;
         }
-        Sighting now = new Sighting(gap.get(), member.observation().lastSeen());
-        nextSightings.put(member.key(), now);
-        return gap.filter(found -> before != null
-                && !before.probed().equals(now.probed())
-                && found.missing().contains(before.gap().missing()));
+        GapObservation currentObservation =
+                new GapObservation(gap.get(), member.observation().lastSeen());
+        nextGapObservations.put(member.key(), currentObservation);
+        return gap.filter(detectedGap -> previousObservation != null
+                && !previousObservation.probedAt().equals(currentObservation.probedAt())
+                && detectedGap.missing().contains(previousObservation.gap().missing()));
     }
 
     /**
@@ -111,14 +116,14 @@ final class GapTags {
      * server ID. With an empty binary log this can happen entirely between two probes, so the check uses the last probe
      * from before the server had a source.
      */
-    private Optional<ReplicationGap> skippedOnAttaching(Member member, Instance server, Topology topology) {
-        return Optional.ofNullable(unattached.get(member.key()))
-                .filter(before -> before.serverId() == server.serverId()
-                        && before.uptime().compareTo(server.uptime()) <= 0)
-                .flatMap(before -> topology.sourceOf(member.key())
+    private Optional<ReplicationGap> gapSkippedAtReplicationStart(Member member, Instance server, Topology topology) {
+        return Optional.ofNullable(probesWithoutSource.get(member.key()))
+                .filter(earlierProbe -> earlierProbe.serverId() == server.serverId()
+                        && earlierProbe.uptime().compareTo(server.uptime()) <= 0)
+                .flatMap(earlierProbe -> topology.sourceOf(member.key())
                         .flatMap(Member::instance)
                         .flatMap(source -> source.gtid().executed())
-                        .flatMap(offered -> ReplicationGaps.ofOwnServerId(before, offered)))
+                        .flatMap(sourceGtids -> ReplicationGaps.ofOwnServerId(earlierProbe, sourceGtids)))
                 .filter(gap -> !gap.isFilledOn(server));
     }
 
@@ -126,27 +131,30 @@ final class GapTags {
      * The change to the server's tag, if any. If the server is also incomplete for another reason, such as a filter,
      * the tag gets a value without GTIDs, which only an operator can remove.
      */
-    private static Optional<MetadataChange> change(
-            Member member, Instance server, Topology topology, Optional<ReplicationGap> found) {
-        Optional<ReplicationGap> tagged = ReplicationGap.tagged(member.annotations());
-        if (tagged.isEmpty()) {
+    private static Optional<MetadataChange> tagChange(
+            Member member, Instance server, Topology topology, Optional<ReplicationGap> detectedGap) {
+        Optional<ReplicationGap> taggedGap = ReplicationGap.fromTag(member.annotations());
+        if (taggedGap.isEmpty()) {
             boolean hasOtherReason = member.annotations().tags().containsKey(ReplicationGap.TAG);
-            return found.map(gap -> put(member, hasOtherReason ? ReplicationGap.withUnknownTransactions() : gap));
+            return detectedGap.map(
+                    gap -> putGapTag(member, hasOtherReason ? ReplicationGap.withUnknownTransactions() : gap));
         }
-        if (tagged.get().missing().isEmpty()) {
+        if (taggedGap.get().missing().isEmpty()) {
             return Optional.empty();
         }
         if (topology.primary()
-                .flatMap(primary -> IncompleteData.filterBetween(member, primary, topology))
+                .flatMap(primary -> IncompleteData.describeFilterBetween(member, primary, topology))
                 .isPresent()) {
-            return Optional.of(put(member, ReplicationGap.withUnknownTransactions()));
+            return Optional.of(putGapTag(member, ReplicationGap.withUnknownTransactions()));
         }
-        return tagged.filter(gap -> gap.isFilledOn(server))
-                .map(filled -> found.map(gap -> put(member, gap))
+        return taggedGap
+                .filter(gap -> gap.isFilledOn(server))
+                .map(filledGap -> detectedGap
+                        .map(gap -> putGapTag(member, gap))
                         .orElseGet(() -> new MetadataChange.DeleteTag(member.key(), ReplicationGap.TAG)));
     }
 
-    private static MetadataChange put(Member member, ReplicationGap gap) {
+    private static MetadataChange putGapTag(Member member, ReplicationGap gap) {
         return new MetadataChange.PutTag(member.key(), ReplicationGap.TAG, gap.tagValue());
     }
 }

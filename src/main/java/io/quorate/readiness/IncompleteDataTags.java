@@ -28,27 +28,28 @@ public final class IncompleteDataTags {
      * after the server's next probe.
      */
     public static void start(Scheduler scheduler, ReadModel readModel, ReplicatedLog log) {
-        GapTags gaps = new GapTags();
+        GapTags gapTags = new GapTags();
         NewProbes probes = new NewProbes();
         scheduler.repeat(CHECK_INTERVAL, "Tagging of incomplete replicas failed", () -> {
             if (readModel.leadership().isLeader()) {
                 List<Topology> clusters = readModel.view().clusters().stream()
                         .map(cluster -> cluster.topology())
                         .toList();
-                Set<Member> probed = probes.select(clusters);
-                clusters.forEach(cluster -> missing(cluster, probed::contains).forEach(log::propose));
-                gaps.changes(clusters, probed::contains).forEach(log::propose);
+                Set<Member> newlyProbedMembers = probes.selectNewlyProbed(clusters);
+                clusters.forEach(cluster ->
+                        tagsToAdd(cluster, newlyProbedMembers::contains).forEach(log::propose));
+                gapTags.tagChanges(clusters, newlyProbedMembers::contains).forEach(log::propose);
                 ReusedGtidTags.changes(readModel.view()).forEach(log::propose);
             }
         });
     }
 
-    static List<MetadataChange.PutTag> missing(Topology topology, Predicate<Member> isExamined) {
+    static List<MetadataChange.PutTag> tagsToAdd(Topology topology, Predicate<Member> hasNewProbe) {
         return topology.members().stream()
-                .filter(member -> isExamined.test(member) && member.isLastCheckValid())
+                .filter(member -> hasNewProbe.test(member) && member.isLastCheckValid())
                 .filter(member -> !member.annotations().tags().containsKey(IncompleteData.TAG))
                 .filter(member -> topology.primary()
-                        .flatMap(primary -> IncompleteData.filterBetween(member, primary, topology))
+                        .flatMap(primary -> IncompleteData.describeFilterBetween(member, primary, topology))
                         .isPresent())
                 .map(member -> new MetadataChange.PutTag(member.key(), IncompleteData.TAG, IncompleteData.FILTERED))
                 .toList();

@@ -21,20 +21,20 @@ final class LeaderHealth {
                                 "repair or restart the node " + leader.id())));
     }
 
-    static Readiness applyTo(Optional<Defect> defect, Readiness cluster) {
-        if (defect.isEmpty() || cluster.state() != Readiness.State.READY) {
-            return cluster;
+    static Readiness applyTo(Optional<Defect> defect, Readiness readiness) {
+        if (defect.isEmpty() || readiness.state() != Readiness.State.READY) {
+            return readiness;
         }
         return new Readiness(
-                cluster.topology(),
-                cluster.alias(),
+                readiness.topology(),
+                readiness.alias(),
                 Readiness.State.NOT_READY,
-                cluster.primaryForecast(),
-                cluster.sourceForecasts(),
-                cluster.warnings(),
-                cluster.risk(),
-                cluster.maxLoss(),
-                cluster.stall(),
+                readiness.primaryForecast(),
+                readiness.sourceForecasts(),
+                readiness.warnings(),
+                readiness.risk(),
+                readiness.maxLoss(),
+                readiness.stallPolicy(),
                 defect);
     }
 }

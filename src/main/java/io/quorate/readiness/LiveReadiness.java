@@ -2,7 +2,7 @@ package io.quorate.readiness;
 
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
-import io.quorate.api.v2.WhyDocument;
+import io.quorate.api.v2.RecoveryExplanationDocument;
 import io.quorate.log.Leadership;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.ServiceHealth;
@@ -47,7 +47,7 @@ public final class LiveReadiness implements ReadinessQueries {
     private final Supplier<ConfiguredFilters> filters;
     private final Supplier<NodesReport> nodes;
     private final InstantSource clock;
-    private Optional<CachedAnswer> cached = Optional.empty();
+    private Optional<CachedAnswer> cachedFleetAnswer = Optional.empty();
 
     /**
      * The last answer for the fleet, with the state from which it was computed. A change to that state invalidates the
@@ -59,13 +59,13 @@ public final class LiveReadiness implements ReadinessQueries {
             ClusterRegistry clusters,
             Leadership leadership,
             Optional<Defect> leaderDefect,
-            Instant until,
+            Instant expiresAt,
             FleetReadiness answer) {
 
-        boolean isValid(ReadModel model, Instant at) {
-            return at.isBefore(until)
+        boolean isValid(ReadModel model, Instant now) {
+            return now.isBefore(expiresAt)
                     && recoveries.equals(model.state().recoveries())
-                    && serverMetadata.equals(model.state().notes())
+                    && serverMetadata.equals(model.state().metadata())
                     && clusters.equals(model.state().clusters())
                     && leadership.equals(model.leadership());
         }
@@ -105,16 +105,17 @@ public final class LiveReadiness implements ReadinessQueries {
         ServiceHealth health = health();
         Readiness readiness = LeaderHealth.applyTo(
                 LeaderHealth.defect(health), Readiness.of(evaluator(cluster, nodes(), clock.instant())));
-        return Optional.of(ReadinessDocument.of(readiness, readinessForecast -> steps(readinessForecast, cluster))
-                .withNodes(health));
+        return Optional.of(
+                ReadinessDocument.of(readiness, readinessForecast -> plannedSteps(readinessForecast, cluster))
+                        .withNodes(health));
     }
 
     /** The forecast for each current failure. */
-    List<ReadinessForecast> failures(ClusterView cluster) {
+    List<ReadinessForecast> failureForecasts(ClusterView cluster) {
         return evaluator(cluster, nodes(), clock.instant()).currentFailures();
     }
 
-    static List<Preview.Line> steps(ReadinessForecast readinessForecast, ClusterView cluster) {
+    static List<Preview.Line> plannedSteps(ReadinessForecast readinessForecast, ClusterView cluster) {
         return readinessForecast
                 .successorForecast()
                 .preview()
@@ -123,18 +124,18 @@ public final class LiveReadiness implements ReadinessQueries {
     }
 
     @Override
-    public Optional<WhyDocument> why(ClusterView cluster) {
+    public Optional<RecoveryExplanationDocument> explainRecovery(ClusterView cluster) {
         Instant now = clock.instant();
         NodesReport report = nodes();
         ReadinessEvaluator readinessEvaluator = evaluator(cluster, report, now);
-        List<ReadinessForecast> failures = readinessEvaluator.currentFailures();
-        return Optional.of(WhyDocument.of(
+        List<ReadinessForecast> failureForecasts = readinessEvaluator.currentFailures();
+        return Optional.of(RecoveryExplanationDocument.of(
                         LeaderHealth.applyTo(LeaderHealth.defect(health()), Readiness.of(readinessEvaluator)),
                         Stream.concat(
-                                        Remarks.of(cluster, failures, readModel.view(), now).stream(),
+                                        Remarks.of(cluster, failureForecasts, readModel.view(), now).stream(),
                                         report.warnings().stream())
                                 .toList(),
-                        failures,
+                        failureForecasts,
                         readModel.state().recoveries())
                 .withVotes(report.tallies().stream()
                         .filter(tally -> cluster.member(tally.server()).isPresent())
@@ -146,18 +147,19 @@ public final class LiveReadiness implements ReadinessQueries {
         Instant now = clock.instant();
         ServiceHealth health = health();
         Optional<Defect> leaderDefect = LeaderHealth.defect(health);
-        Optional<CachedAnswer> valid =
-                cached.filter(k -> k.isValid(readModel, now) && k.leaderDefect().equals(leaderDefect));
-        if (valid.isPresent()) {
-            return valid.get().answer().withNodes(health);
+        Optional<CachedAnswer> validAnswer =
+                cachedFleetAnswer.filter(cachedAnswer -> cachedAnswer.isValid(readModel, now)
+                        && cachedAnswer.leaderDefect().equals(leaderDefect));
+        if (validAnswer.isPresent()) {
+            return validAnswer.get().answer().withNodes(health);
         }
         ReplicatedState state = readModel.state();
         Leadership leadership = readModel.leadership();
         FleetReadiness answer = compute(fleet, leaderDefect, now);
-        Instant end = clock.instant();
-        Instant until = end.plus(Duration.between(now, end).multipliedBy(CACHE_TIME_FACTOR));
-        cached = Optional.of(new CachedAnswer(
-                state.recoveries(), state.notes(), state.clusters(), leadership, leaderDefect, until, answer));
+        Instant finishedAt = clock.instant();
+        Instant expiresAt = finishedAt.plus(Duration.between(now, finishedAt).multipliedBy(CACHE_TIME_FACTOR));
+        cachedFleetAnswer = Optional.of(new CachedAnswer(
+                state.recoveries(), state.metadata(), state.clusters(), leadership, leaderDefect, expiresAt, answer));
         return answer.withNodes(health);
     }
 
@@ -166,7 +168,7 @@ public final class LiveReadiness implements ReadinessQueries {
         List<Readiness> clusters = fleet.clusters().stream()
                 .map(cluster -> LeaderHealth.applyTo(leaderDefect, Readiness.of(evaluator(cluster, report, now))))
                 .toList();
-        return FleetReadiness.of(now, clusters, filters.get().unmatched(fleet));
+        return FleetReadiness.of(now, clusters, filters.get().unmatchedEntries(fleet));
     }
 
     private ReadinessEvaluator evaluator(ClusterView cluster, NodesReport report, Instant now) {
@@ -174,18 +176,18 @@ public final class LiveReadiness implements ReadinessQueries {
         return new ReadinessEvaluator(
                 rules.apply(cluster),
                 new ReadinessEvaluator.ClusterSnapshot(
-                        report.asReachedByLeader(cluster.topology(), now),
+                        report.fromLeaderPerspective(cluster.topology(), now),
                         cluster.alias(),
                         cluster.domain(),
                         cluster.diagnoses(),
                         new RecoveryGate.GateState(
-                                history.areDisabled(),
+                                history.areRecoveriesDisabled(),
                                 history.recoveries(),
-                                history.servers().byKey()),
+                                history.serverStatuses().byKey()),
                         leader(),
                         now,
                         report),
-                (topology, failed) -> GroupMembers.added(topology, failed, readModel.view()));
+                (topology, failedServer) -> GroupMembers.addTo(topology, failedServer, readModel.view()));
     }
 
     private ServiceHealth health() {

@@ -15,33 +15,33 @@ import java.util.Set;
 /** Selects the servers that were probed since the previous round, so that each probe is examined once. Not thread-safe. */
 final class NewProbes {
 
-    private Map<InstanceKey, Optional<Instant>> examined = Map.of();
+    private Map<InstanceKey, Optional<Instant>> examinedProbeTimes = Map.of();
 
     /**
      * Call with all clusters, once per round. A MariaDB replica is also selected after a probe of its source, because its
      * position can move past a gap before its own next probe.
      */
-    Set<Member> select(Collection<Topology> clusters) {
-        Map<InstanceKey, Optional<Instant>> current = new HashMap<>(2 * examined.size());
-        Set<Member> selected = Collections.newSetFromMap(new IdentityHashMap<>());
+    Set<Member> selectNewlyProbed(Collection<Topology> clusters) {
+        Map<InstanceKey, Optional<Instant>> currentProbeTimes = new HashMap<>(2 * examinedProbeTimes.size());
+        Set<Member> selectedMembers = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Topology topology : clusters) {
             for (Member member : topology.members()) {
-                current.put(member.key(), member.observation().lastSeen());
-                if (isNew(member)
+                currentProbeTimes.put(member.key(), member.observation().lastSeen());
+                if (hasNewProbe(member)
                         || (isMariaDb(member)
                                 && topology.sourceOf(member.key())
-                                        .filter(this::isNew)
+                                        .filter(this::hasNewProbe)
                                         .isPresent())) {
-                    selected.add(member);
+                    selectedMembers.add(member);
                 }
             }
         }
-        examined = current;
-        return selected;
+        examinedProbeTimes = currentProbeTimes;
+        return selectedMembers;
     }
 
-    private boolean isNew(Member member) {
-        return !member.observation().lastSeen().equals(examined.get(member.key()));
+    private boolean hasNewProbe(Member member) {
+        return !member.observation().lastSeen().equals(examinedProbeTimes.get(member.key()));
     }
 
     private static boolean isMariaDb(Member member) {

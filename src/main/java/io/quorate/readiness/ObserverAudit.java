@@ -32,7 +32,7 @@ public final class ObserverAudit {
     private final ReadModel readModel;
     private final LiveReadiness readiness;
     private final Audit audit;
-    private final Map<InstanceKey, Set<String>> recorded = new HashMap<>();
+    private final Map<InstanceKey, Set<String>> recordedConclusions = new HashMap<>();
 
     public ObserverAudit(ReadModel readModel, LiveReadiness readiness, Audit audit) {
         this.readModel = readModel;
@@ -40,24 +40,24 @@ public final class ObserverAudit {
         this.audit = audit;
     }
 
-    public synchronized void record() {
-        Set<InstanceKey> failing = new HashSet<>();
+    public synchronized void recordConclusions() {
+        Set<InstanceKey> failingServers = new HashSet<>();
         if (readModel.leadership().isLeader()) {
             for (ClusterView cluster : readModel.view().clusters()) {
                 cluster.diagnoses().stream()
                         .filter(diagnosis -> diagnosis.code() != DiagnosisCode.NO_PROBLEM)
                         .forEach(diagnosis -> {
-                            failing.add(diagnosis.key());
+                            failingServers.add(diagnosis.key());
                             recordReconnects(diagnosis);
                         });
                 if (cluster.diagnoses().stream().anyMatch(ObserverAudit::isActionable)) {
-                    readiness.failures(cluster).stream()
+                    readiness.failureForecasts(cluster).stream()
                             .filter(readinessForecast -> isActionable(readinessForecast.diagnosis()))
                             .forEach(readinessForecast -> recordRecovery(readinessForecast, cluster));
                 }
             }
         }
-        recorded.keySet().retainAll(failing);
+        recordedConclusions.keySet().retainAll(failingServers);
     }
 
     private static boolean isActionable(Diagnosis diagnosis) {
@@ -65,9 +65,10 @@ public final class ObserverAudit {
     }
 
     private void recordReconnects(Diagnosis diagnosis) {
-        for (EmergencyAction action : diagnosis.emergencies()) {
-            if (action.kind() == EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS && isNew(diagnosis, "reconnect")) {
-                write(
+        for (EmergencyAction action : diagnosis.emergencyActions()) {
+            if (action.kind() == EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS
+                    && rememberIfNew(diagnosis, "reconnect")) {
+                writeAuditEntry(
                         "would-reconnect",
                         diagnosis,
                         "would restart the I/O thread of " + action.targets() + " if automatic recovery is enabled: "
@@ -83,33 +84,36 @@ public final class ObserverAudit {
                 .toList();
         // On an observe-only node, the global switch's check always reports observe-only mode, so test the switch
         // itself here.
-        Optional<Check> obstacle = readModel.state().recoveries().areDisabled()
+        Optional<Check> failedCheck = readModel.state().recoveries().areRecoveriesDisabled()
                 ? Optional.of(Check.fail(Gate.GLOBAL_SWITCH, "recoveries are disabled", "", ""))
                 : Check.firstFailed(checks);
-        String recovery = "would recover " + cluster.alias()
+        String conclusion = "would recover " + cluster.alias()
                 + readinessForecast
                         .successorForecast()
                         .successor()
                         .map(key -> " with the successor " + key)
                         .orElse("");
-        if (obstacle.isPresent()) {
-            if (isNew(diagnosis, obstacle.get().gate().apiName())) {
-                write("would-not-recover", diagnosis, obstacle.get().message());
+        if (failedCheck.isPresent()) {
+            if (rememberIfNew(diagnosis, failedCheck.get().gate().apiName())) {
+                writeAuditEntry(
+                        "would-not-recover", diagnosis, failedCheck.get().message());
             }
         } else if (checks.stream().noneMatch(check -> check.result() == Check.Result.UNKNOWN)
-                && isNew(diagnosis, recovery)) {
-            write("would-recover", diagnosis, recovery);
-            LiveReadiness.steps(readinessForecast, cluster)
+                && rememberIfNew(diagnosis, conclusion)) {
+            writeAuditEntry("would-recover", diagnosis, conclusion);
+            LiveReadiness.plannedSteps(readinessForecast, cluster)
                     .forEach(step -> LOG.info(
                             "Observe-only plan, {}: {} {}", step.key(), step.description(), step.statements()));
         }
     }
 
-    private boolean isNew(Diagnosis diagnosis, String conclusion) {
-        return recorded.computeIfAbsent(diagnosis.key(), key -> new HashSet<>()).add(conclusion);
+    private boolean rememberIfNew(Diagnosis diagnosis, String conclusion) {
+        return recordedConclusions
+                .computeIfAbsent(diagnosis.key(), key -> new HashSet<>())
+                .add(conclusion);
     }
 
-    private void write(String type, Diagnosis diagnosis, String text) {
+    private void writeAuditEntry(String type, Diagnosis diagnosis, String text) {
         String message = diagnosis.code().apiName() + " of " + diagnosis.key() + ": " + text;
         LOG.warn("Observe-only: {}", message);
         audit.record(type, Optional.of(diagnosis.key()), "", message);

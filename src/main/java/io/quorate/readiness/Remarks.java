@@ -35,14 +35,14 @@ final class Remarks {
      */
     static List<String> of(ClusterView cluster, List<ReadinessForecast> failures, FleetView fleet, Instant now) {
         Remarks remarks = new Remarks(cluster, fleet, now);
-        List<String> found = new ArrayList<>();
+        List<String> replacedPrimaryRemarks = new ArrayList<>();
         for (Member primary : cluster.topology().roots()) {
             remarks.currentPrimary(primary.key())
-                    .map(currentPrimary -> remarks.describeReplaced(primary, currentPrimary))
+                    .map(currentPrimary -> remarks.describeReplacedPrimary(primary, currentPrimary))
                     .or(() -> remarks.describeFormerCoPrimary(primary))
-                    .ifPresent(found::add);
+                    .ifPresent(replacedPrimaryRemarks::add);
         }
-        return found.isEmpty() && failures.isEmpty() ? remarks.otherRemarks() : found;
+        return replacedPrimaryRemarks.isEmpty() && failures.isEmpty() ? remarks.otherRemarks() : replacedPrimaryRemarks;
     }
 
     private List<String> otherRemarks() {
@@ -77,7 +77,8 @@ final class Remarks {
 
     /** The server that replaced this primary, if that server is now in a different topology. */
     private Optional<InstanceKey> currentPrimary(InstanceKey primary) {
-        return SuccessorChain.of(primary, fleet.state().recoveries().recoveries())
+        return SuccessorChain.currentSuccessorOf(
+                        primary, fleet.state().recoveries().recoveries())
                 .filter(currentPrimary -> cluster.member(currentPrimary).isEmpty());
     }
 
@@ -86,13 +87,14 @@ final class Remarks {
      * co-primary that took over keeps its channel to that server.
      */
     private Optional<String> describeFormerCoPrimary(Member primary) {
-        return SuccessorChain.of(primary.key(), fleet.state().recoveries().recoveries())
+        return SuccessorChain.currentSuccessorOf(
+                        primary.key(), fleet.state().recoveries().recoveries())
                 .filter(currentPrimary -> primary.isCoPrimary() && !primary.isLastCheckValid())
                 .map(currentPrimary -> primary.key() + " was replaced by " + currentPrimary
                         + "; once started, it rejoins automatically as a read-only replica");
     }
 
-    private String describeReplaced(Member primary, InstanceKey currentPrimary) {
+    private String describeReplacedPrimary(Member primary, InstanceKey currentPrimary) {
         InstanceKey key = primary.key();
         String advice = QuarantinedServer.of(fleet).stream()
                 .filter(quarantinedServer -> quarantinedServer.key().equals(key))

@@ -34,12 +34,12 @@ final class ReusedGtidTags {
                     .forEach(member ->
                             changes.add(new MetadataChange.DeleteTag(member.key(), LostTransactions.REUSED_TAG)));
         }
-        for (ServerStatus status : history.servers().all()) {
+        for (ServerStatus status : history.serverStatuses().all()) {
             if (status.isFenced()) {
                 fleet.member(status.key())
                         .filter(member -> member.isLastCheckValid() && !isTagged(member))
-                        .flatMap(member -> reusedByFenced(member, status, fleet))
-                        .ifPresent(reused -> changes.add(tag(status.key(), reused)));
+                        .flatMap(member -> gtidsReusedByFencedServer(member, status, fleet))
+                        .ifPresent(reusedGtids -> changes.add(tag(status.key(), reusedGtids)));
             }
         }
         return changes;
@@ -52,15 +52,16 @@ final class ReusedGtidTags {
                     member.key(), ReplicationGap.TAG, ReplicationGap.diverged().tagValue()));
         }
         if (!isTagged(member)) {
-            diagnosis.facts().reusedGtids().ifPresent(reused -> changes.add(tag(member.key(), reused)));
+            diagnosis.facts().reusedGtids().ifPresent(reusedGtids -> changes.add(tag(member.key(), reusedGtids)));
         }
     }
 
-    private static Optional<GtidSet> reusedByFenced(Member fenced, ServerStatus status, FleetView fleet) {
+    private static Optional<GtidSet> gtidsReusedByFencedServer(
+            Member fencedServer, ServerStatus status, FleetView fleet) {
         return fleet.member(status.primary())
                 .flatMap(Member::instance)
-                .flatMap(successor -> LostTransactions.reusedByReplaced(
-                        fenced, successor, fleet.state().recoveries().failoverStart(status)));
+                .flatMap(successor -> LostTransactions.gtidsReusedByFormerPrimary(
+                        fencedServer, successor, fleet.state().recoveries().failoverStart(status)));
     }
 
     /**
@@ -68,20 +69,21 @@ final class ReusedGtidTags {
      * replicas replicate from it again.
      */
     private static boolean isObsolete(Member server, ClusterView cluster, RecoveryHistory history) {
-        boolean isFollowed = cluster.topology().replicasOf(server.key()).stream()
-                        .anyMatch(Member::isReplicating)
-                && cluster.diagnoses().stream().noneMatch(d -> d.code() == DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
+        boolean hasReplicatingReplicas =
+                cluster.topology().replicasOf(server.key()).stream().anyMatch(Member::isReplicating)
+                        && cluster.diagnoses().stream()
+                                .noneMatch(diagnosis -> diagnosis.code() == DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
         return server.isLastCheckValid()
-                && !history.servers().isFenced(server.key())
+                && !history.serverStatuses().isFenced(server.key())
                 && history.running().isEmpty()
-                && (isFollowed || (server.isReplicating() && !server.isCoPrimary()));
+                && (hasReplicatingReplicas || (server.isReplicating() && !server.isCoPrimary()));
     }
 
     private static boolean isTagged(Member server) {
         return server.annotations().tags().containsKey(LostTransactions.REUSED_TAG);
     }
 
-    private static MetadataChange tag(InstanceKey server, GtidSet reused) {
-        return new MetadataChange.PutTag(server, LostTransactions.REUSED_TAG, reused.toLine());
+    private static MetadataChange tag(InstanceKey server, GtidSet reusedGtids) {
+        return new MetadataChange.PutTag(server, LostTransactions.REUSED_TAG, reusedGtids.toLine());
     }
 }

@@ -29,8 +29,9 @@ public final class UnmatchedFilterReporter {
             Supplier<ConfiguredFilters> filters,
             UnmatchedFilterTracker tracker) {
         if (readModel.leadership().isLeader()) {
-            tracker.update(filters.get().unmatched(readModel.view()))
-                    .forEach(entry -> system.log().warn("{}; the entry may be mistyped or out of date", entry.sentence()));
+            tracker.update(filters.get().unmatchedEntries(readModel.view()))
+                    .forEach(entry ->
+                            system.log().warn("{}; the entry may be mistyped or out of date", entry.sentence()));
         }
     }
 }

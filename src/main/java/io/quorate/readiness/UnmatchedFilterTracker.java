@@ -14,8 +14,8 @@ import java.util.Set;
 final class UnmatchedFilterTracker {
 
     private final int minRounds;
-    private final Map<UnmatchedFilterEntry, Integer> rounds = new HashMap<>();
-    private final Set<UnmatchedFilterEntry> reported = new HashSet<>();
+    private final Map<UnmatchedFilterEntry, Integer> unmatchedRoundCounts = new HashMap<>();
+    private final Set<UnmatchedFilterEntry> reportedEntries = new HashSet<>();
 
     /**
      * Creates a tracker.
@@ -27,13 +27,13 @@ final class UnmatchedFilterTracker {
     }
 
     /** Counts one more round, and returns the entries to report. */
-    List<UnmatchedFilterEntry> update(List<UnmatchedFilterEntry> unmatched) {
-        rounds.keySet().retainAll(unmatched);
-        reported.retainAll(unmatched);
-        unmatched.forEach(entry -> rounds.merge(entry, 1, Integer::sum));
-        return unmatched.stream()
-                .filter(entry -> rounds.getOrDefault(entry, 0) >= minRounds)
-                .filter(reported::add)
+    List<UnmatchedFilterEntry> update(List<UnmatchedFilterEntry> unmatchedEntries) {
+        unmatchedRoundCounts.keySet().retainAll(unmatchedEntries);
+        reportedEntries.retainAll(unmatchedEntries);
+        unmatchedEntries.forEach(entry -> unmatchedRoundCounts.merge(entry, 1, Integer::sum));
+        return unmatchedEntries.stream()
+                .filter(entry -> unmatchedRoundCounts.getOrDefault(entry, 0) >= minRounds)
+                .filter(reportedEntries::add)
                 .toList();
     }
 }

@@ -13,6 +13,7 @@ public record AliasConflict(String alias, String holder) {
     /** A message for operators, with the remedy. */
     public String describe(String clusterName) {
         return clusterName + " claims the alias '" + alias + "', which already belongs to " + holder
-        + "; give one of the clusters a different alias: quorate-client set-cluster-alias " + ShellWord.of(clusterName) + " NAME";
+                + "; give one of the clusters a different alias: quorate-client set-cluster-alias "
+                + ShellWord.of(clusterName) + " NAME";
     }
 }

@@ -15,35 +15,35 @@ import org.pcollections.PMap;
 final class Aliases {
     private final Map<String, ClusterNaming.Claim> claims = new HashMap<>();
     private final NameIndex<String> claimants = new NameIndex<>();
-    private final Map<String, String> shown = new HashMap<>();
-    private final NameIndex<String> shownBy = new NameIndex<>();
+    private final Map<String, String> displayedAliasByCluster = new HashMap<>();
+    private final NameIndex<String> clustersByDisplayedAlias = new NameIndex<>();
     private PMap<String, String> nameByAlias = HashTreePMap.empty();
 
-    Optional<ClusterNaming.Claim> claimOf(String name) {
-        return Optional.ofNullable(claims.get(name));
+    Optional<ClusterNaming.Claim> claimOf(String clusterName) {
+        return Optional.ofNullable(claims.get(clusterName));
     }
 
-    Optional<ClusterNaming.Claim> ownerOf(String alias) {
-        return claimants.of(alias).stream()
-                .flatMap(name -> claimOf(name).stream())
+    Optional<ClusterNaming.Claim> winningClaim(String alias) {
+        return claimants.namesFor(alias).stream()
+                .flatMap(clusterName -> claimOf(clusterName).stream())
                 .max(ClusterNaming.Claim.ORDER);
     }
 
     /** Replaces a cluster's claim, and returns the clusters whose alias may change as a result. */
-    Set<String> claim(String name, Optional<ClusterNaming.Claim> claim) {
-        Set<String> affected = new HashSet<>(Set.of(name));
-        Optional.ofNullable(claims.remove(name)).ifPresent(before -> {
-            claimants.remove(before.alias(), name);
-            affected.addAll(claimants.of(before.alias()));
-            resolve(before.alias());
+    Set<String> replaceClaim(String clusterName, Optional<ClusterNaming.Claim> claim) {
+        Set<String> affectedClusters = new HashSet<>(Set.of(clusterName));
+        Optional.ofNullable(claims.remove(clusterName)).ifPresent(previousClaim -> {
+            claimants.remove(previousClaim.alias(), clusterName);
+            affectedClusters.addAll(claimants.namesFor(previousClaim.alias()));
+            updateResolution(previousClaim.alias());
         });
-        claim.ifPresent(after -> {
-            claims.put(name, after);
-            claimants.add(after.alias(), name);
-            affected.addAll(claimants.of(after.alias()));
-            resolve(after.alias());
+        claim.ifPresent(newClaim -> {
+            claims.put(clusterName, newClaim);
+            claimants.add(newClaim.alias(), clusterName);
+            affectedClusters.addAll(claimants.namesFor(newClaim.alias()));
+            updateResolution(newClaim.alias());
         });
-        return affected;
+        return affectedClusters;
     }
 
     /**
@@ -51,23 +51,23 @@ final class Aliases {
      *
      * @param alias empty if no alias may resolve to the cluster
      */
-    void show(String name, Optional<String> alias) {
-        Optional.ofNullable(shown.remove(name)).ifPresent(before -> {
-            shownBy.remove(before, name);
-            resolve(before);
+    void setDisplayedAlias(String clusterName, Optional<String> alias) {
+        Optional.ofNullable(displayedAliasByCluster.remove(clusterName)).ifPresent(previousAlias -> {
+            clustersByDisplayedAlias.remove(previousAlias, clusterName);
+            updateResolution(previousAlias);
         });
-        alias.ifPresent(after -> {
-            shown.put(name, after);
-            shownBy.add(after, name);
-            resolve(after);
+        alias.ifPresent(newAlias -> {
+            displayedAliasByCluster.put(clusterName, newAlias);
+            clustersByDisplayedAlias.add(newAlias, clusterName);
+            updateResolution(newAlias);
         });
     }
 
-    private void resolve(String alias) {
-        nameByAlias = ownerOf(alias)
+    private void updateResolution(String alias) {
+        nameByAlias = winningClaim(alias)
                 .map(ClusterNaming.Claim::clusterName)
-                .or(() -> shownBy.of(alias).stream().findFirst())
-                .map(name -> nameByAlias.plus(alias, name))
+                .or(() -> clustersByDisplayedAlias.namesFor(alias).stream().findFirst())
+                .map(clusterName -> nameByAlias.plus(alias, clusterName))
                 .orElseGet(() -> nameByAlias.minus(alias));
     }
 

@@ -8,10 +8,15 @@ import java.time.Instant;
  * filter or a downtime.
  *
  * @param analysis the API name of the diagnosis code
- * @param at when the recovery was first refused for this reason
+ * @param blockedAt when the recovery was first refused for this reason
  * @param blockingRecoveryId the earlier recovery, whose acknowledgement lifts the block; 0 if the cause is something
  *     else
  * @param reason one sentence for operators
  */
 public record BlockedRecovery(
-        InstanceKey failed, String clusterName, String analysis, Instant at, long blockingRecoveryId, String reason) {}
+        InstanceKey failedServer,
+        String clusterName,
+        String analysis,
+        Instant blockedAt,
+        long blockingRecoveryId,
+        String reason) {}

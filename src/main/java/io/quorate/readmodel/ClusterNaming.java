@@ -62,15 +62,17 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
                     manualAlias,
                     MANUAL_RANK + (manualAlias.equals(currentAlias) ? CURRENT_HOLDER_RANK : 0)));
         }
-        Optional<Member> reporter = Stream.concat(topology.primary().stream(), topology.members().stream())
-                .filter(m -> m.instance().map(i -> !i.clusterAlias().isEmpty()).orElse(false))
-                .filter(m -> !isLost(m, now) && canNameCluster(m))
+        Optional<Member> reportingMember = Stream.concat(topology.primary().stream(), topology.members().stream())
+                .filter(member -> member.instance()
+                        .map(instance -> !instance.clusterAlias().isEmpty())
+                        .orElse(false))
+                .filter(member -> !isLostInRecovery(member, now) && canNameCluster(member))
                 .findFirst();
-        return reporter.map(m -> new Claim(
+        return reportingMember.map(member -> new Claim(
                 topology.name(),
-                reportedAlias(m),
-                rank(m, topology)
-                        + (reportedAlias(m).equals(currentAlias)
+                reportedAlias(member),
+                rank(member, topology)
+                        + (reportedAlias(member).equals(currentAlias)
                                 ? CURRENT_HOLDER_RANK + continuityRank(topology, registry)
                                 : 0)));
     }
@@ -81,15 +83,15 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
      * cluster's servers gets the alias.
      */
     private static int continuityRank(Topology topology, ClusterRegistry registry) {
-        if (registry.named(registry.recordedName(topology)).isPresent()) {
+        if (registry.findByName(registry.recordedName(topology)).isPresent()) {
             return MAX_SERVERS_RANK + RECORDED_PRIMARY_RANK;
         }
-        long stayed = registry.of(topology.name()).stream()
+        long remainingServerCount = registry.of(topology.name()).stream()
                 .flatMap(entry -> entry.members().stream())
                 .flatMap(key -> topology.member(key).stream())
                 .filter(Member::isLastCheckValid)
                 .count();
-        return (int) Math.min(stayed * RANK_PER_SERVER, MAX_SERVERS_RANK);
+        return (int) Math.min(remainingServerCount * RANK_PER_SERVER, MAX_SERVERS_RANK);
     }
 
     /**
@@ -104,7 +106,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
         return member.instance().map(Instance::clusterAlias).orElse("");
     }
 
-    private static boolean isLost(Member member, Instant now) {
+    private static boolean isLostInRecovery(Member member, Instant now) {
         return member.annotations()
                 .ownDowntimeAt(now)
                 .filter(Downtime::isLostInRecovery)
@@ -112,7 +114,8 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
     }
 
     private static int rank(Member member, Topology topology) {
-        boolean writable = member.instance().map(i -> !i.isReadOnly()).orElse(false);
+        boolean writable =
+                member.instance().map(instance -> !instance.isReadOnly()).orElse(false);
         int replicas = Math.min(topology.replicasOf(member.key()).size(), 0xFFFF);
         return (member.isLastCheckValid() ? 1 << 20 : 0) + (writable ? 1 << 19 : 0) + replicas;
     }
@@ -120,7 +123,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
     /**
      * The alias of a cluster without a winning claim: that of the first matching pattern, or else the cluster's name.
      */
-    String byPattern(String clusterName) {
+    String aliasByPattern(String clusterName) {
         for (Map.Entry<String, String> entry : patterns.entrySet()) {
             if (UserPattern.compile(entry.getKey()).isFoundIn(clusterName)) {
                 return entry.getValue();
@@ -132,7 +135,7 @@ public record ClusterNaming(SortedMap<String, String> patterns) {
     /** The result of {@code DetectClusterDomainQuery} on a primary; empty if no primary returned one. */
     static String domain(Topology topology) {
         return topology.roots().stream()
-                .flatMap(m -> m.instance().stream())
+                .flatMap(member -> member.instance().stream())
                 .map(Instance::clusterDomain)
                 .filter(domain -> !domain.isEmpty())
                 .findFirst()

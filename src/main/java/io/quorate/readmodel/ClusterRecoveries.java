@@ -19,13 +19,14 @@ import java.util.TreeSet;
  */
 public final class ClusterRecoveries {
 
-    private final Set<String> names;
-    private final Map<String, Long> formerNames;
+    private final Set<String> currentNames;
+    private final Map<String, Long> lastRecoveryIdByFormerName;
     private final List<RecoveryRecord> recoveries;
 
-    private ClusterRecoveries(Set<String> names, Map<String, Long> formerNames, List<RecoveryRecord> recoveries) {
-        this.names = names;
-        this.formerNames = formerNames;
+    private ClusterRecoveries(
+            Set<String> currentNames, Map<String, Long> lastRecoveryIdByFormerName, List<RecoveryRecord> recoveries) {
+        this.currentNames = currentNames;
+        this.lastRecoveryIdByFormerName = lastRecoveryIdByFormerName;
         this.recoveries = recoveries;
     }
 
@@ -35,39 +36,41 @@ public final class ClusterRecoveries {
      * @param recoveries the whole recovery history, of all clusters
      */
     public static ClusterRecoveries of(Topology cluster, String alias, List<RecoveryRecord> recoveries) {
-        Map<String, Long> formerNames = new HashMap<>();
+        Map<String, Long> lastRecoveryIdByFormerName = new HashMap<>();
         recoveries.stream()
-                .filter(r -> r.kind().replacesPrimary())
-                .filter(r -> SuccessorChain.since(r, recoveries)
+                .filter(recovery -> recovery.kind().replacesPrimary())
+                .filter(recovery -> SuccessorChain.currentSuccessorAfter(recovery, recoveries)
                         .flatMap(cluster::member)
                         .isPresent())
-                .forEach(r -> formerNames.merge(r.failure().clusterName(), r.id(), Math::max));
-        Set<String> names = new TreeSet<>(List.of(cluster.name()));
+                .forEach(recovery ->
+                        lastRecoveryIdByFormerName.merge(recovery.failure().clusterName(), recovery.id(), Math::max));
+        Set<String> currentNames = new TreeSet<>(List.of(cluster.name()));
         if (!alias.isEmpty()) {
-            names.add(alias);
+            currentNames.add(alias);
         }
-        return new ClusterRecoveries(names, formerNames, recoveries);
+        return new ClusterRecoveries(currentNames, lastRecoveryIdByFormerName, recoveries);
     }
 
     /** Whether the recovery or detection with this ID concerned this cluster. */
     public boolean includes(long id, FailureSummary failure) {
         // A former name counts only up to the failover that ended it. Later records under that name belong to another
         // cluster, such as the replaced server on its own.
-        return hasCurrentName(failure) || id <= formerNames.getOrDefault(failure.clusterName(), 0L);
+        return hasCurrentName(failure) || id <= lastRecoveryIdByFormerName.getOrDefault(failure.clusterName(), 0L);
     }
 
     private boolean hasCurrentName(FailureSummary failure) {
-        return names.contains(failure.clusterName()) || names.contains(failure.clusterAlias());
+        return currentNames.contains(failure.clusterName()) || currentNames.contains(failure.clusterAlias());
     }
 
     /** The scopes to acknowledge so that no finished recovery of this cluster blocks a new one. */
     private List<Scope> unacknowledgedScopes() {
         List<Scope> scopes = new ArrayList<>();
-        names.forEach(name -> scopes.add(new Scope(Scope.Kind.CLUSTER, name)));
+        currentNames.forEach(name -> scopes.add(new Scope(Scope.Kind.CLUSTER, name)));
         recoveries.stream()
-                .filter(r -> !r.isRunning() && r.acknowledgement().isEmpty())
-                .filter(r -> includes(r.id(), r.failure()) && !hasCurrentName(r.failure()))
-                .forEach(r -> scopes.add(new Scope(Scope.Kind.UID, r.uid())));
+                .filter(recovery ->
+                        !recovery.isRunning() && recovery.acknowledgement().isEmpty())
+                .filter(recovery -> includes(recovery.id(), recovery.failure()) && !hasCurrentName(recovery.failure()))
+                .forEach(recovery -> scopes.add(new Scope(Scope.Kind.UID, recovery.uid())));
         return scopes;
     }
 
@@ -75,27 +78,30 @@ public final class ClusterRecoveries {
      * The scopes to acknowledge for the named cluster; empty if the name is unknown. A cluster may no longer exist
      * after its failover, so its name or alias at that time is accepted too.
      *
-     * @param current the cluster to which the name resolves now
+     * @param currentCluster the cluster to which the name resolves now
      */
-    public static List<Scope> toAcknowledge(
-            String name, Optional<ClusterView> current, List<RecoveryRecord> recoveries) {
-        if (current.isPresent()) {
-            ClusterView cluster = current.get();
+    public static List<Scope> scopesToAcknowledge(
+            String name, Optional<ClusterView> currentCluster, List<RecoveryRecord> recoveries) {
+        if (currentCluster.isPresent()) {
+            ClusterView cluster = currentCluster.get();
             return of(cluster.topology(), cluster.alias(), recoveries).unacknowledgedScopes();
         }
-        boolean isRemembered = recoveries.stream()
+        boolean isInHistory = recoveries.stream()
                 .map(RecoveryRecord::failure)
-                .anyMatch(f -> f.clusterName().equals(name) || f.clusterAlias().equals(name));
-        return isRemembered ? List.of(new Scope(Scope.Kind.CLUSTER, name)) : List.of();
+                .anyMatch(failure -> failure.clusterName().equals(name)
+                        || failure.clusterAlias().equals(name));
+        return isInHistory ? List.of(new Scope(Scope.Kind.CLUSTER, name)) : List.of();
     }
 
     /** The scopes to acknowledge for one server: the recoveries from its failures, and those that promoted it. */
-    public static List<Scope> toAcknowledge(InstanceKey server, List<RecoveryRecord> recoveries) {
+    public static List<Scope> scopesToAcknowledge(InstanceKey server, List<RecoveryRecord> recoveries) {
         List<Scope> scopes = new ArrayList<>(List.of(new Scope(Scope.Kind.INSTANCE, server.toString())));
         recoveries.stream()
-                .filter(r -> !r.isRunning() && r.acknowledgement().isEmpty())
-                .filter(r -> r.kind().replacesPrimary() && r.successor().equals(Optional.of(server)))
-                .forEach(r -> scopes.add(new Scope(Scope.Kind.UID, r.uid())));
+                .filter(recovery ->
+                        !recovery.isRunning() && recovery.acknowledgement().isEmpty())
+                .filter(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.successor().equals(Optional.of(server)))
+                .forEach(recovery -> scopes.add(new Scope(Scope.Kind.UID, recovery.uid())));
         return scopes;
     }
 }

@@ -24,7 +24,7 @@ public final class ClusterView {
 
     private final Topology topology;
     private final Analysis analysis;
-    private final Naming naming;
+    private final ClusterIdentity identity;
     private final String domain;
     private final RenderCache renderCache = new RenderCache();
 
@@ -44,23 +44,23 @@ public final class ClusterView {
      * @param settings the cluster's own overrides
      * @param rootStatus the status, such as "fenced", that a recovery gave to the server at the top of the topology
      */
-    record Naming(
+    record ClusterIdentity(
             Optional<String> id,
             String alias,
             Optional<AliasConflict> conflict,
             SortedMap<String, String> settings,
             Optional<ServerStatus> rootStatus) {
 
-        static Naming by(String alias) {
-            return new Naming(
+        static ClusterIdentity ofAlias(String alias) {
+            return new ClusterIdentity(
                     Optional.empty(), alias, Optional.empty(), Collections.emptySortedMap(), Optional.empty());
         }
     }
 
-    ClusterView(Topology topology, Analysis analysis, Naming naming, String domain) {
+    ClusterView(Topology topology, Analysis analysis, ClusterIdentity identity, String domain) {
         this.topology = topology;
         this.analysis = analysis;
-        this.naming = naming;
+        this.identity = identity;
         this.domain = domain;
     }
 
@@ -71,12 +71,12 @@ public final class ClusterView {
 
     /** The cluster's alias, or its name if it has no alias. */
     public String alias() {
-        return naming.alias();
+        return identity.alias();
     }
 
     /** An ID that survives a change of primary; empty until the topology is confirmed as a separate cluster. */
     public Optional<String> id() {
-        return naming.id();
+        return identity.id();
     }
 
     /** The error message for a request that needs the cluster's ID while it has none. */
@@ -87,12 +87,12 @@ public final class ClusterView {
 
     /** Present if another cluster has the alias that this one claims. */
     public Optional<AliasConflict> aliasConflict() {
-        return naming.conflict();
+        return identity.conflict();
     }
 
     /** The cluster's own overrides as text, by setting name. */
     public SortedMap<String, String> settings() {
-        return naming.settings();
+        return identity.settings();
     }
 
     /**
@@ -100,15 +100,15 @@ public final class ClusterView {
      * replica. The topology then still belongs to the cluster of {@link ServerStatus#primary()}. Empty once the
      * topology has a cluster ID of its own.
      */
-    public Optional<ServerStatus> leftBehind() {
-        return naming.rootStatus()
+    public Optional<ServerStatus> leftBehindStatus() {
+        return identity.rootStatus()
                 .filter(status -> status.isLeftBehind()
                         && id().isEmpty()
                         && member(status.primary()).isEmpty());
     }
 
-    Naming naming() {
-        return naming;
+    ClusterIdentity identity() {
+        return identity;
     }
 
     /** The name under which applications reach the primary, from {@code DetectClusterDomainQuery}; empty if unknown. */
@@ -129,7 +129,7 @@ public final class ClusterView {
      * Why no recovery starts for the failed server although its diagnosis allows one, such as a disabled setting, a
      * cluster filter or an earlier recovery. Empty if nothing blocks the recovery, and on a node that is not the leader.
      */
-    public Optional<String> refusal(InstanceKey failed) {
+    public Optional<String> recoveryRefusalReason(InstanceKey failed) {
         return Optional.ofNullable(analysis.refusals().get(failed));
     }
 
@@ -150,13 +150,16 @@ public final class ClusterView {
         return renderCache;
     }
 
-    ClusterView named(Naming newNaming) {
-        return newNaming.equals(naming) ? this : new ClusterView(topology, analysis, newNaming, domain);
+    ClusterView withNaming(ClusterIdentity newIdentity) {
+        return newIdentity.equals(identity) ? this : new ClusterView(topology, analysis, newIdentity, domain);
     }
 
     /** Returns the same observations with the given annotations, or this view if they are unchanged. */
-    ClusterView annotated(Function<InstanceKey, Annotations> annotations) {
-        boolean same = topology.members().stream().allMatch(m -> m.annotations().equals(annotations.apply(m.key())));
-        return same ? this : new ClusterView(Topologies.annotated(topology, annotations), analysis, naming, domain);
+    ClusterView withAnnotations(Function<InstanceKey, Annotations> annotations) {
+        boolean isUnchanged =
+                topology.members().stream().allMatch(m -> m.annotations().equals(annotations.apply(m.key())));
+        return isUnchanged
+                ? this
+                : new ClusterView(Topologies.withAnnotations(topology, annotations), analysis, identity, domain);
     }
 }

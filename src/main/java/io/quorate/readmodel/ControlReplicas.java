@@ -20,7 +20,7 @@ public final class ControlReplicas {
 
     private final Topology topology;
     private final Predicate<InstanceKey> isHidden;
-    private final Comparator<Member> busiestFirst;
+    private final Comparator<Member> mostReplicasFirst;
 
     /**
      * Selects from the given topology.
@@ -30,7 +30,7 @@ public final class ControlReplicas {
     public ControlReplicas(Topology topology, Predicate<InstanceKey> isHidden) {
         this.topology = topology;
         this.isHidden = isHidden;
-        this.busiestFirst =
+        this.mostReplicasFirst =
                 Comparator.comparingInt((Member m) -> -replicas(m).size()).thenComparing(Member::key);
     }
 
@@ -38,14 +38,17 @@ public final class ControlReplicas {
      * At most two from each group, in this order: intermediate sources, their replicas, third-level replicas,
      * first-level leaves.
      */
-    public List<Member> chosen() {
-        List<Member> intermediate = best(atDepth(1, member -> !replicas(member).isEmpty()), MAX_PER_GROUP);
-        List<Member> chosen = new ArrayList<>(intermediate);
-        int perSource = intermediate.size() == 1 ? MAX_PER_GROUP : 1;
-        intermediate.forEach(source -> chosen.addAll(best(replicas(source), perSource)));
-        chosen.addAll(best(atDepth(3, member -> true), MAX_PER_GROUP));
-        chosen.addAll(best(atDepth(1, member -> replicas(member).isEmpty()), MAX_PER_GROUP));
-        return chosen.stream().distinct().toList();
+    public List<Member> selectedReplicas() {
+        List<Member> intermediateSources =
+                busiestEligible(membersAtDepth(1, member -> !replicas(member).isEmpty()), MAX_PER_GROUP);
+        List<Member> selectedReplicas = new ArrayList<>(intermediateSources);
+        int replicasPerSource = intermediateSources.size() == 1 ? MAX_PER_GROUP : 1;
+        intermediateSources.forEach(
+                source -> selectedReplicas.addAll(busiestEligible(replicas(source), replicasPerSource)));
+        selectedReplicas.addAll(busiestEligible(membersAtDepth(3, member -> true), MAX_PER_GROUP));
+        selectedReplicas.addAll(
+                busiestEligible(membersAtDepth(1, member -> replicas(member).isEmpty()), MAX_PER_GROUP));
+        return selectedReplicas.stream().distinct().toList();
     }
 
     /** Replicas from which an online schema change tool can read row events, those with the fewest replicas first. */
@@ -60,7 +63,7 @@ public final class ControlReplicas {
     }
 
     private static boolean logsRows(Instance instance) {
-        return instance.binaryLog().canFeedReplicas()
+        return instance.binaryLog().canBeIntermediateSource()
                 && instance.binaryLog().format().equals("ROW");
     }
 
@@ -68,17 +71,17 @@ public final class ControlReplicas {
         return topology.replicasOf(member.key());
     }
 
-    private List<Member> atDepth(int depth, Predicate<Member> filter) {
+    private List<Member> membersAtDepth(int depth, Predicate<Member> filter) {
         return topology.members().stream()
                 .filter(member -> member.depth() == depth)
                 .filter(filter)
                 .toList();
     }
 
-    private List<Member> best(List<Member> members, int limit) {
+    private List<Member> busiestEligible(List<Member> members, int limit) {
         return members.stream()
                 .filter(this::isEligible)
-                .sorted(busiestFirst)
+                .sorted(mostReplicasFirst)
                 .limit(limit)
                 .toList();
     }

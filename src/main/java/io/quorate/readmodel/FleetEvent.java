@@ -15,7 +15,7 @@ public sealed interface FleetEvent {
     interface Listener {
         void clusterChanged(ClusterView cluster);
 
-        void clusterGone(String clusterName);
+        void clusterRemoved(String clusterName);
 
         void failureDetected(DetectionRecord detection);
 
@@ -25,7 +25,7 @@ public sealed interface FleetEvent {
 
         void recoveryEnded(RecoveryRecord recovery);
 
-        void notesChanged();
+        void metadataChanged();
 
         void leadershipChanged(Leadership leadership);
     }
@@ -39,10 +39,10 @@ public sealed interface FleetEvent {
     }
 
     /** A cluster no longer exists under this name. */
-    record ClusterGone(String clusterName) implements FleetEvent {
+    record ClusterRemoved(String clusterName) implements FleetEvent {
         @Override
         public void dispatch(Listener listener) {
-            listener.clusterGone(clusterName);
+            listener.clusterRemoved(clusterName);
         }
     }
 
@@ -79,10 +79,10 @@ public sealed interface FleetEvent {
     }
 
     /** Downtimes, tags, aliases or other metadata changed. */
-    record NotesChanged() implements FleetEvent {
+    record MetadataChanged() implements FleetEvent {
         @Override
         public void dispatch(Listener listener) {
-            listener.notesChanged();
+            listener.metadataChanged();
         }
     }
 

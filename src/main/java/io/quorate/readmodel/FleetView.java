@@ -30,12 +30,12 @@ public final class FleetView {
             SortedMap<String, ClusterView> clusters,
             Map<InstanceKey, String> clusterOf,
             Map<String, String> nameByAlias,
-            PMap<InstanceKey, BlockedRecovery> blocked,
+            PMap<InstanceKey, BlockedRecovery> blockedByKey,
             ReplicatedState state) {
         this.clusters = clusters;
         this.clusterOf = clusterOf;
         this.nameByAlias = nameByAlias;
-        this.blocked = blocked;
+        this.blocked = blockedByKey;
         this.state = state;
     }
 
@@ -55,11 +55,11 @@ public final class FleetView {
     public Optional<ClusterView> clusterByAlias(String alias) {
         return Optional.ofNullable(nameByAlias.get(alias))
                 .flatMap(this::cluster)
-                .or(() -> byRecordedAlias(alias));
+                .or(() -> clusterByRecordedAlias(alias));
     }
 
-    private Optional<ClusterView> byRecordedAlias(String alias) {
-        return recordedName(alias).flatMap(this::byPrimaryName);
+    private Optional<ClusterView> clusterByRecordedAlias(String alias) {
+        return recordedClusterName(alias).flatMap(this::clusterByPrimaryName);
     }
 
     /**
@@ -67,22 +67,22 @@ public final class FleetView {
      * after a promotion, when the new primary moves between topologies and briefly no topology may have the alias.
      */
     public boolean isRecordedAlias(String alias) {
-        return recordedName(alias)
+        return recordedClusterName(alias)
                 .flatMap(InstanceKey::parse)
                 .filter(primary -> state.fleet().known().contains(primary))
                 .isPresent();
     }
 
-    private Optional<String> recordedName(String alias) {
-        SortedMap<String, String> manualAliases = state.notes().aliasOverrides();
+    private Optional<String> recordedClusterName(String alias) {
+        SortedMap<String, String> manualAliases = state.metadata().aliasOverrides();
         return state.clusters().byName().entrySet().stream()
-                .filter(known ->
-                        known.getValue().alias().equals(alias) || alias.equals(manualAliases.get(known.getKey())))
+                .filter(entry ->
+                        entry.getValue().alias().equals(alias) || alias.equals(manualAliases.get(entry.getKey())))
                 .findFirst()
                 .map(Map.Entry::getKey);
     }
 
-    private Optional<ClusterView> byPrimaryName(String name) {
+    private Optional<ClusterView> clusterByPrimaryName(String name) {
         return cluster(name).or(() -> InstanceKey.parse(name).flatMap(this::clusterOf));
     }
 
@@ -91,7 +91,7 @@ public final class FleetView {
      * seen.
      */
     public Optional<ClusterView> clusterById(String id) {
-        return state.clusters().nameOf(id).flatMap(this::byPrimaryName);
+        return state.clusters().nameOf(id).flatMap(this::clusterByPrimaryName);
     }
 
     public Optional<ClusterView> clusterOf(InstanceKey key) {
@@ -103,7 +103,7 @@ public final class FleetView {
     }
 
     /** Every server that is a member of a cluster, in no particular order. */
-    public Collection<InstanceKey> keys() {
+    public Collection<InstanceKey> serverKeys() {
         return clusterOf.keySet();
     }
 
@@ -115,17 +115,17 @@ public final class FleetView {
         return blocked.values().stream()
                 .filter(this::isRefused)
                 .filter(b -> b.blockingRecoveryId() == 0 || isActive(b.blockingRecoveryId(), now))
-                .sorted(Comparator.comparing(BlockedRecovery::at).reversed())
+                .sorted(Comparator.comparing(BlockedRecovery::blockedAt).reversed())
                 .toList();
     }
 
-    private boolean isActive(long recovery, Instant now) {
-        return state.recoveries().recoveries().stream().anyMatch(r -> r.id() == recovery && r.mayBlockAt(now));
+    private boolean isActive(long recoveryId, Instant now) {
+        return state.recoveries().recoveries().stream().anyMatch(r -> r.id() == recoveryId && r.mayBlockAt(now));
     }
 
-    private boolean isRefused(BlockedRecovery blocked) {
-        return clusterOf(blocked.failed())
-                .flatMap(cluster -> cluster.refusal(blocked.failed()))
+    private boolean isRefused(BlockedRecovery blockedRecovery) {
+        return clusterOf(blockedRecovery.failedServer())
+                .flatMap(cluster -> cluster.recoveryRefusalReason(blockedRecovery.failedServer()))
                 .isPresent();
     }
 
@@ -138,9 +138,9 @@ public final class FleetView {
         return renderCache;
     }
 
-    FleetView withBlocked(BlockedRecovery added) {
-        PMap<InstanceKey, BlockedRecovery> all = blocked.plus(added.failed(), added);
-        return new FleetView(clusters, clusterOf, nameByAlias, all, state);
+    FleetView withBlockedRecovery(BlockedRecovery blockedRecovery) {
+        PMap<InstanceKey, BlockedRecovery> updatedByKey = blocked.plus(blockedRecovery.failedServer(), blockedRecovery);
+        return new FleetView(clusters, clusterOf, nameByAlias, updatedByKey, state);
     }
 
     PMap<InstanceKey, BlockedRecovery> blockedByKey() {

@@ -16,41 +16,41 @@ import java.util.function.Predicate;
 final class HistoryEvents {
 
     private final Consumer<FleetEvent> listener;
-    private ReplicatedState last;
+    private ReplicatedState previousState;
 
-    HistoryEvents(ReplicatedState start, Consumer<FleetEvent> listener) {
-        this.last = start;
+    HistoryEvents(ReplicatedState initialState, Consumer<FleetEvent> listener) {
+        this.previousState = initialState;
         this.listener = listener;
     }
 
-    synchronized void applied(ReplicatedState state) {
-        ReplicatedState before = last;
-        last = state;
-        if (!Identity.same(before.recoveries(), state.recoveries())) {
+    synchronized void onStateApplied(ReplicatedState state) {
+        ReplicatedState before = previousState;
+        previousState = state;
+        if (!Identity.isSameObject(before.recoveries(), state.recoveries())) {
             emitHistoryEvents(before.recoveries(), state.recoveries());
         }
-        if (!Identity.same(before.notes(), state.notes())
-                || !Identity.same(before.clusters(), state.clusters())
+        if (!Identity.isSameObject(before.metadata(), state.metadata())
+                || !Identity.isSameObject(before.clusters(), state.clusters())
                 || !before.recoveries().statuses().equals(state.recoveries().statuses())) {
-            listener.accept(new FleetEvent.NotesChanged());
+            listener.accept(new FleetEvent.MetadataChanged());
         }
     }
 
-    private void emitHistoryEvents(RecoveryHistory before, RecoveryHistory now) {
-        long newFrom = before.nextId();
-        newest(now.detections(), d -> d.id() >= newFrom)
+    private void emitHistoryEvents(RecoveryHistory before, RecoveryHistory after) {
+        long firstNewId = before.nextId();
+        newEntries(after.detections(), d -> d.id() >= firstNewId)
                 .forEach(d -> listener.accept(new FleetEvent.FailureDetected(d)));
-        newest(now.recoveries(), r -> r.id() >= newFrom).stream()
+        newEntries(after.recoveries(), r -> r.id() >= firstNewId).stream()
                 .filter(r -> !r.isImported())
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryStarted(r)));
-        newest(now.steps(), step -> step.id() >= newFrom)
-                .forEach(step -> now.recovery(step.recoveryUid())
+        newEntries(after.steps(), step -> step.id() >= firstNewId)
+                .forEach(step -> after.recovery(step.recoveryUid())
                         .filter(r -> !r.isImported())
                         .ifPresent(recovery -> listener.accept(new FleetEvent.RecoveryAdvanced(recovery, step))));
-        if (Identity.same(before.recoveries(), now.recoveries())) {
+        if (Identity.isSameObject(before.recoveries(), after.recoveries())) {
             return;
         }
-        now.recoveries().stream()
+        after.recoveries().stream()
                 .filter(r -> !r.isRunning() && wasRunning(before, r))
                 .filter(r -> !r.isImported())
                 .forEach(r -> listener.accept(new FleetEvent.RecoveryEnded(r)));
@@ -62,12 +62,12 @@ final class HistoryEvents {
                         || before.recovery(recovery.uid()).isPresent());
     }
 
-    private static <T> List<T> newest(List<T> all, Predicate<T> isNew) {
-        List<T> found = new ArrayList<>();
-        for (int i = all.size() - 1; i >= 0 && isNew.test(all.get(i)); i--) {
-            found.add(all.get(i));
+    private static <T> List<T> newEntries(List<T> entries, Predicate<T> isNew) {
+        List<T> newEntries = new ArrayList<>();
+        for (int i = entries.size() - 1; i >= 0 && isNew.test(entries.get(i)); i--) {
+            newEntries.add(entries.get(i));
         }
-        Collections.reverse(found);
-        return found;
+        Collections.reverse(newEntries);
+        return newEntries;
     }
 }

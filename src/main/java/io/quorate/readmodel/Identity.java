@@ -5,7 +5,7 @@ final class Identity {
 
     private Identity() {}
 
-    static boolean same(Object one, Object other) {
-        return one == other;
+    static boolean isSameObject(Object first, Object second) {
+        return first == second;
     }
 }

@@ -34,13 +34,13 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     private final ProbeSamples probes;
     private final ViewBuilder builder;
     private final CopyOnWriteArrayList<Consumer<FleetEvent>> listeners = new CopyOnWriteArrayList<>();
-    private final HistoryEvents history;
+    private final HistoryEvents historyEvents;
 
     /** Guarded by {@code this}. Maps a cluster name to its update, or to empty if the cluster was withdrawn. */
     private final Map<String, Optional<Update>> pendingUpdates = new LinkedHashMap<>();
 
     private volatile boolean hasPendingUpdates;
-    private volatile FleetView current;
+    private volatile FleetView currentView;
 
     /**
      * Starts with an empty view.
@@ -59,30 +59,30 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
         this.clock = clock;
         this.probes = probes;
         this.builder = new ViewBuilder(naming);
-        this.current = ViewBuilder.empty(log.state());
-        this.history = new HistoryEvents(log.state(), this::emit);
-        log.onApplied(history::applied);
+        this.currentView = ViewBuilder.empty(log.state());
+        this.historyEvents = new HistoryEvents(log.state(), this::emit);
+        log.onApplied(historyEvents::onStateApplied);
         log.onLeadership(leadership -> emit(new FleetEvent.LeadershipChanged(leadership)));
     }
 
     @Override
     public FleetView view() {
-        FleetView view = current;
-        return !hasPendingUpdates && Identity.same(view.state(), log.state()) ? view : refresh();
+        FleetView view = currentView;
+        return !hasPendingUpdates && Identity.isSameObject(view.state(), log.state()) ? view : refresh();
     }
 
     @Override
     public FleetView lookupView() {
-        return hasPendingUpdates ? view() : current;
+        return hasPendingUpdates ? view() : currentView;
     }
 
     private synchronized FleetView refresh() {
         ReplicatedState state = log.state();
-        FleetView next = builder.next(current, pendingUpdates, state, clock.instant());
+        FleetView nextView = builder.buildNext(currentView, pendingUpdates, state, clock.instant());
         pendingUpdates.clear();
         hasPendingUpdates = false;
-        current = next;
-        return next;
+        currentView = nextView;
+        return nextView;
     }
 
     @Override
@@ -101,7 +101,7 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     @Override
     public void withdraw(String clusterName) {
         enqueue(clusterName, Optional.empty());
-        emit(new FleetEvent.ClusterGone(clusterName));
+        emit(new FleetEvent.ClusterRemoved(clusterName));
     }
 
     private synchronized void enqueue(String name, Optional<Update> update) {
@@ -110,8 +110,8 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
     }
 
     @Override
-    public synchronized void recoveryBlocked(BlockedRecovery blocked) {
-        current = current.withBlocked(blocked);
+    public synchronized void recoveryBlocked(BlockedRecovery blockedRecovery) {
+        currentView = currentView.withBlockedRecovery(blockedRecovery);
     }
 
     @Override
@@ -136,9 +136,9 @@ public final class LiveReadModel implements ReadModel, ViewPublisher {
 
     @Override
     public Subscription subscribe(Consumer<FleetEvent> listener) {
-        Consumer<FleetEvent> guarded = new GuardedListener<>(listener);
-        listeners.add(guarded);
-        return () -> listeners.remove(guarded);
+        Consumer<FleetEvent> guardedListener = new GuardedListener<>(listener);
+        listeners.add(guardedListener);
+        return () -> listeners.remove(guardedListener);
     }
 
     private void emit(FleetEvent event) {

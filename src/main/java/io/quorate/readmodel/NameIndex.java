@@ -9,20 +9,20 @@ final class NameIndex<K> {
     private final Map<K, TreePSet<String>> names = new HashMap<>();
 
     /** The cluster names for the key, in alphabetical order. The returned set is not affected by later changes. */
-    TreePSet<String> of(K key) {
+    TreePSet<String> namesFor(K key) {
         return names.getOrDefault(key, TreePSet.empty());
     }
 
     void add(K key, String name) {
-        names.put(key, of(key).plus(name));
+        names.put(key, namesFor(key).plus(name));
     }
 
     void remove(K key, String name) {
-        TreePSet<String> rest = of(key).minus(name);
-        if (rest.isEmpty()) {
+        TreePSet<String> remainingNames = namesFor(key).minus(name);
+        if (remainingNames.isEmpty()) {
             names.remove(key);
         } else {
-            names.put(key, rest);
+            names.put(key, remainingNames);
         }
     }
 }

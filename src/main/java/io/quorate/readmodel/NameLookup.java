@@ -16,30 +16,31 @@ public final class NameLookup {
      *
      * @param defaultPort the port of a server given without one
      */
-    public static Optional<ClusterView> cluster(FleetView view, String name, int defaultPort) {
+    public static Optional<ClusterView> resolveCluster(FleetView view, String name, int defaultPort) {
         if (name.isEmpty()) {
             return Optional.empty();
         }
         return view.cluster(name)
                 .or(() -> view.clusterByAlias(name))
                 .or(() -> view.clusterById(name))
-                .or(() -> InstanceKey.parse(name, defaultPort).flatMap(key -> view.clusterOf(instance(view, key))));
+                .or(() -> InstanceKey.parse(name, defaultPort)
+                        .flatMap(key -> view.clusterOf(resolveInstance(view, key))));
     }
 
     /**
      * Resolves a partial host name to the only known server with that port whose host contains it. Returns the key
      * unchanged if it is known, is an IPv4 address, or does not match exactly one server.
      */
-    public static InstanceKey instance(FleetView view, InstanceKey key) {
+    public static InstanceKey resolveInstance(FleetView view, InstanceKey key) {
         if (key.isIpv4() || !key.isValid() || view.clusterOf(key).isPresent()) {
             return key;
         }
         String fragment = key.host().toLowerCase(Locale.ROOT);
-        List<InstanceKey> found = view.keys().stream()
-                .filter(known -> known.port() == key.port()
-                        && known.host().toLowerCase(Locale.ROOT).contains(fragment))
+        List<InstanceKey> matches = view.serverKeys().stream()
+                .filter(knownKey -> knownKey.port() == key.port()
+                        && knownKey.host().toLowerCase(Locale.ROOT).contains(fragment))
                 .limit(2)
                 .toList();
-        return found.size() == 1 ? found.get(0) : key;
+        return matches.size() == 1 ? matches.get(0) : key;
     }
 }

@@ -60,12 +60,13 @@ public record NodeFacts(
     }
 
     /** A copy with the given health. The node counts as unhealthy only if a problem keeps it from serving requests. */
-    public NodeFacts withHealth(List<HealthProblem> problems, Supplier<ServiceHealth> all) {
-        Optional<String> worst = problems.stream()
+    public NodeFacts withHealth(List<HealthProblem> problems, Supplier<ServiceHealth> healthSupplier) {
+        Optional<String> blockingProblem = problems.stream()
                 .filter(HealthProblem::preventsRequests)
                 .map(HealthProblem::message)
                 .findFirst();
-        return new NodeFacts(hostname, token, version, database, startedAt, worst, stores, isObserveOnly, all);
+        return new NodeFacts(
+                hostname, token, version, database, startedAt, blockingProblem, stores, isObserveOnly, healthSupplier);
     }
 
     /** The checks that this node fails. */

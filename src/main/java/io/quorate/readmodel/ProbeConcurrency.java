@@ -11,9 +11,9 @@ public final class ProbeConcurrency {
     /**
      * One second.
      *
-     * @param active the number of probes running at its start
+     * @param activeProbes the number of probes running at its start
      */
-    public record Second(Instant at, int active) {}
+    public record Second(Instant startTime, int activeProbes) {}
 
     private ProbeConcurrency() {}
 
@@ -21,27 +21,27 @@ public final class ProbeConcurrency {
      * Returns one entry per second, oldest first.
      *
      * @param samples all probes that ended in the period
-     * @param count the number of seconds, ending now
+     * @param secondCount the number of seconds, ending now
      */
-    public static List<Second> of(List<ProbeSample> samples, int count, Instant now) {
-        Instant first = now.truncatedTo(ChronoUnit.SECONDS).minusSeconds(count - 1L);
-        int[] active = new int[count];
+    public static List<Second> of(List<ProbeSample> samples, int secondCount, Instant now) {
+        Instant firstSecond = now.truncatedTo(ChronoUnit.SECONDS).minusSeconds(secondCount - 1L);
+        int[] activeProbes = new int[secondCount];
         for (ProbeSample sample : samples) {
-            long from = ceiling(first, sample.at().minus(sample.total()));
-            long to = Math.floorDiv(ChronoUnit.NANOS.between(first, sample.at()), 1_000_000_000L);
-            for (long second = Math.max(0, from); second <= Math.min(count - 1L, to); second++) {
-                active[(int) second]++;
+            long from = ceilingSecondIndex(firstSecond, sample.endedAt().minus(sample.totalTime()));
+            long to = Math.floorDiv(ChronoUnit.NANOS.between(firstSecond, sample.endedAt()), 1_000_000_000L);
+            for (long second = Math.max(0, from); second <= Math.min(secondCount - 1L, to); second++) {
+                activeProbes[(int) second]++;
             }
         }
         List<Second> seconds = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            seconds.add(new Second(first.plusSeconds(i), active[i]));
+        for (int i = 0; i < secondCount; i++) {
+            seconds.add(new Second(firstSecond.plusSeconds(i), activeProbes[i]));
         }
         return seconds;
     }
 
     /** The index of the first whole second at or after the given time. */
-    private static long ceiling(Instant first, Instant time) {
-        return -Math.floorDiv(-ChronoUnit.NANOS.between(first, time), 1_000_000_000L);
+    private static long ceilingSecondIndex(Instant firstSecond, Instant time) {
+        return -Math.floorDiv(-ChronoUnit.NANOS.between(firstSecond, time), 1_000_000_000L);
     }
 }

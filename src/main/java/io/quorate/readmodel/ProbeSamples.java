@@ -30,9 +30,10 @@ public final class ProbeSamples {
         attempts++;
         failures += sample.error().isPresent() ? 1 : 0;
         samples.addLast(sample);
-        Instant oldest = sample.at().minus(retention);
+        Instant cutoff = sample.endedAt().minus(retention);
         while (!samples.isEmpty()
-                && (samples.size() > MAX_SAMPLES || samples.peekFirst().at().isBefore(oldest))) {
+                && (samples.size() > MAX_SAMPLES
+                        || samples.peekFirst().endedAt().isBefore(cutoff))) {
             samples.removeFirst();
         }
     }
@@ -49,12 +50,12 @@ public final class ProbeSamples {
 
     /** The probes that ended at or after the given time. */
     public synchronized List<ProbeSample> since(Instant from) {
-        List<ProbeSample> found = new ArrayList<>();
+        List<ProbeSample> recentSamples = new ArrayList<>();
         for (ProbeSample sample : samples) {
-            if (!sample.at().isBefore(from)) {
-                found.add(sample);
+            if (!sample.endedAt().isBefore(from)) {
+                recentSamples.add(sample);
             }
         }
-        return found;
+        return recentSamples;
     }
 }

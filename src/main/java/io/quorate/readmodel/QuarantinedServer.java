@@ -25,7 +25,7 @@ public record QuarantinedServer(
 
     /** All quarantined servers, sorted by key. */
     public static List<QuarantinedServer> of(FleetView view) {
-        return view.state().recoveries().servers().all().stream()
+        return view.state().recoveries().serverStatuses().all().stream()
                 .filter(status -> status.isLeftBehind() || status.state() == ServerStatus.State.RELEASED)
                 .filter(status -> view.clusterOf(status.key())
                         .filter(cluster ->
@@ -38,7 +38,7 @@ public record QuarantinedServer(
     private static Optional<QuarantinedServer> evaluate(FleetView view, ServerStatus status) {
         InstanceKey key = status.key();
         InstanceKey currentPrimary = status.primary();
-        Optional<Instance> returned = view.member(key)
+        Optional<Instance> returnedServer = view.member(key)
                 .filter(Member::isLastCheckValid)
                 .flatMap(Member::instance)
                 .filter(instance -> instance.channel()
@@ -46,13 +46,14 @@ public record QuarantinedServer(
                         .isEmpty());
         Optional<Instance> successor = view.member(currentPrimary).flatMap(Member::instance);
         Optional<GtidSet> successorExecuted = successor.flatMap(i -> i.gtid().executed());
-        Optional<GtidSet> reused = view.member(key)
-                .flatMap(member -> successor.flatMap(next -> LostTransactions.reusedByReplaced(
-                        member, next, view.state().recoveries().failoverStart(status))));
-        return returned.flatMap(instance -> instance.gtid()
+        Optional<GtidSet> reusedGtids = view.member(key)
+                .flatMap(member -> successor.flatMap(successorInstance -> LostTransactions.gtidsReusedByFormerPrimary(
+                        member, successorInstance, view.state().recoveries().failoverStart(status))));
+        return returnedServer.flatMap(instance -> instance.gtid()
                 .executed()
-                .flatMap(executed -> successorExecuted.map(set -> UnreplicatedTransactions.of(executed, set)))
-                .map(errantGtids -> reused.map(errantGtids::union).orElse(errantGtids))
+                .flatMap(executed ->
+                        successorExecuted.map(successorGtids -> UnreplicatedTransactions.of(executed, successorGtids)))
+                .map(errantGtids -> reusedGtids.map(errantGtids::union).orElse(errantGtids))
                 .filter(errantGtids -> !errantGtids.isEmpty())
                 .map(errantGtids -> new QuarantinedServer(
                         key, currentPrimary, errantGtids, instance.isReadOnly(), status.recoveryUid())));

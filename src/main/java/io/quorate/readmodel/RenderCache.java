@@ -24,8 +24,8 @@ public final class RenderCache {
         if (cached != null && cached.second == second) {
             return type.cast(cached.value);
         }
-        T fresh = render.get();
-        values.put(name, new CachedValue(second, fresh));
-        return fresh;
+        T renderedValue = render.get();
+        values.put(name, new CachedValue(second, renderedValue));
+        return renderedValue;
     }
 }

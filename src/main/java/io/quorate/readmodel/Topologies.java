@@ -11,7 +11,7 @@ final class Topologies {
 
     private Topologies() {}
 
-    static Topology annotated(Topology topology, Function<InstanceKey, Annotations> annotations) {
+    static Topology withAnnotations(Topology topology, Function<InstanceKey, Annotations> annotations) {
         return Topology.of(
                 topology.name(),
                 topology.members().stream().map(Member::observation).toList(),

@@ -20,17 +20,17 @@ public final class TopologyRecorder {
     private TopologyRecorder() {}
 
     /** The changes, to be proposed in order; empty if no server is known. */
-    public static List<RecordTopologies> changes(FleetView view, Instant at) {
-        List<Placement> all = view.clusters().stream()
+    public static List<RecordTopologies> changes(FleetView view, Instant recordedAt) {
+        List<Placement> placements = view.clusters().stream()
                 .flatMap(cluster -> cluster.topology().members().stream()
-                        .filter(member -> member.observation().isHome())
+                        .filter(member -> member.observation().isHomeCluster())
                         .map(member -> placement(cluster, member)))
                 .limit(MAX_SERVERS)
                 .toList();
         List<RecordTopologies> changes = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += MAX_BATCH_SIZE) {
-            int to = Math.min(all.size(), from + MAX_BATCH_SIZE);
-            changes.add(new RecordTopologies(new TopologySnapshot(at, all.subList(from, to))));
+        for (int from = 0; from < placements.size(); from += MAX_BATCH_SIZE) {
+            int to = Math.min(placements.size(), from + MAX_BATCH_SIZE);
+            changes.add(new RecordTopologies(new TopologySnapshot(recordedAt, placements.subList(from, to))));
         }
         return changes;
     }

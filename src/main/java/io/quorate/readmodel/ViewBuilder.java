@@ -30,7 +30,7 @@ final class ViewBuilder {
     /** A promoted server's own topology is normally published within milliseconds. */
     private static final Duration DEFERRAL_LIMIT = Duration.ofSeconds(2);
 
-    private record Deferred(LiveReadModel.Update update, Instant until) {}
+    private record DeferredUpdate(LiveReadModel.Update update, Instant deadline) {}
 
     private final ClusterNaming naming;
     private final Aliases aliases = new Aliases();
@@ -42,7 +42,7 @@ final class ViewBuilder {
     private final NameIndex<InstanceKey> clustersByServer = new NameIndex<>();
 
     /** By cluster name, the latest update that {@link #dropsRecordedPrimary}. */
-    private final Map<String, Deferred> deferred = new TreeMap<>();
+    private final Map<String, DeferredUpdate> deferredUpdates = new TreeMap<>();
 
     private TreePMap<String, ClusterView> clusters = TreePMap.empty();
     private PMap<InstanceKey, String> clusterOf = HashTreePMap.empty();
@@ -57,40 +57,47 @@ final class ViewBuilder {
         return new FleetView(TreePMap.empty(), Map.of(), Map.of(), TreePMap.empty(), state);
     }
 
-    FleetView next(
-            FleetView last, Map<String, Optional<LiveReadModel.Update>> updates, ReplicatedState state, Instant now) {
-        Set<String> changed = changedBetween(last.state(), state);
-        for (String name : changed) {
-            cluster(name).ifPresent(view -> put(view.annotated(state.annotationsIn(name))));
+    FleetView buildNext(
+            FleetView previousView,
+            Map<String, Optional<LiveReadModel.Update>> updates,
+            ReplicatedState state,
+            Instant now) {
+        Set<String> changedClusters = changedClusterNames(previousView.state(), state);
+        for (String name : changedClusters) {
+            cluster(name).ifPresent(view -> put(view.withAnnotations(state.annotationsIn(name))));
         }
-        BiConsumer<String, Optional<LiveReadModel.Update>> apply = (name, update) -> {
+        BiConsumer<String, Optional<LiveReadModel.Update>> applyAndTrack = (name, update) -> {
             if (applyUpdate(name, update, state) || !claim(name, state, now).equals(aliases.claimOf(name))) {
-                changed.add(name);
+                changedClusters.add(name);
             }
         };
         updates.forEach((name, update) -> {
-            Deferred earlier = deferred.remove(name);
+            DeferredUpdate earlierDeferral = deferredUpdates.remove(name);
             if (update.isPresent() && dropsRecordedPrimary(name, update.get(), state)) {
-                deferred.put(
-                        name, new Deferred(update.get(), earlier == null ? now.plus(DEFERRAL_LIMIT) : earlier.until()));
+                deferredUpdates.put(
+                        name,
+                        new DeferredUpdate(
+                                update.get(),
+                                earlierDeferral == null ? now.plus(DEFERRAL_LIMIT) : earlierDeferral.deadline()));
             } else {
-                apply.accept(name, update);
+                applyAndTrack.accept(name, update);
             }
         });
-        for (String name : List.copyOf(deferred.keySet())) {
-            Deferred waiting = Objects.requireNonNull(deferred.get(name));
-            if (now.isAfter(waiting.until()) || !dropsRecordedPrimary(name, waiting.update(), state)) {
-                deferred.remove(name);
-                apply.accept(name, Optional.of(waiting.update()));
+        for (String name : List.copyOf(deferredUpdates.keySet())) {
+            DeferredUpdate deferredUpdate = Objects.requireNonNull(deferredUpdates.get(name));
+            if (now.isAfter(deferredUpdate.deadline()) || !dropsRecordedPrimary(name, deferredUpdate.update(), state)) {
+                deferredUpdates.remove(name);
+                applyAndTrack.accept(name, Optional.of(deferredUpdate.update()));
             }
         }
-        Set<String> renamed = new HashSet<>();
-        changed.forEach(name -> renamed.addAll(aliases.claim(name, claim(name, state, now))));
-        for (String name : renamed) {
-            cluster(name).ifPresent(view -> put(view.named(naming(name, state.clusters()))));
-            aliases.show(name, cluster(name).filter(view -> !isFenced(view)).map(ClusterView::alias));
+        Set<String> renamedClusters = new HashSet<>();
+        changedClusters.forEach(name -> renamedClusters.addAll(aliases.replaceClaim(name, claim(name, state, now))));
+        for (String name : renamedClusters) {
+            cluster(name).ifPresent(view -> put(view.withNaming(naming(name, state.clusters()))));
+            aliases.setDisplayedAlias(
+                    name, cluster(name).filter(view -> !isFenced(view)).map(ClusterView::alias));
         }
-        return new FleetView(clusters, clusterOf, aliases.nameByAlias(), last.blockedByKey(), state);
+        return new FleetView(clusters, clusterOf, aliases.nameByAlias(), previousView.blockedByKey(), state);
     }
 
     /**
@@ -98,11 +105,11 @@ final class ViewBuilder {
      * A promoted server leaves its old topology and joins its new one in two separate updates.
      */
     private boolean dropsRecordedPrimary(String name, LiveReadModel.Update update, ReplicatedState state) {
-        for (InstanceKey key : keys(cluster(name))) {
+        for (InstanceKey key : memberKeys(cluster(name))) {
             if (update.topology().member(key).isEmpty()
-                    && clustersByServer.of(key).size() == 1
+                    && clustersByServer.namesFor(key).size() == 1
                     && !key.toString().equals(name)
-                    && state.clusters().named(key.toString()).isPresent()
+                    && state.clusters().findByName(key.toString()).isPresent()
                     && state.fleet().known().contains(key)) {
                 return true;
             }
@@ -119,29 +126,31 @@ final class ViewBuilder {
     }
 
     /** The clusters whose annotations or names may differ between the states. */
-    private Set<String> changedBetween(ReplicatedState before, ReplicatedState now) {
+    private Set<String> changedClusterNames(ReplicatedState before, ReplicatedState after) {
         Set<String> names = new HashSet<>();
-        if (Identity.same(before, now) && Identity.same(history, now.recoveries())) {
+        if (Identity.isSameObject(before, after) && Identity.isSameObject(history, after.recoveries())) {
             return names;
         }
-        Set<InstanceKey> servers = new HashSet<>(now.notes().changedSince(before.notes()));
-        if (!Identity.same(history, now.recoveries())) {
-            ServerStatuses earlier = statuses;
-            history = now.recoveries();
-            statuses = history.servers();
-            MapDifference.addTo(servers, earlier.byKey(), statuses.byKey());
+        Set<InstanceKey> servers = new HashSet<>(after.metadata().changedSince(before.metadata()));
+        if (!Identity.isSameObject(history, after.recoveries())) {
+            ServerStatuses previousStatuses = statuses;
+            history = after.recoveries();
+            statuses = history.serverStatuses();
+            MapDifference.collectChangedKeys(servers, previousStatuses.byKey(), statuses.byKey());
         }
-        MapDifference.addTo(names, before.clusters().byName(), now.clusters().byName());
-        MapDifference.addTo(names, before.notes().aliasOverrides(), now.notes().aliasOverrides());
+        MapDifference.collectChangedKeys(
+                names, before.clusters().byName(), after.clusters().byName());
+        MapDifference.collectChangedKeys(
+                names, before.metadata().aliasOverrides(), after.metadata().aliasOverrides());
         // Also revisit the topologies of a changed cluster record's members. A topology without a record of its own
         // uses the record that lists its top server.
         for (String name : names) {
-            before.clusters().named(name).ifPresent(entry -> servers.addAll(entry.members()));
-            now.clusters().named(name).ifPresent(entry -> servers.addAll(entry.members()));
+            before.clusters().findByName(name).ifPresent(entry -> servers.addAll(entry.members()));
+            after.clusters().findByName(name).ifPresent(entry -> servers.addAll(entry.members()));
         }
         for (InstanceKey server : servers) {
             names.add(server.toString());
-            names.addAll(clustersByServer.of(server));
+            names.addAll(clustersByServer.namesFor(server));
         }
         names.removeIf(name -> !clusters.containsKey(name));
         return names;
@@ -150,55 +159,59 @@ final class ViewBuilder {
     /** Returns whether the cluster is new, is gone, or has other servers than before. */
     private boolean applyUpdate(String name, Optional<LiveReadModel.Update> update, ReplicatedState state) {
         Optional<ClusterView> before = cluster(name);
-        ClusterView.Naming kept = before.map(ClusterView::naming).orElseGet(() -> ClusterView.Naming.by(name));
-        Optional<ClusterView> after =
-                update.map(a -> new ClusterView(a.topology(), a.analysis(), kept, ClusterNaming.domain(a.topology()))
-                        .annotated(state.annotationsIn(name)));
+        ClusterView.ClusterIdentity previousIdentity =
+                before.map(ClusterView::identity).orElseGet(() -> ClusterView.ClusterIdentity.ofAlias(name));
+        Optional<ClusterView> after = update.map(published -> new ClusterView(
+                        published.topology(),
+                        published.analysis(),
+                        previousIdentity,
+                        ClusterNaming.domain(published.topology()))
+                .withAnnotations(state.annotationsIn(name)));
         after.ifPresentOrElse(this::put, () -> clusters = clusters.minus(name));
-        List<InstanceKey> former = keys(before);
-        List<InstanceKey> present = keys(after);
-        if (before.isPresent() == after.isPresent() && former.equals(present)) {
+        List<InstanceKey> previousKeys = memberKeys(before);
+        List<InstanceKey> currentKeys = memberKeys(after);
+        if (before.isPresent() == after.isPresent() && previousKeys.equals(currentKeys)) {
             // The main ("home") cluster of a multi-source replica can change even though no cluster gains or loses a
             // server.
             after.ifPresent(view -> view.topology().members().stream()
                     .filter(member -> member.observation().multiSource().isPresent())
-                    .forEach(member -> locate(member.key())));
+                    .forEach(member -> updateClusterLookup(member.key())));
             return false;
         }
-        former.forEach(key -> clustersByServer.remove(key, name));
-        present.forEach(key -> clustersByServer.add(key, name));
-        former.forEach(this::locate);
-        present.forEach(this::locate);
+        previousKeys.forEach(key -> clustersByServer.remove(key, name));
+        currentKeys.forEach(key -> clustersByServer.add(key, name));
+        previousKeys.forEach(this::updateClusterLookup);
+        currentKeys.forEach(this::updateClusterLookup);
         return true;
     }
 
-    private static List<InstanceKey> keys(Optional<ClusterView> cluster) {
-        List<InstanceKey> keys = new ArrayList<>();
-        cluster.ifPresent(view -> view.topology().members().forEach(member -> keys.add(member.key())));
-        return keys;
+    private static List<InstanceKey> memberKeys(Optional<ClusterView> cluster) {
+        List<InstanceKey> memberKeys = new ArrayList<>();
+        cluster.ifPresent(view -> view.topology().members().forEach(member -> memberKeys.add(member.key())));
+        return memberKeys;
     }
 
     /**
      * Chooses the cluster that a lookup of the server returns: the main ("home") cluster of a multi-source replica,
      * otherwise the cluster in which the server was seen last.
      */
-    private void locate(InstanceKey key) {
-        Comparator<String> preferred =
-                Comparator.comparing((String name) -> isHome(name, key)).thenComparing(name -> seenIn(name, key));
-        clusterOf = clustersByServer.of(key).stream()
-                .reduce((a, b) -> preferred.compare(b, a) < 0 ? a : b)
+    private void updateClusterLookup(InstanceKey key) {
+        Comparator<String> byPreference = Comparator.comparing((String name) -> isHomeCluster(name, key))
+                .thenComparing(name -> lastSeenIn(name, key));
+        clusterOf = clustersByServer.namesFor(key).stream()
+                .reduce((a, b) -> byPreference.compare(b, a) < 0 ? a : b)
                 .map(name -> clusterOf.plus(key, name))
                 .orElseGet(() -> clusterOf.minus(key));
     }
 
-    private boolean isHome(String name, InstanceKey key) {
+    private boolean isHomeCluster(String name, InstanceKey key) {
         return cluster(name)
                 .flatMap(view -> view.member(key))
-                .filter(member -> member.observation().isHome())
+                .filter(member -> member.observation().isHomeCluster())
                 .isPresent();
     }
 
-    private Instant seenIn(String name, InstanceKey key) {
+    private Instant lastSeenIn(String name, InstanceKey key) {
         return cluster(name)
                 .flatMap(view -> view.member(key))
                 .flatMap(m -> m.observation().lastSeen())
@@ -207,7 +220,7 @@ final class ViewBuilder {
 
     private Optional<ClusterNaming.Claim> claim(String name, ReplicatedState state, Instant now) {
         return cluster(name)
-                .flatMap(view -> naming.claim(view.topology(), state.notes().aliasOverrides(), state.clusters(), now)
+                .flatMap(view -> naming.claim(view.topology(), state.metadata().aliasOverrides(), state.clusters(), now)
                         .filter(claim -> !isFenced(view)));
     }
 
@@ -223,19 +236,21 @@ final class ViewBuilder {
      * The cluster's ID, alias and settings. A cluster gets the alias that it claims only if its claim ranks highest;
      * otherwise it gets the alias of a matching pattern, or its own name.
      */
-    private ClusterView.Naming naming(String name, ClusterRegistry registry) {
-        Optional<String> id = registry.named(name).map(ClusterRegistry.Entry::id);
+    private ClusterView.ClusterIdentity naming(String name, ClusterRegistry registry) {
+        Optional<String> id = registry.findByName(name).map(ClusterRegistry.Entry::id);
         SortedMap<String, String> settings =
                 registry.of(name).map(ClusterRegistry.Entry::settings).orElse(Collections.emptySortedMap());
-        Optional<ServerStatus> root = InstanceKey.parse(name).flatMap(statuses::of);
-        Optional<ClusterNaming.Claim> owner = aliases.claimOf(name).flatMap(claim -> aliases.ownerOf(claim.alias()));
-        if (owner.isPresent() && owner.get().clusterName().equals(name)) {
-            return new ClusterView.Naming(id, owner.get().alias(), Optional.empty(), settings, root);
+        Optional<ServerStatus> rootStatus = InstanceKey.parse(name).flatMap(statuses::of);
+        Optional<ClusterNaming.Claim> winningClaim =
+                aliases.claimOf(name).flatMap(claim -> aliases.winningClaim(claim.alias()));
+        if (winningClaim.isPresent() && winningClaim.get().clusterName().equals(name)) {
+            return new ClusterView.ClusterIdentity(
+                    id, winningClaim.get().alias(), Optional.empty(), settings, rootStatus);
         }
-        Optional<AliasConflict> conflict = owner.filter(
-                        other -> areDistinctClusters(name, other.clusterName(), registry))
+        Optional<AliasConflict> conflict = winningClaim
+                .filter(other -> areDistinctClusters(name, other.clusterName(), registry))
                 .map(other -> new AliasConflict(other.alias(), other.clusterName()));
-        return new ClusterView.Naming(id, naming.byPattern(name), conflict, settings, root);
+        return new ClusterView.ClusterIdentity(id, naming.aliasByPattern(name), conflict, settings, rootStatus);
     }
 
     /**
@@ -243,6 +258,7 @@ final class ViewBuilder {
      * topologies, which is not an alias conflict.
      */
     private static boolean areDistinctClusters(String name, String other, ClusterRegistry registry) {
-        return registry.named(name).isPresent() && registry.named(other).isPresent();
+        return registry.findByName(name).isPresent()
+                && registry.findByName(other).isPresent();
     }
 }

@@ -35,5 +35,5 @@ public interface ViewPublisher {
     void withdraw(String clusterName);
 
     /** Records that an automatic recovery was refused. */
-    void recoveryBlocked(BlockedRecovery blocked);
+    void recoveryBlocked(BlockedRecovery blockedRecovery);
 }

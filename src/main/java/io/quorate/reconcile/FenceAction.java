@@ -5,7 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
-import io.quorate.model.ServerStatus.Mark;
+import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
@@ -37,16 +37,16 @@ import org.slf4j.LoggerFactory;
 final class FenceAction {
 
     private static final Logger LOG = LoggerFactory.getLogger(FenceAction.class);
-    private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
-    private static final Duration READ_ONLY_LIMIT = Duration.ofSeconds(5);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
     private final RecoveryServices services;
     private final ServerRepair.FenceRepair repair;
     private final ServerStatus status;
     private final InstanceKey key;
     private final LeaderLease lease;
-    private final StatusWriter writer;
-    private final Map<InstanceKey, Optional<Instance>> probed = new HashMap<>();
+    private final StatusWriter statusWriter;
+    private final Map<InstanceKey, Optional<Instance>> probeResults = new HashMap<>();
     private final FenceEvidence evidence;
 
     /**
@@ -63,10 +63,12 @@ final class FenceAction {
         this.status = repair.status();
         this.key = status.key();
         this.lease = lease;
-        this.writer = new StatusWriter(services.log(), services.tasks());
+        this.statusWriter = new StatusWriter(services.log(), services.tasks());
         this.evidence = new FenceEvidence(
                 status,
-                other -> isUnreachable.test(other) ? Optional.empty() : probed.computeIfAbsent(other, this::probe));
+                other -> isUnreachable.test(other)
+                        ? Optional.empty()
+                        : probeResults.computeIfAbsent(other, this::probe));
     }
 
     void run(RepairMemory memory) {
@@ -89,9 +91,9 @@ final class FenceAction {
         if (repair instanceof ServerRepair.EnforceFence enforce) {
             enforce(enforce.server(), enforce.wasChangedBySql());
         } else if (repair instanceof ServerRepair.ChangeStatus change) {
-            commit(change.event(), change.text());
-        } else if (repair instanceof ServerRepair.SettleReplacement settle) {
-            settleReplacement(settle.hasCandidateReplicas());
+            commit(change.event(), change.messageSuffix());
+        } else if (repair instanceof ServerRepair.ResolveUnfinishedFailover resolution) {
+            resolveUnfinishedFailover(resolution.candidateHasReplicas());
         } else if (repair instanceof ServerRepair.RecordRejoin rejoin) {
             recordRejoin(rejoin.source());
         } else if (repair instanceof ServerRepair.ReleasePrimary && isPrimaryAgain()) {
@@ -113,13 +115,13 @@ final class FenceAction {
             // the cluster without a writable server.
             return;
         }
-        try (FenceAttempts.Turn turn = services.activity().fences().awaitTurn(key, services.tasks());
+        try (FenceAttempts.FenceLock permit = services.activity().fences().acquireLock(key, services.tasks());
                 ServerGateway gateway = services.gateways().forOperations(key)) {
-            if (!isCurrent()) {
+            if (!isRepairStillValid()) {
                 return;
             }
             ForcedReadOnly.set(
-                    gateway, services.gateways().forOperations(key), true, READ_ONLY_LIMIT, services.tasks());
+                    gateway, services.gateways().forOperations(key), true, READ_ONLY_TIMEOUT, services.tasks());
             disableEvents(gateway, server);
         }
         commit(
@@ -134,7 +136,7 @@ final class FenceAction {
      */
     private void disableEvents(ServerGateway gateway, Instance server) {
         List<ScheduledEvents.Name> events = EventHandover.eventsToFence(server);
-        if (events.isEmpty() || !policy().promotion().movesEvents()) {
+        if (events.isEmpty() || !policy().promotion().movesScheduledEvents()) {
             return;
         }
         try {
@@ -144,15 +146,15 @@ final class FenceAction {
         }
     }
 
-    private void settleReplacement(boolean hasCandidateReplicas) {
+    private void resolveUnfinishedFailover(boolean hasCandidateReplicas) {
         boolean isPromoted = evidence.isCandidatePromoted()
                 || (hasCandidateReplicas
-                        && evidence.servers().apply(status.primary()).isEmpty());
+                        && evidence.serverLookup().apply(status.primary()).isEmpty());
         commit(isPromoted ? Event.FENCE : Event.REJOINED, "");
     }
 
     private void recordRejoin(InstanceKey source) throws ServerException {
-        if (status.has(Mark.OFFLINE_MODE) && isCurrent()) {
+        if (status.has(Flag.OFFLINE_MODE) && isRepairStillValid()) {
             try (ServerGateway gateway = services.gateways().forOperations(key)) {
                 gateway.clients().setOfflineMode(false);
             }
@@ -160,14 +162,14 @@ final class FenceAction {
         commit(Event.REJOINED, " rejoined: it replicates from " + source);
     }
 
-    private void commit(Event event, String text) {
-        if (!isCurrent()) {
+    private void commit(Event event, String messageSuffix) {
+        if (!isRepairStillValid()) {
             return;
         }
-        if (!text.isEmpty()) {
-            LOG.info("{}{}", key, text);
+        if (!messageSuffix.isEmpty()) {
+            LOG.info("{}{}", key, messageSuffix);
         }
-        await(writer.commit(status, event, text.isEmpty() ? "" : key + text));
+        await(statusWriter.commit(status, event, messageSuffix.isEmpty() ? "" : key + messageSuffix));
     }
 
     private void releaseAsPrimary() {
@@ -175,10 +177,10 @@ final class FenceAction {
     }
 
     /** Ends the fence, and also the downtime that the recovery set. */
-    private void release(String text) {
-        if (isCurrent()) {
-            LOG.info("{}{}", key, text);
-            await(writer.returnToService(status, Event.RELEASED, key + text));
+    private void release(String messageSuffix) {
+        if (isRepairStillValid()) {
+            LOG.info("{}{}", key, messageSuffix);
+            await(statusWriter.returnToService(status, Event.RELEASED, key + messageSuffix));
         }
     }
 
@@ -198,13 +200,13 @@ final class FenceAction {
         return services.policies().of(status.primary().toString()).recovery();
     }
 
-    private boolean isCurrent() {
-        return lease.objection().isEmpty()
-                && services.log().state().recoveries().servers().of(key).equals(Optional.of(status));
+    private boolean isRepairStillValid() {
+        return lease.rejectionReason().isEmpty()
+                && services.log().state().recoveries().serverStatuses().of(key).equals(Optional.of(status));
     }
 
     private Optional<Instance> probe(InstanceKey server) {
-        try (ServerGateway gateway = services.gateways().withTimeout(server, PROBE_LIMIT)) {
+        try (ServerGateway gateway = services.gateways().withTimeout(server, PROBE_TIMEOUT)) {
             return Optional.of(gateway.probe());
         } catch (ServerException e) {
             LOG.debug("Probe of {} failed while checking the fence of {}: {}", server, key, e.getMessage());

@@ -23,13 +23,13 @@ public final class ForcedReconnects {
 
     /** @param retryAt {@link Instant#MAX} while an attempt is running */
     private record Entry(ReplicaReconnect reconnect, Consumer<ForcedReconnect> onEnded, Instant retryAt) {
-        Entry retriedAt(Instant time) {
+        Entry withRetryAt(Instant time) {
             return new Entry(reconnect, onEnded, time);
         }
     }
 
     private final RecoveryServices services;
-    private final Map<InstanceKey, Entry> open = new ConcurrentSkipListMap<>();
+    private final Map<InstanceKey, Entry> unfinishedReconnects = new ConcurrentSkipListMap<>();
 
     public ForcedReconnects(RecoveryServices services) {
         this.services = services;
@@ -40,7 +40,7 @@ public final class ForcedReconnects {
      * source is running, and after the source has been replaced.
      */
     public boolean mayStart(InstanceKey replica, InstanceKey source) {
-        return !isOpen(replica) && permission(source) == ReplicaReconnect.Permission.GRANTED;
+        return !isUnfinished(replica) && permission(source) == ReplicaReconnect.Permission.GRANTED;
     }
 
     /**
@@ -57,24 +57,24 @@ public final class ForcedReconnects {
         });
     }
 
-    boolean isOpen(InstanceKey replica) {
-        return open.containsKey(replica);
+    boolean isUnfinished(InstanceKey replica) {
+        return unfinishedReconnects.containsKey(replica);
     }
 
     /** False between the attempts of an unfinished reconnect. */
     boolean isRunning(InstanceKey replica) {
-        Entry entry = open.get(replica);
+        Entry entry = unfinishedReconnects.get(replica);
         return entry != null && entry.retryAt().equals(Instant.MAX);
     }
 
     /** Finishes a reconnect that another process began. Blocks the calling thread. */
-    void finishInherited(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded) {
+    void finishOrphanedReconnect(InstanceKey replica, ReplicationChannel channel, Consumer<ForcedReconnect> onEnded) {
         add(replica, channel, onEnded).ifPresent(entry -> {
             // Check the tag again: it may have belonged to a reconnect of this node that has just ended.
             if (ReconnectIntent.of(services.log().state(), replica).isPresent()) {
                 attempt(replica, entry, services.tasks().instant());
             } else {
-                open.remove(replica);
+                unfinishedReconnects.remove(replica);
             }
         });
     }
@@ -82,10 +82,10 @@ public final class ForcedReconnects {
     /** Retries, in the background, the interrupted reconnects that are due and whose replica is reachable. */
     void retryUnfinished(Predicate<InstanceKey> isReachable) {
         Instant now = services.tasks().instant();
-        open.forEach((replica, entry) -> {
+        unfinishedReconnects.forEach((replica, entry) -> {
             if (now.isAfter(entry.retryAt())
                     && isReachable.test(replica)
-                    && open.replace(replica, entry, entry.retriedAt(Instant.MAX))) {
+                    && unfinishedReconnects.replace(replica, entry, entry.withRetryAt(Instant.MAX))) {
                 services.tasks().execute(() -> attempt(replica, entry, now));
             }
         });
@@ -100,22 +100,22 @@ public final class ForcedReconnects {
                 channel,
                 () -> permission(channel.source()));
         Entry entry = new Entry(reconnect, onEnded, Instant.MAX);
-        return open.putIfAbsent(replica, entry) == null ? Optional.of(entry) : Optional.empty();
+        return unfinishedReconnects.putIfAbsent(replica, entry) == null ? Optional.of(entry) : Optional.empty();
     }
 
-    private void attempt(InstanceKey replica, Entry entry, Instant began) {
+    private void attempt(InstanceKey replica, Entry entry, Instant startedAt) {
         ForcedReconnect.Result result = ForcedReconnect.Result.INCONCLUSIVE;
         try {
             result = entry.reconnect().run();
         } finally {
-            Instant ended = services.tasks().instant();
+            Instant endedAt = services.tasks().instant();
             if (entry.reconnect().isUnfinished()) {
-                open.put(replica, entry.retriedAt(ended.plus(RETRY_DELAY)));
+                unfinishedReconnects.put(replica, entry.withRetryAt(endedAt.plus(RETRY_DELAY)));
             } else {
-                open.remove(replica);
+                unfinishedReconnects.remove(replica);
             }
             entry.onEnded()
-                    .accept(new ForcedReconnect(replica, entry.reconnect().source(), began, ended, result));
+                    .accept(new ForcedReconnect(replica, entry.reconnect().source(), startedAt, endedAt, result));
         }
     }
 

@@ -30,13 +30,13 @@ import org.slf4j.LoggerFactory;
 final class IsolationAction {
 
     private static final Logger LOG = LoggerFactory.getLogger(IsolationAction.class);
-    private static final Duration REPLY_LIMIT = Duration.ofSeconds(2);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * How long the server stays locked at most; enough for one probe and two statements. If this leader dies meanwhile,
      * the next leader has to wait this long.
      */
-    private static final Duration LOCK_LIMIT = Duration.ofSeconds(15);
+    private static final Duration MAX_LOCK_DURATION = Duration.ofSeconds(15);
 
     private final RecoveryServices services;
     private final ServerRepair.EndIsolationFence repair;
@@ -52,7 +52,7 @@ final class IsolationAction {
 
     void run() {
         try {
-            if (settle()) {
+            if (makeWritableIfSafe()) {
                 commit(new MetadataChange.DeleteTag(key, IsolationFence.TAG));
             }
         } catch (ServerException e) {
@@ -63,29 +63,30 @@ final class IsolationAction {
     }
 
     /** Makes the primary writable if that is safe. Returns whether the {@code isolation-fence} tag can be removed. */
-    private boolean settle() throws ServerException {
-        List<Instance> others = IsolationRules.otherServers(services.log().state(), key, repair.cluster()).stream()
-                .flatMap(other -> probe(other).stream())
-                .toList();
-        try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_LIMIT)) {
+    private boolean makeWritableIfSafe() throws ServerException {
+        List<Instance> otherServers =
+                IsolationRules.otherServers(services.log().state(), key, repair.cluster()).stream()
+                        .flatMap(other -> probe(other).stream())
+                        .toList();
+        try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
             // Check before taking the lock, because a locked server is excluded from failure analysis.
-            Verdict verdict = check(gateway, others);
-            if (verdict != Verdict.MAKE_WRITABLE || lease.objection().isPresent()) {
+            Verdict verdict = probeAndDecide(gateway, otherServers);
+            if (verdict != Verdict.MAKE_WRITABLE || lease.rejectionReason().isPresent()) {
                 return verdict == Verdict.OBSOLETE;
             }
             Instant now = services.tasks().instant();
-            Outcome locked = commit(new MetadataChange.LockServers(
+            Outcome lockOutcome = commit(new MetadataChange.LockServers(
                     new TreeSet<>(List.of(key)),
                     services.node(),
                     "end the isolation fence of " + key,
                     now,
-                    now.plus(LOCK_LIMIT)));
-            if (!(locked instanceof Outcome.Done lock)) {
+                    now.plus(MAX_LOCK_DURATION)));
+            if (!(lockOutcome instanceof Outcome.Done lock)) {
                 return false;
             }
             try {
                 // Check again, because an operation may have changed the server before the lock was taken.
-                verdict = check(gateway, others);
+                verdict = probeAndDecide(gateway, otherServers);
                 return verdict == Verdict.MAKE_WRITABLE
                         ? makeWritable(gateway, lock.id())
                         : verdict == Verdict.OBSOLETE;
@@ -97,8 +98,8 @@ final class IsolationAction {
         }
     }
 
-    private Verdict check(ServerGateway gateway, List<Instance> others) throws ServerException {
-        Verdict verdict = IsolationRules.verdict(repair, gateway.probe(), others);
+    private Verdict probeAndDecide(ServerGateway gateway, List<Instance> otherServers) throws ServerException {
+        Verdict verdict = IsolationRules.verdict(repair, gateway.probe(), otherServers);
         if (verdict == Verdict.OBSOLETE) {
             LOG.warn(
                     "{} or its cluster changed after the isolation, so read_only is left unchanged; run set-writeable if the server is still the primary",
@@ -109,12 +110,12 @@ final class IsolationAction {
 
     private boolean makeWritable(ServerGateway gateway, long lockId) throws ServerException {
         if (repair.fence().hadSemiSync()) {
-            if (!mayChange(lockId)) {
+            if (!mayChangeServer(lockId)) {
                 return false;
             }
             gateway.setSemiSyncSource(true);
         }
-        if (!mayChange(lockId)) {
+        if (!mayChangeServer(lockId)) {
             return false;
         }
         gateway.setReadOnly(false, false);
@@ -122,14 +123,14 @@ final class IsolationAction {
         return true;
     }
 
-    private boolean mayChange(long lockId) {
+    private boolean mayChangeServer(long lockId) {
         ReplicatedState state = services.log().state();
-        Maintenance lock = state.notes().maintenances().get(key);
+        Maintenance lock = state.metadata().maintenances().get(key);
         return lock != null
                 && lock.id() == lockId
                 && lock.isActiveAt(services.tasks().instant())
-                && !IsolationRules.mayBeReplaced(state, key, repair.cluster())
-                && lease.objection().isEmpty();
+                && !IsolationRules.mayHaveBeenReplaced(state, key, repair.cluster())
+                && lease.rejectionReason().isEmpty();
     }
 
     private Outcome commit(Change change) {
@@ -137,7 +138,7 @@ final class IsolationAction {
     }
 
     private Optional<Instance> probe(InstanceKey server) {
-        try (ServerGateway gateway = services.gateways().withTimeout(server, REPLY_LIMIT)) {
+        try (ServerGateway gateway = services.gateways().withTimeout(server, REPLY_TIMEOUT)) {
             return Optional.of(gateway.probe());
         } catch (ServerException unreachable) {
             return Optional.empty();

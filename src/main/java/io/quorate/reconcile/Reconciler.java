@@ -51,10 +51,10 @@ public final class Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
 
     /**
-     * @param awaitFailedPrimary {@code AwaitFailedPrimaryHours}
+     * @param failedPrimaryWaitPeriod {@code AwaitFailedPrimaryHours}
      * @param isObserveOnly {@code ObserveOnly}: the reconciler does nothing
      */
-    public record Settings(Duration awaitFailedPrimary, boolean isObserveOnly) {}
+    public record Settings(Duration failedPrimaryWaitPeriod, boolean isObserveOnly) {}
 
     private final RecoveryServices services;
     private final ReplicatedLog log;
@@ -66,43 +66,45 @@ public final class Reconciler {
     private final ServerFacts.Activity activity;
     private final Map<InstanceKey, Observation> observations = new ConcurrentHashMap<>();
     private final Map<InstanceKey, RepairSchedule> schedules = new ConcurrentHashMap<>();
-    private final AtomicInteger running = new AtomicInteger();
+    private final AtomicInteger runningRepairs = new AtomicInteger();
 
     /** The monitored servers as of the last cleanup. */
-    private volatile Set<InstanceKey> known = Set.of();
+    private volatile Set<InstanceKey> lastMonitoredServers = Set.of();
 
     /**
-     * @param operations starts an operation; must not block
-     * @param awaitFenced receives the fenced servers whenever that set changes
+     * @param startOperation starts an operation; must not block
+     * @param onFencedServersChanged receives the fenced servers whenever that set changes
      * @param probeNow asks for immediate probes
      */
     public Reconciler(
             RecoveryServices services,
             Settings settings,
             ReadModel readModel,
-            Function<OperationRequest, CompletionStage<OperationReport>> operations,
-            Consumer<Set<InstanceKey>> awaitFenced,
+            Function<OperationRequest, CompletionStage<OperationReport>> startOperation,
+            Consumer<Set<InstanceKey>> onFencedServersChanged,
             Consumer<Set<InstanceKey>> probeNow) {
-        this(services, settings, new PublishedClusters(readModel), operations, awaitFenced, probeNow);
+        this(services, settings, new PublishedClusters(readModel), startOperation, onFencedServersChanged, probeNow);
     }
 
     Reconciler(
             RecoveryServices services,
             Settings settings,
             ClusterLookup clusters,
-            Function<OperationRequest, CompletionStage<OperationReport>> operations,
-            Consumer<Set<InstanceKey>> awaitFenced,
+            Function<OperationRequest, CompletionStage<OperationReport>> startOperation,
+            Consumer<Set<InstanceKey>> onFencedServersChanged,
             Consumer<Set<InstanceKey>> probeNow) {
         this.services = services;
         this.log = services.log();
         this.settings = settings;
         this.clusters = clusters;
         this.statuses = new TrackedStatuses(
-                log, services.tasks(), settings.awaitFailedPrimary().isZero() ? fenced -> {} : awaitFenced);
+                log,
+                services.tasks(),
+                settings.failedPrimaryWaitPeriod().isZero() ? fencedServers -> {} : onFencedServersChanged);
         this.reconnects = new ForcedReconnects(services);
         this.activity = new NodeActivity(reconnects, services.activity());
-        this.actions = new RepairActions(services, reconnects, operations, probeNow, this::isUnreachable);
-        services.activity().fences().retryWith(actions::retryFence);
+        this.actions = new RepairActions(services, reconnects, startOperation, probeNow, this::isUnreachable);
+        services.activity().fences().setRetryHandler(actions::retryFence);
     }
 
     public ForcedReconnects reconnects() {
@@ -110,20 +112,20 @@ public final class Reconciler {
     }
 
     /** Must be called with each observation, on every node. */
-    public void observe(Observation seen) {
+    public void observe(Observation observation) {
         if (settings.isObserveOnly()) {
             return;
         }
-        observations.put(seen.key(), seen);
+        observations.put(observation.key(), observation);
         if (!log.leadership().isLeader()) {
             statuses.resetAsFollower();
-            Optional.ofNullable(schedules.get(seen.key())).ifPresent(RepairSchedule::resetAsFollower);
+            Optional.ofNullable(schedules.get(observation.key())).ifPresent(RepairSchedule::resetAsFollower);
             return;
         }
         statuses.migrate();
-        enqueue(seen.key(), Trigger.PROBE);
+        enqueue(observation.key(), Trigger.PROBE);
         statuses.of(log.state())
-                .withPrimary(seen.key())
+                .findByPrimary(observation.key())
                 .filter(FenceRules::isTracked)
                 .forEach(status -> enqueue(status.key(), Trigger.PRIMARY_PROBE));
     }
@@ -134,12 +136,12 @@ public final class Reconciler {
             return;
         }
         ReplicatedState state = log.state();
-        dropForgotten(state);
+        dropForgottenServers(state);
         // This runs even on a node that is not the leader, because only this node knows that it has stopped these I/O
         // threads.
         reconnects.retryUnfinished(key -> observations.containsKey(key) && !isUnreachable(key));
         if (log.leadership().isLeader()) {
-            withUnfinishedWork(state).forEach(key -> enqueue(key, Trigger.TIMER));
+            serversWithUnfinishedWork(state).forEach(key -> enqueue(key, Trigger.TIMER));
         }
     }
 
@@ -153,14 +155,14 @@ public final class Reconciler {
 
     /** Whether no repair is running, apart from retries of a failover's fencing and of forced reconnects. */
     public boolean isIdle() {
-        return running.get() == 0;
+        return runningRepairs.get() == 0;
     }
 
-    private SortedSet<InstanceKey> withUnfinishedWork(ReplicatedState state) {
+    private SortedSet<InstanceKey> serversWithUnfinishedWork(ReplicatedState state) {
         SortedSet<InstanceKey> keys = new TreeSet<>();
         statuses.of(state).all().stream().filter(RepointRules::isPending).forEach(status -> keys.add(status.key()));
-        state.notes().tags().forEach((key, tags) -> {
-            if (!Collections.disjoint(tags.keySet(), RepairRules.TAGS)) {
+        state.metadata().tags().forEach((key, tags) -> {
+            if (!Collections.disjoint(tags.keySet(), RepairRules.UNFINISHED_WORK_TAGS)) {
                 keys.add(key);
             }
         });
@@ -168,89 +170,89 @@ public final class Reconciler {
     }
 
     @SuppressWarnings("ReferenceEquality") // An unchanged set is the same object, and equals() visits the whole fleet.
-    private void dropForgotten(ReplicatedState state) {
+    private void dropForgottenServers(ReplicatedState state) {
         services.activity()
                 .promotionPoints()
                 .keySet()
                 .removeIf(uid -> state.recoveries().recovery(uid).isEmpty());
-        Set<InstanceKey> monitored = state.fleet().known();
-        if (monitored == known) {
+        Set<InstanceKey> monitoredServers = state.fleet().known();
+        if (monitoredServers == lastMonitoredServers) {
             return;
         }
-        observations.keySet().removeIf(key -> !monitored.contains(key));
+        observations.keySet().removeIf(key -> !monitoredServers.contains(key));
         schedules
                 .entrySet()
-                .removeIf(entry ->
-                        !monitored.contains(entry.getKey()) && entry.getValue().isIdle());
+                .removeIf(entry -> !monitoredServers.contains(entry.getKey())
+                        && entry.getValue().isIdle());
         // A forgotten server whose repair is still running is dropped by a later call.
-        if (monitored.containsAll(schedules.keySet())) {
-            known = monitored;
+        if (monitoredServers.containsAll(schedules.keySet())) {
+            lastMonitoredServers = monitoredServers;
         }
     }
 
     private void enqueue(InstanceKey key, Trigger trigger) {
         RepairSchedule schedule = schedules.computeIfAbsent(key, RepairSchedule::new);
         schedule.markDue(trigger);
-        startDue(schedule);
+        startDueRepairs(schedule);
     }
 
-    private void startDue(RepairSchedule schedule) {
+    private void startDueRepairs(RepairSchedule schedule) {
         // Take the lease before reading the state, so that a repair cannot act on state from before a leader change.
-        LeaderLease lease = LeaderLease.now(log);
-        if (lease.objection().isPresent() || actions.isStopped()) {
+        LeaderLease lease = LeaderLease.acquire(log);
+        if (lease.rejectionReason().isPresent() || actions.isStopped()) {
             return;
         }
-        for (RepairSchedule.Claim claim : schedule.claimDue(() -> facts(schedule))) {
-            running.incrementAndGet();
+        for (RepairSchedule.Claim claim : schedule.claimDueRepairs(() -> facts(schedule))) {
+            runningRepairs.incrementAndGet();
             try {
                 services.tasks().execute(() -> run(schedule, claim, lease));
             } catch (RejectedExecutionException nodeIsStopping) {
                 schedule.release(claim, services.tasks().instant());
-                running.decrementAndGet();
+                runningRepairs.decrementAndGet();
             }
         }
     }
 
     private void run(RepairSchedule schedule, RepairSchedule.Claim claim, LeaderLease lease) {
-        Duration pause = Duration.ZERO;
+        Duration retryDelay = Duration.ZERO;
         try {
-            pause = actions.run(claim.repair(), schedule.memory(), lease);
+            retryDelay = actions.run(claim.repair(), schedule.memory(), lease);
         } catch (RuntimeException e) {
             LOG.warn("Background repair {} of {} failed; retrying", claim.rule(), schedule.key(), e);
         }
-        schedule.release(claim, services.tasks().instant().plus(pause));
+        schedule.release(claim, services.tasks().instant().plus(retryDelay));
         try {
-            startDue(schedule);
+            startDueRepairs(schedule);
         } finally {
-            running.decrementAndGet();
+            runningRepairs.decrementAndGet();
         }
     }
 
     private ServerFacts facts(RepairSchedule schedule) {
         InstanceKey key = schedule.key();
         ReplicatedState state = log.state();
-        ServerStatuses current = statuses.of(state);
+        ServerStatuses currentStatuses = statuses.of(state);
         Instant now = services.tasks().instant();
         RepairMemory memory = schedule.memory();
-        memory.update(key, state, current, Optional.ofNullable(observations.get(key)), now);
+        memory.update(key, state, currentStatuses, Optional.ofNullable(observations.get(key)), now);
         return new ServerFacts(
                 key,
                 state,
-                current,
+                currentStatuses,
                 observations,
                 clusters,
                 services.policies(),
-                settings.awaitFailedPrimary(),
+                settings.failedPrimaryWaitPeriod(),
                 activity,
-                memory.readOnlyStart(),
-                memory.tagsSince(),
+                memory.startTimeWhenLastReadOnly(),
+                memory.tagFirstSeenTimes(),
                 now);
     }
 
     /** Whether the server's latest probe failed; false for a server that was not probed yet. */
     private boolean isUnreachable(InstanceKey key) {
-        Observation seen = observations.get(key);
-        return seen != null && !seen.isLastCheckValid();
+        Observation observation = observations.get(key);
+        return observation != null && !observation.isLastCheckValid();
     }
 
     private record PublishedClusters(ReadModel readModel) implements ClusterLookup {
@@ -269,11 +271,11 @@ public final class Reconciler {
             implements ServerFacts.Activity {
         @Override
         public boolean isReconnecting(InstanceKey replica) {
-            return reconnects.isOpen(replica);
+            return reconnects.isUnfinished(replica);
         }
 
         @Override
-        public boolean isMoving(InstanceKey replica) {
+        public boolean isBeingMoved(InstanceKey replica) {
             return recoveries.isMoving(replica);
         }
     }

@@ -32,18 +32,19 @@ import org.slf4j.LoggerFactory;
 final class RejoinAction {
 
     private static final Logger LOG = LoggerFactory.getLogger(RejoinAction.class);
-    private static final String OWNER = "automatic rejoin";
+    private static final String LOCK_OWNER = "automatic rejoin";
 
     /** These refusals are retried; all others are final. */
-    private static final Set<RefusalCode> TEMPORARY = EnumSet.of(
+    private static final Set<RefusalCode> TEMPORARY_REFUSALS = EnumSet.of(
             RefusalCode.UNREACHABLE,
             RefusalCode.UNKNOWN_SERVER,
             RefusalCode.LOCKED,
             RefusalCode.RECOVERY_RUNNING,
             RefusalCode.TOPOLOGY_CHANGED,
-            RefusalCode.NOT_LEADING);
+            RefusalCode.NOT_LEADER);
 
-    private static final Set<RefusalCode> FIXED_BY_CLONE = EnumSet.of(RefusalCode.OWN_TRANSACTIONS, RefusalCode.PURGED);
+    private static final Set<RefusalCode> REFUSALS_FIXED_BY_CLONE =
+            EnumSet.of(RefusalCode.ERRANT_TRANSACTIONS, RefusalCode.PURGED);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
@@ -58,32 +59,32 @@ final class RejoinAction {
     private final ServerStatus status;
     private final InstanceKey key;
     private final RepairMemory memory;
-    private final Function<OperationRequest, OperationReport> operations;
+    private final Function<OperationRequest, OperationReport> operationRunner;
     private final Instant nodeStartedAt;
 
     RejoinAction(
             RecoveryServices services,
             ServerRepair.RejoinServer repair,
             RepairMemory memory,
-            Function<OperationRequest, OperationReport> operations,
+            Function<OperationRequest, OperationReport> operationRunner,
             Instant nodeStartedAt) {
         this.services = services;
         this.repair = repair;
         this.status = repair.status();
         this.key = status.key();
         this.memory = memory;
-        this.operations = operations;
+        this.operationRunner = operationRunner;
         this.nodeStartedAt = nodeStartedAt;
     }
 
     /** Makes one attempt, and returns the minimum time until the next attempt. */
     Duration run() {
-        if (memory.rejoinDecidedIn.equals(status.recoveryUid())) {
+        if (memory.rejoinEndedRecoveryUid.equals(status.recoveryUid())) {
             return RETRY_DELAY;
         }
         LOG.info("{} is reachable again; rejoining it below {}", key, status.primary());
         try {
-            if (repair.followsFailedPrimary()) {
+            if (repair.replicatesFromFailedPrimary()) {
                 return stopReplication() ? Duration.ZERO : RETRY_DELAY;
             }
             rejoin();
@@ -98,13 +99,13 @@ final class RejoinAction {
      * other server has, so it is not moved while it runs. Once it has stopped, it rejoins like any other server.
      */
     private boolean stopReplication() {
-        return runOperation(new StopReplica(key)) instanceof OperationReport.Ended ended && ended.isDone();
+        return runOperation(new StopReplica(key)) instanceof OperationReport.FinishedRun ended && ended.isDone();
     }
 
     private void rejoin() {
         OperationReport report = runOperation(new Rejoin(key, status.primary()));
         if (report instanceof OperationReport.Refused refused
-                && FIXED_BY_CLONE.contains(refused.refusal().code())
+                && REFUSALS_FIXED_BY_CLONE.contains(refused.refusal().code())
                 && isCloneAllowed()) {
             announceClone(refused.refusal());
             if (!now().isBefore(repair.deadline())) {
@@ -112,7 +113,7 @@ final class RejoinAction {
             }
             report = runOperation(new Rejoin(key, status.primary(), true));
         }
-        conclude(report);
+        handleReport(report);
     }
 
     /**
@@ -124,8 +125,8 @@ final class RejoinAction {
                         .of(status.primary().toString())
                         .recovery()
                         .lostServers()
-                        .onReturn()
-                == RecoveryPolicy.OnReturn.CLONE;
+                        .rejoinMode()
+                == RecoveryPolicy.RejoinMode.CLONE;
     }
 
     /**
@@ -133,57 +134,57 @@ final class RejoinAction {
      * entry is committed. The entry also warns operators in time that mysqld may need a manual start.
      */
     private void announceClone(Refusal refusal) {
-        if (memory.cloneAnnouncedIn.equals(status.recoveryUid())) {
+        if (memory.cloneAnnouncedRecoveryUid.equals(status.recoveryUid())) {
             return;
         }
         String message = "All data on " + key + " will be replaced by a clone, because " + refusal.reason()
                 + ". If mysqld has no supervisor process, start it after it shuts down";
         LOG.warn("{}", message);
-        record(List.of(new RecordSteps.Step(now(), message)));
-        memory.cloneAnnouncedIn = status.recoveryUid();
+        recordSteps(List.of(new RecordSteps.Step(now(), message)));
+        memory.cloneAnnouncedRecoveryUid = status.recoveryUid();
     }
 
-    private void conclude(OperationReport report) {
+    private void handleReport(OperationReport report) {
         if (report instanceof OperationReport.Refused refused) {
             if (isTemporary(refused.refusal().code())) {
                 LOG.info("{} cannot rejoin yet: {}", key, refused.refusal().message());
             } else {
-                decide(List.of(), Optional.of(refused.refusal().message()));
+                storeOutcome(List.of(), Optional.of(refused.refusal().message()));
             }
-        } else if (!(report instanceof OperationReport.Ended ended)) {
-            decide(List.of(), Optional.of("internal error; see the log file"));
+        } else if (!(report instanceof OperationReport.FinishedRun ended)) {
+            storeOutcome(List.of(), Optional.of("internal error; see the log file"));
         } else if (ended.report().interruption().isEmpty()) {
             List<RecordSteps.Step> steps = ended.report().all().stream()
                     .flatMap(server -> server.steps().stream())
                     .map(step -> new RecordSteps.Step(step.startedAt(), step.describe()))
                     .toList();
-            decide(steps, ended.isDone() ? Optional.empty() : Optional.of(String.join("; ", ended.errors())));
+            storeOutcome(steps, ended.isDone() ? Optional.empty() : Optional.of(String.join("; ", ended.errors())));
         }
     }
 
     private boolean isTemporary(RefusalCode code) {
         boolean isStarting = now().isBefore(nodeStartedAt.plus(STARTUP_PERIOD));
-        return TEMPORARY.contains(code) || (code == RefusalCode.NOBODY && isStarting);
+        return TEMPORARY_REFUSALS.contains(code) || (code == RefusalCode.NO_SUITABLE_SERVER && isStarting);
     }
 
-    private void decide(List<RecordSteps.Step> steps, Optional<String> refusal) {
+    private void storeOutcome(List<RecordSteps.Step> steps, Optional<String> refusal) {
         String message = key
                 + refusal.map(reason -> " was not rejoined automatically: " + reason)
                         .orElse(" rejoined: it replicates from " + status.primary());
         LOG.info("{}", message);
         ServerStatus.Event event =
                 refusal.isPresent() ? ServerStatus.Event.REJOIN_REFUSED : ServerStatus.Event.REJOINED;
-        record(steps);
+        recordSteps(steps);
         services.tasks().await(new StatusWriter(services.log(), services.tasks()).commit(status, event, message));
-        memory.rejoinDecidedIn = status.recoveryUid();
+        memory.rejoinEndedRecoveryUid = status.recoveryUid();
     }
 
-    private void record(List<RecordSteps.Step> steps) {
+    private void recordSteps(List<RecordSteps.Step> steps) {
         services.tasks().await(services.log().propose(new RecordSteps(status.recoveryUid(), steps)));
     }
 
     private OperationReport runOperation(Operation operation) {
-        return operations.apply(OperationRequest.of(operation, OWNER));
+        return operationRunner.apply(OperationRequest.of(operation, LOCK_OWNER));
     }
 
     private Instant now() {

@@ -34,7 +34,7 @@ final class RepairActions {
 
     private final RecoveryServices services;
     private final ForcedReconnects reconnects;
-    private final Function<OperationRequest, CompletionStage<OperationReport>> operations;
+    private final Function<OperationRequest, CompletionStage<OperationReport>> startOperation;
     private final Consumer<Set<InstanceKey>> probeNow;
     private final Predicate<InstanceKey> isUnreachable;
     private final Instant startedAt;
@@ -43,12 +43,12 @@ final class RepairActions {
     RepairActions(
             RecoveryServices services,
             ForcedReconnects reconnects,
-            Function<OperationRequest, CompletionStage<OperationReport>> operations,
+            Function<OperationRequest, CompletionStage<OperationReport>> startOperation,
             Consumer<Set<InstanceKey>> probeNow,
             Predicate<InstanceKey> isUnreachable) {
         this.services = services;
         this.reconnects = reconnects;
-        this.operations = operations;
+        this.startOperation = startOperation;
         this.probeNow = probeNow;
         this.isUnreachable = isUnreachable;
         this.startedAt = services.tasks().instant();
@@ -67,23 +67,25 @@ final class RepairActions {
      * @return the minimum time until the same rule may repair this server again
      */
     Duration run(ServerRepair repair, RepairMemory memory, LeaderLease lease) {
-        if (lease.objection().isPresent()) {
+        if (lease.rejectionReason().isPresent()) {
             return Duration.ZERO;
         }
         if (repair instanceof ServerRepair.FenceRepair fence) {
             new FenceAction(services, fence, lease, isUnreachable).run(memory);
         } else if (repair instanceof ServerRepair.FinishReconnect finish) {
-            reconnects.finishInherited(
-                    finish.replica(), finish.channel(), ended -> probeNow.accept(Set.of(ended.replica())));
+            reconnects.finishOrphanedReconnect(
+                    finish.replica(),
+                    finish.channel(),
+                    endedReconnect -> probeNow.accept(Set.of(endedReconnect.replica())));
         } else if (repair instanceof ServerRepair.RestoreNetTimeout restore) {
             restoreNetTimeout(restore.replica(), lease);
             return RESTORE_RETRY_INTERVAL;
-        } else if (repair instanceof ServerRepair.EndIsolationFence end) {
-            new IsolationAction(services, end, lease).run();
+        } else if (repair instanceof ServerRepair.EndIsolationFence endFence) {
+            new IsolationAction(services, endFence, lease).run();
         } else if (repair instanceof ServerRepair.Repoint repoint) {
             return repoint(repoint, memory, lease);
         } else if (repair instanceof ServerRepair.RejoinServer rejoin) {
-            return new RejoinAction(services, rejoin, memory, this::await, startedAt).run();
+            return new RejoinAction(services, rejoin, memory, this::runAndAwait, startedAt).run();
         } else if (repair instanceof ServerRepair.RemoveTag remove) {
             services.tasks().await(services.log().propose(new MetadataChange.DeleteTag(remove.server(), remove.tag())));
         } else if (repair instanceof ServerRepair.RunOperation operation) {
@@ -116,14 +118,14 @@ final class RepairActions {
             // Connect before checking the tag and the lease. Connecting can take seconds, in which the lease can end or
             // another step can remove the tag.
             gateway.readStatus();
-            long current = gateway.netTimeout();
-            Optional<Long> original = ServerFacts.tag(services.log().state(), replica, LoweredTimeout.TAG)
+            long currentTimeout = gateway.netTimeout();
+            Optional<Long> originalTimeout = ServerFacts.tag(services.log().state(), replica, LoweredTimeout.TAG)
                     .flatMap(LoweredTimeout::parse);
-            if (original.isPresent() && lease.objection().isEmpty()) {
-                if (LoweredTimeouts.isLoweredValue(current)) {
-                    gateway.restoreNetTimeout(current, original.get());
+            if (originalTimeout.isPresent() && lease.rejectionReason().isEmpty()) {
+                if (LoweredTimeouts.isLoweredValue(currentTimeout)) {
+                    gateway.restoreNetTimeout(currentTimeout, originalTimeout.get());
                 }
-                new LoweredTimeouts(services.log(), services.tasks()).netTimeoutRestored(replica);
+                new LoweredTimeouts(services.log(), services.tasks()).markNetTimeoutRestored(replica);
             }
         } catch (ServerException e) {
             LOG.warn("Cannot restore replica_net_timeout on {}: {}", replica, e.getMessage());
@@ -135,10 +137,10 @@ final class RepairActions {
             // The reconnect could start the I/O thread again, and fetch events from the old primary.
             return Duration.ZERO;
         }
-        RepointAttempts attempts = memory.repoint
-                .filter(earlier -> earlier.status().equals(repair.status()))
+        RepointAttempts attempts = memory.repointAttempts
+                .filter(earlierAttempts -> earlierAttempts.status().equals(repair.status()))
                 .orElseGet(() -> new RepointAttempts(services, repair.status()));
-        memory.repoint = Optional.of(attempts);
+        memory.repointAttempts = Optional.of(attempts);
         return attempts.attempt(repair, lease);
     }
 
@@ -146,27 +148,27 @@ final class RepairActions {
         ServerRepair.LogMessages messages = repair.messages();
         OperationReport report;
         try {
-            report = await(OperationRequest.of(repair.operation(), repair.owner()));
+            report = runAndAwait(OperationRequest.of(repair.operation(), repair.lockOwner()));
         } catch (RuntimeException e) {
-            LOG.warn("{}", messages.failed(), e);
+            LOG.warn("{}", messages.failureMessage(), e);
             return;
         }
-        if (report instanceof OperationReport.Ended ended && ended.isDone()) {
-            if (messages.isSuccessAWarning()) {
-                LOG.warn("{}", messages.done());
+        if (report instanceof OperationReport.FinishedRun ended && ended.isDone()) {
+            if (messages.logsSuccessAsWarning()) {
+                LOG.warn("{}", messages.successMessage());
             } else {
-                LOG.info("{}", messages.done());
+                LOG.info("{}", messages.successMessage());
             }
-            repair.onSuccess().ifPresent(next -> run(next, memory, lease));
+            repair.onSuccess().ifPresent(followUpRepair -> run(followUpRepair, memory, lease));
         } else if (report instanceof OperationReport.Refused refused) {
-            LOG.info("{}: {}", messages.refused(), refused.refusal().message());
+            LOG.info("{}: {}", messages.refusalMessage(), refused.refusal().message());
         } else {
-            LOG.warn("{}", messages.failed());
+            LOG.warn("{}", messages.failureMessage());
         }
     }
 
-    private OperationReport await(OperationRequest request) {
-        OperationReport report = services.tasks().await(operations.apply(request));
+    private OperationReport runAndAwait(OperationRequest request) {
+        OperationReport report = services.tasks().await(startOperation.apply(request));
         if (isStopped) {
             // The shutdown may have interrupted the operation, so the next leader decides again.
             throw new CancellationException("this node is shutting down");

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 final class RepairMemory {
 
     // Guarded by the server's RepairSchedule.
-    private Optional<Instant> readOnlyStart = Optional.empty();
-    private Map<String, Instant> tagsSince = Map.of();
+    private Optional<Instant> startTimeWhenLastReadOnly = Optional.empty();
+    private Map<String, Instant> tagFirstSeenTimes = Map.of();
 
     // The following fields need no lock, because each is used by only one repair at a time.
 
@@ -28,42 +28,47 @@ final class RepairMemory {
     boolean isFenceFailureRecorded;
 
     /** The UID of the recovery whose timeline announces a clone of the server. */
-    String cloneAnnouncedIn = "";
+    String cloneAnnouncedRecoveryUid = "";
 
     /** The UID of the recovery for which the automatic rejoin has ended, even if the status does not show that. */
-    String rejoinDecidedIn = "";
+    String rejoinEndedRecoveryUid = "";
 
-    Optional<RepointAttempts> repoint = Optional.empty();
+    Optional<RepointAttempts> repointAttempts = Optional.empty();
 
-    Optional<Instant> readOnlyStart() {
-        return readOnlyStart;
+    Optional<Instant> startTimeWhenLastReadOnly() {
+        return startTimeWhenLastReadOnly;
     }
 
-    Map<String, Instant> tagsSince() {
-        return tagsSince;
+    Map<String, Instant> tagFirstSeenTimes() {
+        return tagFirstSeenTimes;
     }
 
     void update(
-            InstanceKey key, ReplicatedState state, ServerStatuses statuses, Optional<Observation> seen, Instant now) {
+            InstanceKey key,
+            ReplicatedState state,
+            ServerStatuses statuses,
+            Optional<Observation> observation,
+            Instant now) {
         if (statuses.of(key).filter(FenceRules::isTracked).isEmpty()) {
-            readOnlyStart = Optional.empty();
+            startTimeWhenLastReadOnly = Optional.empty();
         } else {
-            seen.filter(Observation::isLastCheckValid)
+            observation
+                    .filter(Observation::isLastCheckValid)
                     .ifPresent(probe -> probe.instance()
                             .filter(Instance::isReadOnly)
-                            .ifPresent(server -> readOnlyStart =
+                            .ifPresent(server -> startTimeWhenLastReadOnly =
                                     Optional.of(probe.lastChecked().orElse(now).minus(server.uptime()))));
         }
-        Map<String, String> tags = state.notes().tags().get(key);
-        tagsSince = tags == null
+        Map<String, String> tags = state.metadata().tags().get(key);
+        tagFirstSeenTimes = tags == null
                 ? Map.of()
-                : RepairRules.TAGS.stream()
+                : RepairRules.UNFINISHED_WORK_TAGS.stream()
                         .filter(tags::containsKey)
-                        .collect(Collectors.toMap(tag -> tag, tag -> tagsSince.getOrDefault(tag, now)));
+                        .collect(Collectors.toMap(tag -> tag, tag -> tagFirstSeenTimes.getOrDefault(tag, now)));
     }
 
-    void forgetObserved() {
-        readOnlyStart = Optional.empty();
-        tagsSince = Map.of();
+    void clearObservations() {
+        startTimeWhenLastReadOnly = Optional.empty();
+        tagFirstSeenTimes = Map.of();
     }
 }

@@ -33,9 +33,9 @@ final class RepairSchedule {
 
     private final InstanceKey key;
     private final RepairMemory memory = new RepairMemory();
-    private final Set<Rule> due = EnumSet.noneOf(Rule.class);
-    private final Set<Queue> busy = EnumSet.noneOf(Queue.class);
-    private final Map<Rule, Instant> notBefore = new EnumMap<>(Rule.class);
+    private final Set<Rule> dueRules = EnumSet.noneOf(Rule.class);
+    private final Set<Queue> busyQueues = EnumSet.noneOf(Queue.class);
+    private final Map<Rule, Instant> nextAttemptByRule = new EnumMap<>(Rule.class);
 
     RepairSchedule(InstanceKey key) {
         this.key = key;
@@ -52,7 +52,7 @@ final class RepairSchedule {
     synchronized void markDue(Trigger trigger) {
         for (Rule rule : RULES) {
             if (rule.trigger() == trigger) {
-                due.add(rule);
+                dueRules.add(rule);
             }
         }
     }
@@ -61,18 +61,18 @@ final class RepairSchedule {
      * Selects the first applicable repair in each free queue. Later rules stay due until that repair has ended, so a
      * repair that keeps failing does not starve them.
      */
-    synchronized List<Claim> claimDue(Supplier<ServerFacts> currentFacts) {
+    synchronized List<Claim> claimDueRepairs(Supplier<ServerFacts> currentFacts) {
         ServerFacts facts = currentFacts.get();
         List<Claim> claims = new ArrayList<>();
         for (Rule rule : RULES) {
-            if (busy.contains(rule.queue()) || !due.remove(rule)) {
+            if (busyQueues.contains(rule.queue()) || !dueRules.remove(rule)) {
                 continue;
             }
             Optional<ServerRepair> repair = evaluate(rule, facts);
             if (repair.isEmpty()) {
-                notBefore.remove(rule);
-            } else if (!facts.now().isBefore(notBefore.getOrDefault(rule, Instant.MIN))) {
-                busy.add(rule.queue());
+                nextAttemptByRule.remove(rule);
+            } else if (!facts.now().isBefore(nextAttemptByRule.getOrDefault(rule, Instant.MIN))) {
+                busyQueues.add(rule.queue());
                 claims.add(new Claim(rule, repair.get()));
             }
         }
@@ -85,7 +85,7 @@ final class RepairSchedule {
      */
     private Optional<ServerRepair> evaluate(Rule rule, ServerFacts facts) {
         try {
-            return RepairRules.next(rule, facts);
+            return RepairRules.nextRepair(rule, facts);
         } catch (RuntimeException e) {
             LOG.error("Internal error in the repair rule {} for {}", rule, key, e);
             return Optional.empty();
@@ -97,9 +97,9 @@ final class RepairSchedule {
      * may predate the repair's effect.
      */
     synchronized void release(Claim claim, Instant nextAttempt) {
-        busy.remove(claim.rule().queue());
-        due.remove(claim.rule());
-        notBefore.put(claim.rule(), nextAttempt);
+        busyQueues.remove(claim.rule().queue());
+        dueRules.remove(claim.rule());
+        nextAttemptByRule.put(claim.rule(), nextAttempt);
     }
 
     /**
@@ -107,11 +107,11 @@ final class RepairSchedule {
      * remembers about the server would become outdated.
      */
     synchronized void resetAsFollower() {
-        due.clear();
-        memory.forgetObserved();
+        dueRules.clear();
+        memory.clearObservations();
     }
 
     synchronized boolean isIdle() {
-        return busy.isEmpty();
+        return busyQueues.isEmpty();
     }
 }

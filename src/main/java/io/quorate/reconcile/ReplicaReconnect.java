@@ -1,7 +1,7 @@
 package io.quorate.reconcile;
 
 import io.quorate.analysis.ForcedReconnect;
-import io.quorate.analysis.StoppedReceiver;
+import io.quorate.analysis.IoThreadStopReason;
 import io.quorate.concurrent.Tasks;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.model.InstanceKey;
@@ -31,24 +31,24 @@ final class ReplicaReconnect {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaReconnect.class);
 
     /** How long a source may take to answer a replica that reconnects. */
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(ServerGateway.RECONNECT_TIMEOUT_SECONDS);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(ServerGateway.RECONNECT_TIMEOUT_SECONDS);
 
-    private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
 
     /** Whether a replica may be reconnected to its source. */
     enum Permission {
         GRANTED,
         /** Not now: a running recovery of the source may rely on the I/O threads being stopped. */
-        LATER,
+        DEFERRED,
         /** The source has been replaced, and a reconnected replica would acknowledge its commits. */
-        NEVER;
+        DENIED;
 
         static Permission of(RecoveryHistory history, InstanceKey source) {
             if (history.running().stream()
                     .anyMatch(recovery -> recovery.failure().key().equals(source))) {
-                return LATER;
+                return DEFERRED;
             }
-            return history.servers().isFenced(source) ? NEVER : GRANTED;
+            return history.serverStatuses().isFenced(source) ? DENIED : GRANTED;
         }
     }
 
@@ -104,40 +104,43 @@ final class ReplicaReconnect {
 
     private ForcedReconnect.Result attempt() throws ServerException {
         replica.restoreNetTimeout();
-        Optional<ReplicationChannel> before = readChannel();
-        Optional<ReconnectIntent> interrupted = storedIntent();
-        if (interrupted.isPresent() && !isUnfinished) {
+        Optional<ReplicationChannel> channelBefore = readChannel();
+        Optional<ReconnectIntent> interruptedIntent = storedIntent();
+        if (interruptedIntent.isPresent() && !isUnfinished) {
             replica.restoreNetTimeout(
-                    CONNECT_LIMIT.toSeconds(), interrupted.get().netTimeout());
-            isUnfinished = interrupted.get().source().equals(source())
-                    && before.filter(now -> now.ioThread() == ThreadState.STOPPED
-                                    && now.sqlThread().isRunning())
+                    CONNECT_TIMEOUT.toSeconds(), interruptedIntent.get().netTimeoutSeconds());
+            isUnfinished = interruptedIntent.get().source().equals(source())
+                    && channelBefore
+                            .filter(currentChannel -> currentChannel.ioThread() == ThreadState.STOPPED
+                                    && currentChannel.sqlThread().isRunning())
                             .isPresent();
             if (!isUnfinished) {
                 return ForcedReconnect.Result.INCONCLUSIVE;
             }
         }
-        if (isUnfinished && before.isPresent() && isRepointPending()) {
+        if (isUnfinished && channelBefore.isPresent() && isRepointPending()) {
             // Keep the tag: it shows the pending repoint that Quorate, not an operator, stopped the replica.
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
-        if (before.isEmpty() || permission.get() == Permission.NEVER || wouldPurgeRelayLogs(before.get())) {
+        if (channelBefore.isEmpty()
+                || permission.get() == Permission.DENIED
+                || wouldPurgeRelayLogs(channelBefore.get())) {
             isUnfinished = false;
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
-        if (permission.get() != Permission.GRANTED || (!isUnfinished && mustBeLeftAlone(before.get()))) {
+        if (permission.get() != Permission.GRANTED || (!isUnfinished && mustNotRestartIoThread(channelBefore.get()))) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         if (!isUnfinished) {
             replica.requireRestartable(channel.name());
         }
-        if (!isUnfinished && !store(new ReconnectIntent(source(), replica.netTimeout()))) {
+        if (!isUnfinished && !storeIntent(new ReconnectIntent(source(), replica.netTimeout()))) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
         if (!isUnfinished && !log.leadership().isLeader()) {
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
-        stop();
+        stopIoThread();
         // Check again: stopping the thread can take a minute, in which a recovery may have started.
         if (permission.get() != Permission.GRANTED) {
             return ForcedReconnect.Result.INCONCLUSIVE;
@@ -150,21 +153,21 @@ final class ReplicaReconnect {
             isUnfinished = false;
             return ForcedReconnect.Result.INCONCLUSIVE;
         }
-        boolean isConnected = replica.reconnectReplication(channel.name(), CONNECT_LIMIT);
+        boolean isConnected = replica.reconnectReplication(channel.name(), CONNECT_TIMEOUT);
         isUnfinished = false;
         LOG.info("{} {} its source", replica.key(), isConnected ? "reconnected to" : "could not connect to");
         return isConnected
                 ? ForcedReconnect.Result.CONNECTED
                 : readChannel()
-                        .map(after -> ForcedReconnect.resultOf(after, gateways.isUnresolved(source())))
+                        .map(channelAfter -> ForcedReconnect.resultOf(channelAfter, gateways.isUnresolved(source())))
                         .orElse(ForcedReconnect.Result.INCONCLUSIVE);
     }
 
     private boolean isRepointPending() {
-        return permission.get() == Permission.NEVER
+        return permission.get() == Permission.DENIED
                 && log.state()
                         .recoveries()
-                        .servers()
+                        .serverStatuses()
                         .of(replica.key())
                         .filter(RepointRules::isPending)
                         .isPresent();
@@ -174,9 +177,9 @@ final class ReplicaReconnect {
      * Whether the I/O thread must not be restarted. Either an operator has stopped it since the last probe, or host
      * names do not resolve, in which case the replica could not reconnect even to a healthy source.
      */
-    private boolean mustBeLeftAlone(ReplicationChannel now) {
-        boolean isStoppedByOperator = now.ioThread() == ThreadState.STOPPED
-                && !StoppedReceiver.of(now).mayBeRestarted();
+    private boolean mustNotRestartIoThread(ReplicationChannel currentChannel) {
+        boolean isStoppedByOperator = currentChannel.ioThread() == ThreadState.STOPPED
+                && !IoThreadStopReason.of(currentChannel).mayBeRestarted();
         return isStoppedByOperator || gateways.isUnresolved(replica.key());
     }
 
@@ -184,12 +187,12 @@ final class ReplicaReconnect {
      * Whether starting the I/O thread would discard the relay logs. With GTIDs, MariaDB does that when a replication
      * thread starts while both threads are stopped.
      */
-    private static boolean wouldPurgeRelayLogs(ReplicationChannel now) {
-        return now.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
-                && !now.sqlThread().isRunning();
+    private static boolean wouldPurgeRelayLogs(ReplicationChannel currentChannel) {
+        return currentChannel.gtidMode() == ReplicationChannel.Positioning.MARIADB_GTID
+                && !currentChannel.sqlThread().isRunning();
     }
 
-    private void stop() throws ServerException {
+    private void stopIoThread() throws ServerException {
         try {
             replica.stopReplication(channel.name(), ReplicationThreads.IO);
             isUnfinished = true;
@@ -205,14 +208,14 @@ final class ReplicaReconnect {
     private Optional<ReplicationChannel> readChannel() throws ServerException {
         return replica.readStatus()
                 .channel(channel.name())
-                .filter(now -> now.source().equals(source()));
+                .filter(currentChannel -> currentChannel.source().equals(source()));
     }
 
     private Optional<ReconnectIntent> storedIntent() {
         return ReconnectIntent.of(log.state(), replica.key());
     }
 
-    private boolean store(ReconnectIntent intent) {
+    private boolean storeIntent(ReconnectIntent intent) {
         return commit(new MetadataChange.PutTag(replica.key(), ReconnectIntent.TAG, intent.text()));
     }
 
@@ -220,7 +223,7 @@ final class ReplicaReconnect {
     private boolean commit(Change change) {
         return tasks.await(
                         log.propose(change).handle((outcome, failure) -> failure == null && outcome.isDone()),
-                        COMMIT_LIMIT)
+                        COMMIT_TIMEOUT)
                 .orElse(false);
     }
 }

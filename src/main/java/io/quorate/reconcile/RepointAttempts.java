@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 final class RepointAttempts {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepointAttempts.class);
-    private static final Duration REPLY_LIMIT = Duration.ofSeconds(10);
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_BACKOFF_SECONDS = 30;
 
     /**
@@ -55,14 +55,14 @@ final class RepointAttempts {
     private final ServerStatus status;
     private final InstanceKey key;
     private final StepJournal journal;
-    private final Set<String> noted = new HashSet<>();
+    private final Set<String> recordedReasons = new HashSet<>();
 
     /** The replica's channel at the last decision, if it could still receive events from the replaced primary. */
-    private Optional<ReplicationChannel> receiving = Optional.empty();
+    private Optional<ReplicationChannel> channelFromOldPrimary = Optional.empty();
 
-    private boolean shouldRun;
-    private int failures;
-    private Duration pause = Duration.ZERO;
+    private boolean shouldReplicate;
+    private int failureCount;
+    private Duration retryDelay = Duration.ZERO;
 
     RepointAttempts(RecoveryServices services, ServerStatus status) {
         this.services = services;
@@ -78,19 +78,19 @@ final class RepointAttempts {
 
     /** Makes one attempt, and returns the minimum time until the next attempt. */
     Duration attempt(ServerRepair.Repoint repair, LeaderLease lease) {
-        pause = Duration.ZERO;
-        StepGuard guard = lease.and(() -> RepointRules.objection(
+        retryDelay = Duration.ZERO;
+        StepGuard guard = lease.and(() -> RepointRules.reasonNotToRepoint(
                 repair,
                 services.log().state(),
                 services.activity().isMoving(key),
                 services.tasks().instant()));
         try {
-            if (guard.objection().isEmpty()) {
+            if (guard.rejectionReason().isEmpty()) {
                 RetryPlanner.Decision decision = decide(repair);
-                if (decision instanceof RetryPlanner.Run && receiving.isPresent()) {
+                if (decision instanceof RetryPlanner.Run && channelFromOldPrimary.isPresent()) {
                     // The decision holds only if no further event arrives from the old primary.
-                    if (!stopReceiving(receiving.get(), guard)) {
-                        return pause;
+                    if (!stopIoThread(channelFromOldPrimary.get(), guard)) {
+                        return retryDelay;
                     }
                     decision = decide(repair);
                 }
@@ -99,10 +99,10 @@ final class RepointAttempts {
         } catch (RuntimeException e) {
             LOG.warn("Attempt to repoint [{}] failed: [{}]", key, e.toString());
         }
-        return pause;
+        return retryDelay;
     }
 
-    private boolean stopReceiving(ReplicationChannel channel, StepGuard guard) {
+    private boolean stopIoThread(ReplicationChannel channel, StepGuard guard) {
         return run(
                 ServerSteps.of(
                         key,
@@ -115,11 +115,12 @@ final class RepointAttempts {
         if (decision instanceof RetryPlanner.Run run) {
             run(run.steps(), guard);
         } else if (decision instanceof RetryPlanner.Wait wait) {
-            note(wait.reason());
-        } else if (decision instanceof RetryPlanner.GiveUp lost) {
-            end(ServerStatus.Event.LOST, key + " cannot be repointed and is left unchanged: " + lost.reason());
+            recordWaitReason(wait.reason());
+        } else if (decision instanceof RetryPlanner.GiveUp giveUp) {
+            commitFinalStatus(
+                    ServerStatus.Event.LOST, key + " cannot be repointed and is left unchanged: " + giveUp.reason());
         } else {
-            end(ServerStatus.Event.REJOINED, "background repointing of " + key + " is complete");
+            commitFinalStatus(ServerStatus.Event.REJOINED, "background repointing of " + key + " is complete");
         }
     }
 
@@ -127,10 +128,10 @@ final class RepointAttempts {
         RecoveryRecord recovery = repair.recovery();
         Instance replica;
         Optional<Blockage> blockage;
-        try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_LIMIT)) {
+        try (ServerGateway gateway = services.gateways().withTimeout(key, REPLY_TIMEOUT)) {
             // Check for a blockage before probing, so that the probe shows the effect of a pending STOP REPLICA that
             // ends between the two calls.
-            blockage = gateway.clients().blockage(true);
+            blockage = gateway.clients().findBlockage(true);
             replica = gateway.probe();
         } catch (ServerException e) {
             backOff();
@@ -140,19 +141,19 @@ final class RepointAttempts {
                             .isPresent();
             return isDown ? new RetryPlanner.GiveUp("it is down") : new RetryPlanner.Wait("it is unreachable");
         }
-        Optional<InstanceKey> wanted = RepointRules.target(repair);
-        Optional<Instance> target = wanted.flatMap(this::probe);
-        if (wanted.isPresent() && target.isEmpty()) {
+        Optional<InstanceKey> targetKey = RepointRules.target(repair);
+        Optional<Instance> target = targetKey.flatMap(this::probe);
+        if (targetKey.isPresent() && target.isEmpty()) {
             backOff();
-            return new RetryPlanner.Wait(wanted.get() + " is unreachable");
+            return new RetryPlanner.Wait(targetKey.get() + " is unreachable");
         }
         if (target.filter(this::replicatesFromReplica).isPresent()) {
-            return new RetryPlanner.GiveUp(wanted.orElseThrow() + " now replicates from it");
+            return new RetryPlanner.GiveUp(targetKey.orElseThrow() + " now replicates from it");
         }
         if (ClusterScope.isMultiSource(replica)) {
             Set<InstanceKey> sources = new HashSet<>(recovery.failure().replicas());
             sources.add(status.failed());
-            wanted.ifPresent(sources::add);
+            targetKey.ifPresent(sources::add);
             replica = ClusterScope.of(sources, target.stream().toList()).view(replica);
         }
         String cluster = recovery.kind().replacesPrimary()
@@ -162,14 +163,14 @@ final class RepointAttempts {
                 recovery,
                 services.policies().of(cluster).recovery(),
                 Optional.ofNullable(services.activity().promotionPoints().get(recovery.uid())));
-        receiving = replica.channel()
+        channelFromOldPrimary = replica.channel()
                 .filter(channel -> recovery.kind().replacesPrimary()
                         && channel.source().equals(status.failed())
                         && channel.ioThread() != ThreadState.STOPPED);
         // Remember that the replica should run: an attempt that fails half-way leaves it stopped, which would look like
         // an operator's decision.
-        shouldRun |= planner.shouldRun(replica) || isStoppedByReconnect(replica);
-        return planner.decide(replica, blockage, target, shouldRun);
+        shouldReplicate |= planner.shouldRun(replica) || isStoppedByReconnect(replica);
+        return planner.decide(replica, blockage, target, shouldReplicate);
     }
 
     private boolean isStoppedByReconnect(Instance replica) {
@@ -183,16 +184,16 @@ final class RepointAttempts {
      * Whether the target replicates from this replica, directly or indirectly. Repointing would then create a cycle.
      */
     private boolean replicatesFromReplica(Instance target) {
-        Set<InstanceKey> upstream = new HashSet<>(Set.of(status.failed()));
-        Optional<InstanceKey> next = target.channel().map(ReplicationChannel::source);
-        while (next.isPresent() && !next.get().isDetached() && upstream.add(next.get())) {
-            next = probe(next.get()).flatMap(Instance::channel).map(ReplicationChannel::source);
+        Set<InstanceKey> upstreamServers = new HashSet<>(Set.of(status.failed()));
+        Optional<InstanceKey> nextSource = target.channel().map(ReplicationChannel::source);
+        while (nextSource.isPresent() && !nextSource.get().isDetached() && upstreamServers.add(nextSource.get())) {
+            nextSource = probe(nextSource.get()).flatMap(Instance::channel).map(ReplicationChannel::source);
         }
-        return upstream.contains(key);
+        return upstreamServers.contains(key);
     }
 
     private Optional<Instance> probe(InstanceKey server) {
-        try (ServerGateway gateway = services.gateways().withTimeout(server, REPLY_LIMIT)) {
+        try (ServerGateway gateway = services.gateways().withTimeout(server, REPLY_TIMEOUT)) {
             return Optional.of(gateway.probe());
         } catch (ServerException unreachable) {
             return Optional.empty();
@@ -205,34 +206,34 @@ final class RepointAttempts {
             PlanReport report = new PlanExecutor(
                             connections, services.tasks(), new LoweredTimeouts(services.log(), services.tasks()))
                     .run(Plan.of(Stage.of("Repoint " + key, steps)), guard, step -> {});
-            report.servers().forEach(this::record);
+            report.servers().forEach(this::recordReport);
             return report.failures().isEmpty();
         }
     }
 
-    private void record(ServerStepsReport report) {
+    private void recordReport(ServerStepsReport report) {
         report.failure()
                 .ifPresentOrElse(
-                        failed -> {
+                        failedStep -> {
                             backOff();
-                            note(failed.step().describe() + " failed: "
-                                    + failed.outcome().reason());
+                            recordWaitReason(failedStep.step().describe() + " failed: "
+                                    + failedStep.outcome().reason());
                         },
                         () -> report.steps().forEach(step -> journal.record(step.describe())));
     }
 
     private void backOff() {
-        failures = Math.min(failures + 1, MAX_BACKOFF_SECONDS);
-        pause = Duration.ofSeconds(failures);
+        failureCount = Math.min(failureCount + 1, MAX_BACKOFF_SECONDS);
+        retryDelay = Duration.ofSeconds(failureCount);
     }
 
-    private void note(String reason) {
-        if (noted.size() < MAX_TIMELINE_ENTRIES && noted.add(reason)) {
+    private void recordWaitReason(String reason) {
+        if (recordedReasons.size() < MAX_TIMELINE_ENTRIES && recordedReasons.add(reason)) {
             journal.record(key + " is not repointed yet: " + reason);
         }
     }
 
-    private void end(ServerStatus.Event event, String message) {
+    private void commitFinalStatus(ServerStatus.Event event, String message) {
         services.tasks().await(new StatusWriter(services.log(), services.tasks()).commit(status, event, message));
     }
 }

@@ -20,16 +20,16 @@ final class TrackedStatuses {
 
     private final ReplicatedLog log;
     private final Tasks tasks;
-    private final Consumer<Set<InstanceKey>> awaitFenced;
+    private final Consumer<Set<InstanceKey>> onFencedServersChanged;
     private CompletableFuture<?> migration = CompletableFuture.completedFuture(null);
     private RecoveryHistory history = RecoveryHistory.EMPTY;
     private ServerStatuses statuses = ServerStatuses.EMPTY;
-    private Set<InstanceKey> awaited = Set.of();
+    private Set<InstanceKey> lastFencedServers = Set.of();
 
-    TrackedStatuses(ReplicatedLog log, Tasks tasks, Consumer<Set<InstanceKey>> awaitFenced) {
+    TrackedStatuses(ReplicatedLog log, Tasks tasks, Consumer<Set<InstanceKey>> onFencedServersChanged) {
         this.log = log;
         this.tasks = tasks;
-        this.awaitFenced = awaitFenced;
+        this.onFencedServersChanged = onFencedServersChanged;
     }
 
     /**
@@ -37,14 +37,14 @@ final class TrackedStatuses {
      * the whole recovery history.
      */
     ServerStatuses of(ReplicatedState state) {
-        return track(state.recoveries());
+        return refresh(state.recoveries());
     }
 
     /**
      * Called while this node is not the leader. Tells the probers to stop watching for the return of fenced servers.
      */
     void resetAsFollower() {
-        track(RecoveryHistory.EMPTY);
+        refresh(RecoveryHistory.EMPTY);
     }
 
     /**
@@ -59,17 +59,17 @@ final class TrackedStatuses {
     }
 
     @SuppressWarnings("ReferenceEquality") // An unchanged history is the same object.
-    private synchronized ServerStatuses track(RecoveryHistory latest) {
-        if (latest != history) {
-            history = latest;
-            statuses = latest.servers();
-            Set<InstanceKey> fenced = statuses.all().stream()
+    private synchronized ServerStatuses refresh(RecoveryHistory latestHistory) {
+        if (latestHistory != history) {
+            history = latestHistory;
+            statuses = latestHistory.serverStatuses();
+            Set<InstanceKey> fencedServers = statuses.all().stream()
                     .filter(ServerStatus::isFenced)
                     .map(ServerStatus::key)
                     .collect(Collectors.toCollection(TreeSet::new));
-            if (!fenced.equals(awaited)) {
-                awaited = fenced;
-                awaitFenced.accept(fenced);
+            if (!fencedServers.equals(lastFencedServers)) {
+                lastFencedServers = fencedServers;
+                onFencedServersChanged.accept(fencedServers);
             }
         }
         return statuses;

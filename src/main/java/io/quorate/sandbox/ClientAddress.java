@@ -21,7 +21,7 @@ public final class ClientAddress {
      */
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
 
-    private static @Nullable String chosen;
+    private static @Nullable String cachedAddress;
 
     private ClientAddress() {}
 
@@ -30,13 +30,13 @@ public final class ClientAddress {
      * lookup of 127.0.0.2 would hang and make every login fail.
      */
     public static synchronized String forNodes() {
-        if (chosen == null) {
-            chosen = reverseLookupAnswers() ? REMOTE : LOCAL;
+        if (cachedAddress == null) {
+            cachedAddress = isReverseLookupResponsive() ? REMOTE : LOCAL;
         }
-        return chosen;
+        return cachedAddress;
     }
 
-    private static boolean reverseLookupAnswers() {
+    private static boolean isReverseLookupResponsive() {
         return CompletableFuture.supplyAsync(
                         () -> !new InetSocketAddress(REMOTE, 0).getHostName().isEmpty())
                 .completeOnTimeout(false, LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)

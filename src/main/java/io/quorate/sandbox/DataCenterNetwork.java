@@ -19,19 +19,19 @@ public final class DataCenterNetwork implements AutoCloseable {
     /** The address prefix, taken from the range that RFC 2544 reserves for tests. */
     private final String subnet;
 
-    private final int id = FreePort.take();
+    private final int id = FreePort.allocate();
     private final List<Process> processes = new ArrayList<>();
     private final List<SandboxHost> hosts = new ArrayList<>();
-    private final Process router = namespace();
+    private final Process router = createNamespace();
 
     /** Needs {@code CAP_NET_ADMIN} in this process's network namespace. */
-    public DataCenterNetwork(int size) {
+    public DataCenterNetwork(int dataCenterCount) {
         subnet = "198." + (18 + id / 256 % 2) + "." + id % 256 + ".";
         try {
-            onRouter(
+            runOnRouter(
                     "echo 1 > /proc/sys/net/ipv4/ip_forward; for d in all default; do echo 0 > /proc/sys/net/ipv4/conf/$d/rp_filter; done");
-            for (int center = 0; center < size; center++) {
-                add(center);
+            for (int dataCenter = 0; dataCenter < dataCenterCount; dataCenter++) {
+                addDataCenter(dataCenter);
             }
         } catch (SandboxException e) {
             close();
@@ -40,34 +40,34 @@ public final class DataCenterNetwork implements AutoCloseable {
     }
 
     /** Why the given {@code unshare} command cannot create a network namespace with virtual links; empty if it can. */
-    public static Optional<String> whyUnavailable(List<String> unshare) {
-        return Optional.of(shell(unshare, "nsenter --version; ip link add name v0 type veth peer name v1"))
+    public static Optional<String> unavailabilityReason(List<String> unshare) {
+        return Optional.of(runShell(unshare, "nsenter --version; ip link add name v0 type veth peer name v1"))
                 .filter(result -> !result.isSuccess())
                 .map(Shell.Result::lastLine);
     }
 
-    private void add(int center) {
-        Process holder = namespace();
-        String client = subnet + (8 * center + 1);
-        String host = subnet + (8 * center + 2);
-        String gateway = subnet + (8 * center + 5);
-        String uplink = subnet + (8 * center + 6);
-        run(List.of(), link("qdc" + id + "x" + center, client, "lan", holder));
-        onRouter(link("dc" + center, gateway, "wan", holder));
+    private void addDataCenter(int dataCenter) {
+        Process namespaceProcess = createNamespace();
+        String client = subnet + (8 * dataCenter + 1);
+        String host = subnet + (8 * dataCenter + 2);
+        String gateway = subnet + (8 * dataCenter + 5);
+        String uplink = subnet + (8 * dataCenter + 6);
+        run(List.of(), linkScript("qdc" + id + "x" + dataCenter, client, "lan", namespaceProcess));
+        runOnRouter(linkScript("dc" + dataCenter, gateway, "wan", namespaceProcess));
         run(
-                enter(holder),
-                "ip link set lo up; " + up("lan", host) + "; " + up("wan", uplink) + "; ip route add " + subnet
-                        + "0/24 via " + gateway + " src " + host);
-        onRouter("ip route add " + host + " via " + uplink);
-        hosts.add(new SandboxHost(host, enter(holder)));
+                nsenterCommand(namespaceProcess),
+                "ip link set lo up; " + deviceUpScript("lan", host) + "; " + deviceUpScript("wan", uplink)
+                        + "; ip route add " + subnet + "0/24 via " + gateway + " src " + host);
+        runOnRouter("ip route add " + host + " via " + uplink);
+        hosts.add(new SandboxHost(host, nsenterCommand(namespaceProcess)));
     }
 
-    private static String link(String device, String address, String peer, Process holder) {
-        return "ip link add name " + device + " type veth peer name " + peer + " netns " + holder.pid() + "; "
-                + up(device, address);
+    private static String linkScript(String device, String address, String peer, Process namespaceProcess) {
+        return "ip link add name " + device + " type veth peer name " + peer + " netns " + namespaceProcess.pid() + "; "
+                + deviceUpScript(device, address);
     }
 
-    private static String up(String device, String address) {
+    private static String deviceUpScript(String device, String address) {
         return "ip addr add " + address + "/30 dev " + device + "; ip link set " + device + " up";
     }
 
@@ -76,33 +76,33 @@ public final class DataCenterNetwork implements AutoCloseable {
     }
 
     /** Drops all packets between this data center, counted from 0, and the others. */
-    public void isolate(int center) {
-        onRouter("ip rule add pref 10 iif dc" + center + " blackhole; ip rule add pref 11 to "
-                + hosts.get(center).address() + " blackhole");
+    public void isolate(int dataCenter) {
+        runOnRouter("ip rule add pref 10 iif dc" + dataCenter + " blackhole; ip rule add pref 11 to "
+                + hosts.get(dataCenter).address() + " blackhole");
     }
 
     /** Undoes {@link #isolate}. */
     public void heal() {
-        onRouter("ip rule del pref 10; ip rule del pref 11");
+        runOnRouter("ip rule del pref 10; ip rule del pref 11");
     }
 
     /** Runs a shell script on the router, whose devices are {@code dc0}, {@code dc1} and so on. */
-    public void onRouter(String script) {
-        run(enter(router), script);
+    public void runOnRouter(String script) {
+        run(nsenterCommand(router), script);
     }
 
     /** Starts a program on the router that runs until the network is closed. */
     public void startOnRouter(List<String> command) {
-        start(Stream.concat(enter(router).stream(), command.stream()).toList());
+        start(Stream.concat(nsenterCommand(router).stream(), command.stream()).toList());
     }
 
-    private Process namespace() {
-        Process holder = start(List.of("unshare", "--net", "sh", "-c", "echo; exec cat"));
+    private Process createNamespace() {
+        Process namespaceProcess = start(List.of("unshare", "--net", "sh", "-c", "echo; exec cat"));
         try {
-            if (holder.getInputStream().read() < 0) {
+            if (namespaceProcess.getInputStream().read() < 0) {
                 throw new SandboxException("unshare --net failed; run as root or in a user namespace");
             }
-            return holder;
+            return namespaceProcess;
         } catch (IOException e) {
             throw new SandboxException("Cannot create a network namespace: " + e.getMessage(), e);
         }
@@ -119,18 +119,18 @@ public final class DataCenterNetwork implements AutoCloseable {
         }
     }
 
-    private static List<String> enter(Process holder) {
-        return List.of("nsenter", "--net=/proc/" + holder.pid() + "/ns/net");
+    private static List<String> nsenterCommand(Process namespaceProcess) {
+        return List.of("nsenter", "--net=/proc/" + namespaceProcess.pid() + "/ns/net");
     }
 
     private static void run(List<String> prefix, String script) {
-        Shell.Result result = shell(prefix, script);
+        Shell.Result result = runShell(prefix, script);
         if (!result.isSuccess()) {
             throw new SandboxException("`" + script + "` failed: " + result.lastLine());
         }
     }
 
-    private static Shell.Result shell(List<String> prefix, String script) {
+    private static Shell.Result runShell(List<String> prefix, String script) {
         return Shell.run(
                 TIMEOUT,
                 Path.of("/"),

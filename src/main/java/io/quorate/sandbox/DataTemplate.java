@@ -24,44 +24,44 @@ final class DataTemplate {
     /** Increment when a template changes in anything but its accounts, because other checkouts share the cache. */
     private static final int LAYOUT_VERSION = 2;
 
-    private final Path cache;
-    private final Path work;
+    private final Path cacheFolder;
+    private final Path workFolder;
     private final Consumer<String> messages;
 
-    DataTemplate(Path cache, Path work, Consumer<String> messages) {
-        this.cache = cache;
-        this.work = work;
+    DataTemplate(Path cacheFolder, Path workFolder, Consumer<String> messages) {
+        this.cacheFolder = cacheFolder;
+        this.workFolder = workFolder;
         this.messages = messages;
     }
 
     /** Copies the template to a directory that does not exist yet. */
-    void copyTo(Path data, Installation installation) {
+    void copyTo(Path dataFolder, Installation installation) {
         try {
-            FileTree.copy(template(installation), data);
+            FileTree.copy(template(installation), dataFolder);
         } catch (IOException e) {
-            throw new SandboxException("Cannot copy a data directory to " + data + ": " + e.getMessage(), e);
+            throw new SandboxException("Cannot copy a data directory to " + dataFolder + ": " + e.getMessage(), e);
         }
     }
 
     /** The directory name encodes the server version and the accounts, so a change of either creates a new template. */
     private Path template(Installation installation) throws IOException {
-        int content = SandboxAccounts.statements(installation).hashCode();
-        Path template = cache.resolve("data-v%d-%s-%d-%08x"
-                .formatted(LAYOUT_VERSION, installation.distribution().folder(), installation.version(), content));
+        int accountsHash = SandboxAccounts.statements(installation).hashCode();
+        Path template = cacheFolder.resolve("data-v%d-%s-%d-%08x"
+                .formatted(LAYOUT_VERSION, installation.distribution().folder(), installation.version(), accountsHash));
         if (Files.exists(template)) {
             return template;
         }
         FolderLock.withLock(template, () -> {
             if (!Files.exists(template)) {
-                make(template, installation);
+                createTemplate(template, installation);
                 messages.accept("Prepared a data directory of " + installation.distribution() + " in " + template);
             }
         });
         return template;
     }
 
-    private void make(Path template, Installation installation) throws IOException {
-        Path scratch = Files.createTempDirectory(work, "data");
+    private void createTemplate(Path template, Installation installation) throws IOException {
+        Path scratch = Files.createTempDirectory(workFolder, "data");
         Path staging = template.resolveSibling(template.getFileName() + ".new");
         try {
             ServerOptions options = new ServerOptions(installation, scratch);
@@ -80,10 +80,10 @@ final class DataTemplate {
         Optional<Path> input = Optional.empty();
         if (installation.isMariaDb()) {
             Files.createDirectory(scratch.resolve("data"));
-            input = Optional.of(Files.writeString(scratch.resolve("system.sql"), systemTables(installation)));
+            input = Optional.of(Files.writeString(scratch.resolve("system.sql"), systemTablesSql(installation)));
         }
         List<String> command = new ArrayList<>(installation.program());
-        command.addAll(options.initializing());
+        command.addAll(options.forInitialization());
         Shell.Result result =
                 Shell.run(INITIALIZE_TIMEOUT, scratch, InstallationFinder.environment(installation), input, command);
         if (!result.isSuccess()) {
@@ -93,7 +93,7 @@ final class DataTemplate {
     }
 
     /** The SQL that MariaDB's installation script runs, without help tables and host-specific accounts. */
-    private static String systemTables(Installation installation) throws IOException {
+    private static String systemTablesSql(Installation installation) throws IOException {
         StringBuilder sql = new StringBuilder("create database mysql;\nuse mysql;\nSET @auth_root_socket=NULL;\n");
         for (String part : List.of("tables", "performance_tables", "tables_data")) {
             String name = part.equals("performance_tables") ? "mariadb_" + part : "mariadb_system_" + part;
@@ -116,8 +116,8 @@ final class DataTemplate {
     private static void addAccounts(Installation installation, ServerOptions options, Path scratch) throws IOException {
         Path statements = scratch.resolve("accounts.sql");
         Files.writeString(statements, String.join(";\n", SandboxAccounts.statements(installation)) + ";\n");
-        int port = FreePort.take();
-        ServerProcess server = ServerProcess.start(installation, scratch, options.preparing(port, statements));
+        int port = FreePort.allocate();
+        ServerProcess server = ServerProcess.start(installation, scratch, options.forAccountSetup(port, statements));
         try {
             boolean isReady = Poll.until(
                     START_TIMEOUT,

@@ -35,18 +35,20 @@ final class DelayedOutput {
                 return thread;
             });
         }
-        long due = System.nanoTime() + delay.toNanos();
+        long dueNanos = System.nanoTime() + delay.toNanos();
         byte[] copy = Arrays.copyOf(data, length);
-        writer.execute(() -> writeAt(due, copy));
+        writer.execute(() -> writeAt(dueNanos, copy));
     }
 
-    private void writeAt(long due, byte[] data) {
-        for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-            LockSupport.parkNanos(left);
+    private void writeAt(long dueNanos, byte[] data) {
+        for (long remainingNanos = dueNanos - System.nanoTime();
+                remainingNanos > 0;
+                remainingNanos = dueNanos - System.nanoTime()) {
+            LockSupport.parkNanos(remainingNanos);
         }
         try {
             out.write(data);
-        } catch (IOException peerGone) {
+        } catch (IOException e) {
             closeConnection.run();
         }
     }

@@ -15,40 +15,55 @@ final class FetchedServer {
 
     private FetchedServer() {}
 
-    static Installation find(ServerDistribution distribution, Path base) {
-        Path server = base.resolve(distribution.isMariaDb() ? "usr/sbin/mariadbd" : "usr/sbin/mysqld");
+    static Installation find(ServerDistribution distribution, Path baseFolder) {
+        Path server = baseFolder.resolve(distribution.isMariaDb() ? "usr/sbin/mariadbd" : "usr/sbin/mysqld");
         if (Files.isExecutable(server)) {
-            return ofDebian(distribution, base, server);
+            return debianInstallation(distribution, baseFolder, server);
         }
-        Path ofCondaForge = base.resolve("bin/mysqld");
-        if (Files.isExecutable(ofCondaForge)) {
+        Path condaForgeServer = baseFolder.resolve("bin/mysqld");
+        if (Files.isExecutable(condaForgeServer)) {
             return new Installation(
-                    distribution, 0, base, ofCondaForge, List.of(), Optional.empty(), base.resolve("share/mysql"));
+                    distribution,
+                    0,
+                    baseFolder,
+                    condaForgeServer,
+                    List.of(),
+                    Optional.empty(),
+                    baseFolder.resolve("share/mysql"));
         }
         if (distribution == ServerDistribution.MARIADB_10_11 && Files.isExecutable(SYSTEM_MARIADB)) {
             return new Installation(
-                    distribution, 0, Path.of("/usr"), SYSTEM_MARIADB, List.of(), Optional.empty(), share(Path.of("/")));
+                    distribution,
+                    0,
+                    Path.of("/usr"),
+                    SYSTEM_MARIADB,
+                    List.of(),
+                    Optional.empty(),
+                    shareFolder(Path.of("/")));
         }
         throw new DistributionUnavailable(
-                distribution, "no server found in " + base + "; run `bin/fetch-servers " + distribution.folder() + "` to download it");
+                distribution,
+                "no server found in " + baseFolder + "; run `bin/fetch-servers " + distribution.folder()
+                        + "` to download it");
     }
 
     /** {@code bin/fetch-servers} leaves a link to the dynamic loader in the folder. */
-    private static Installation ofDebian(ServerDistribution distribution, Path base, Path server) {
-        Path loader = base.resolve("loader");
-        String libraries = base.resolve("usr/lib/x86_64-linux-gnu") + ":" + base.resolve("lib/x86_64-linux-gnu");
+    private static Installation debianInstallation(ServerDistribution distribution, Path baseFolder, Path server) {
+        Path loader = baseFolder.resolve("loader");
+        String libraries =
+                baseFolder.resolve("usr/lib/x86_64-linux-gnu") + ":" + baseFolder.resolve("lib/x86_64-linux-gnu");
         return new Installation(
                 distribution,
                 0,
-                base.resolve("usr"),
+                baseFolder.resolve("usr"),
                 server,
                 List.of(loader.toString(), "--library-path", libraries),
                 Optional.empty(),
-                share(base));
+                shareFolder(baseFolder));
     }
 
-    private static Path share(Path root) {
-        Path mariaDb = root.resolve("usr/share/mariadb");
-        return Files.isDirectory(mariaDb) ? mariaDb : root.resolve("usr/share/mysql");
+    private static Path shareFolder(Path root) {
+        Path mariaDbFolder = root.resolve("usr/share/mariadb");
+        return Files.isDirectory(mariaDbFolder) ? mariaDbFolder : root.resolve("usr/share/mysql");
     }
 }

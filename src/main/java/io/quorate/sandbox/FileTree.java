@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /** Copies and deletes folders. */
 final class FileTree {
 
-    private static final int BLOCK = 64 * 1024;
-    private static final ByteBuffer ZEROS = ByteBuffer.allocate(BLOCK).asReadOnlyBuffer();
+    private static final int BLOCK_BYTES = 64 * 1024;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(BLOCK_BYTES).asReadOnlyBuffer();
 
     private FileTree() {}
 
@@ -26,7 +26,7 @@ final class FileTree {
      * third of the time and disk space.
      */
     static void copy(Path from, Path to) throws IOException {
-        for (Path source : listing(from)) {
+        for (Path source : listRecursively(from)) {
             Path target = to.resolve(from.relativize(source).toString());
             if (Files.isDirectory(source)) {
                 Files.createDirectories(target);
@@ -37,11 +37,11 @@ final class FileTree {
     }
 
     private static void copyFile(Path from, Path to) throws IOException {
-        if (Files.size(from) <= BLOCK) {
+        if (Files.size(from) <= BLOCK_BYTES) {
             Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
             return;
         }
-        ByteBuffer block = ByteBuffer.allocate(BLOCK);
+        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
         try (FileChannel in = FileChannel.open(from, StandardOpenOption.READ);
                 FileChannel out = FileChannel.open(
                         to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.SPARSE)) {
@@ -81,19 +81,19 @@ final class FileTree {
         if (!Files.exists(folder)) {
             return;
         }
-        List<Path> all = listing(folder);
-        for (int i = all.size() - 1; i >= 0; i--) {
-            Files.deleteIfExists(all.get(i));
+        List<Path> paths = listRecursively(folder);
+        for (int i = paths.size() - 1; i >= 0; i--) {
+            Files.deleteIfExists(paths.get(i));
         }
     }
 
     /** Lists parents before children. Retries if a server deletes a temporary file during the walk. */
-    private static List<Path> listing(Path folder) throws IOException {
+    private static List<Path> listRecursively(Path folder) throws IOException {
         try (Stream<Path> walk = Files.walk(folder)) {
             return walk.sorted(Comparator.naturalOrder()).toList();
         } catch (UncheckedIOException e) {
             if (e.getCause() instanceof NoSuchFileException) {
-                return listing(folder);
+                return listRecursively(folder);
             }
             throw e;
         }

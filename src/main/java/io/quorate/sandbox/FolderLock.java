@@ -28,8 +28,8 @@ final class FolderLock {
     /** Runs the work while holding the lock for the path, waiting for the lock if necessary. */
     static void withLock(Path path, Work work) throws IOException {
         Path file = path.toAbsolutePath().resolveSibling(path.getFileName() + ".lock");
-        ReentrantLock local = LOCAL_LOCKS.computeIfAbsent(file, f -> new ReentrantLock());
-        local.lock();
+        ReentrantLock localLock = LOCAL_LOCKS.computeIfAbsent(file, f -> new ReentrantLock());
+        localLock.lock();
         try {
             Files.createDirectories(file.getParent());
             try (FileChannel channel = open(file)) {
@@ -37,7 +37,7 @@ final class FolderLock {
                 work.run();
             }
         } finally {
-            local.unlock();
+            localLock.unlock();
         }
     }
 
@@ -51,7 +51,7 @@ final class FolderLock {
             if (channel.tryLock() != null) {
                 return Optional.of(channel);
             }
-        } catch (OverlappingFileLockException heldByUs) {
+        } catch (OverlappingFileLockException lockedByThisJvm) {
             channel.close();
             return Optional.empty();
         }

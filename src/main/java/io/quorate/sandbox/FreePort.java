@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FreePort {
 
-    private static final int FIRST = 12_000;
-    private static final int END = 32_000;
+    private static final int FIRST_PORT = 12_000;
+    private static final int PORT_LIMIT = 32_000;
     private static final int ATTEMPTS = 1_000;
 
     /**
@@ -41,20 +41,20 @@ public final class FreePort {
      *
      * @throws SandboxException if no free port is found
      */
-    public static synchronized int take() {
+    public static synchronized int allocate() {
         for (int i = 0; i < ATTEMPTS; i++) {
-            int port = ThreadLocalRandom.current().nextInt(FIRST, END);
+            int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, PORT_LIMIT);
             if (reserve(port) && isFree(port)) {
                 return port;
             }
         }
-        throw new SandboxException("No free port found between " + FIRST + " and " + END + " on 127.0.0.1");
+        throw new SandboxException("No free port found between " + FIRST_PORT + " and " + PORT_LIMIT + " on 127.0.0.1");
     }
 
     private static boolean reserve(int port) {
         try {
             return ALLOCATED.add(port) && lockFile().tryLock(port, 1, false) != null;
-        } catch (IOException unwritable) {
+        } catch (IOException e) {
             // The lock file is unwritable, so use the port without a lock. Other processes of this user cannot reserve
             // ports either.
             return true;
@@ -62,13 +62,13 @@ public final class FreePort {
     }
 
     private static FileChannel lockFile() throws IOException {
-        FileChannel open = lockFile;
-        if (open == null) {
+        FileChannel channel = lockFile;
+        if (channel == null) {
             Path folder = Files.createDirectories(SandboxFolders.standard().cache());
-            open = FileChannel.open(folder.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            lockFile = open;
+            channel = FileChannel.open(folder.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            lockFile = channel;
         }
-        return open;
+        return channel;
     }
 
     private static boolean isFree(int port) {
@@ -76,7 +76,7 @@ public final class FreePort {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;
-        } catch (IOException taken) {
+        } catch (IOException portInUse) {
             return false;
         }
     }

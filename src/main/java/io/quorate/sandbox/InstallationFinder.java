@@ -29,16 +29,17 @@ final class InstallationFinder {
     /** Throws {@link DistributionUnavailable} with the reason if this machine cannot run the distribution. */
     Installation find(ServerDistribution distribution) {
         requireLinuxOnAmd64(distribution);
-        Path base = folders.cache().resolve(distribution.folder());
-        Installation found;
+        Path baseFolder = folders.cache().resolve(distribution.folder());
+        Installation installation;
         if (distribution.comesAsArchive()) {
-            unpackOnce(distribution, base);
-            found = unpacked(distribution, base);
+            unpackOnce(distribution, baseFolder);
+            installation = unpackedInstallation(distribution, baseFolder);
         } else {
-            found = FetchedServer.find(distribution, base);
+            installation = FetchedServer.find(distribution, baseFolder);
         }
-        Installation complete = new SharedLibraries(folders.cache(), messages).complete(found);
-        return withVersion(complete);
+        Installation installationWithLibraries =
+                new SharedLibraries(folders.cache(), messages).addMissingLibraries(installation);
+        return withVersion(installationWithLibraries);
     }
 
     private static void requireLinuxOnAmd64(ServerDistribution distribution) {
@@ -49,13 +50,14 @@ final class InstallationFinder {
         }
     }
 
-    private static Installation unpacked(ServerDistribution distribution, Path base) {
-        Path server = base.resolve("bin").resolve(distribution.isMariaDb() ? "mariadbd" : "mysqld");
-        return new Installation(distribution, 0, base, server, List.of(), Optional.empty(), base.resolve("share"));
+    private static Installation unpackedInstallation(ServerDistribution distribution, Path baseFolder) {
+        Path server = baseFolder.resolve("bin").resolve(distribution.isMariaDb() ? "mariadbd" : "mysqld");
+        return new Installation(
+                distribution, 0, baseFolder, server, List.of(), Optional.empty(), baseFolder.resolve("share"));
     }
 
-    private void unpackOnce(ServerDistribution distribution, Path base) {
-        if (Files.exists(base)) {
+    private void unpackOnce(ServerDistribution distribution, Path baseFolder) {
+        if (Files.exists(baseFolder)) {
             return;
         }
         Path archive = folders.archives().resolve(distribution.archive());
@@ -65,50 +67,50 @@ final class InstallationFinder {
                     archive + " is missing; run `mvn package` to download it, or set -Dquorate.servers=DIRECTORY");
         }
         try {
-            FolderLock.withLock(base, () -> {
-                if (!Files.exists(base)) {
-                    unpack(archive, base);
-                    messages.accept("Unpacked " + distribution + " into " + base);
+            FolderLock.withLock(baseFolder, () -> {
+                if (!Files.exists(baseFolder)) {
+                    unpack(archive, baseFolder);
+                    messages.accept("Unpacked " + distribution + " into " + baseFolder);
                 }
             });
         } catch (IOException e) {
-            throw new SandboxException("Cannot unpack " + archive + " into " + base + ": " + e.getMessage(), e);
+            throw new SandboxException("Cannot unpack " + archive + " into " + baseFolder + ": " + e.getMessage(), e);
         }
     }
 
     /** Unpacks into a sibling folder and renames it atomically, so that the final folder is never incomplete. */
-    private static void unpack(Path archive, Path base) throws IOException {
-        Path scratch = Files.createTempDirectory(base.getParent(), base.getFileName() + ".unpack");
+    private static void unpack(Path archive, Path baseFolder) throws IOException {
+        Path scratch = Files.createTempDirectory(baseFolder.getParent(), baseFolder.getFileName() + ".unpack");
         try {
-            Files.move(ServerArchive.unpack(archive, scratch), base, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(ServerArchive.unpack(archive, scratch), baseFolder, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             FileTree.delete(scratch);
         }
     }
 
-    private static Installation withVersion(Installation found) {
+    private static Installation withVersion(Installation installation) {
         Shell.Result result = Shell.run(
                 Duration.ofMinutes(2),
-                found.baseFolder(),
-                environment(found),
+                installation.baseFolder(),
+                environment(installation),
                 Optional.empty(),
-                concat(found.program(), "--no-defaults", "--version"));
+                concat(installation.program(), "--no-defaults", "--version"));
         Matcher matcher = VERSION.matcher(result.output());
         if (!result.isSuccess() || !matcher.find()) {
             throw new DistributionUnavailable(
-                    found.distribution(), found.server() + " failed to start: " + result.lastLine());
+                    installation.distribution(), installation.server() + " failed to start: " + result.lastLine());
         }
         int version = 10_000 * Integer.parseInt(matcher.group(1))
                 + 100 * Integer.parseInt(matcher.group(2))
                 + Integer.parseInt(matcher.group(3));
         return new Installation(
-                found.distribution(),
+                installation.distribution(),
                 version,
-                found.baseFolder(),
-                found.server(),
-                found.loader(),
-                found.libraries(),
-                found.shareFolder());
+                installation.baseFolder(),
+                installation.server(),
+                installation.loader(),
+                installation.libraries(),
+                installation.shareFolder());
     }
 
     static Map<String, String> environment(Installation installation) {

@@ -27,9 +27,9 @@ import java.util.concurrent.TimeoutException;
  */
 final class Launcher {
 
-    private static final ExecutorService STARTER = Executors.newSingleThreadExecutor(Launcher::daemon);
+    private static final ExecutorService LAUNCHER_THREAD = Executors.newSingleThreadExecutor(Launcher::newDaemonThread);
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
+    private static final Set<Process> RUNNING_PROCESSES = ConcurrentHashMap.newKeySet();
     private static final List<Path> SETSID = List.of(Path.of("/usr/bin/setsid"), Path.of("/bin/setsid"));
     private static final List<Path> SETPRIV = List.of(Path.of("/usr/bin/setpriv"), Path.of("/bin/setpriv"));
 
@@ -41,7 +41,7 @@ final class Launcher {
     static Process start(ProcessBuilder program) throws IOException {
         program.command(withParentDeathSignal(program.command()));
         try {
-            return STARTER.submit(() -> startAndRemember(program)).get();
+            return LAUNCHER_THREAD.submit(() -> startAndRegister(program)).get();
         } catch (ExecutionException e) {
             throw new IOException("Cannot start " + program.command().get(0) + ": " + e.getCause(), e);
         } catch (InterruptedException e) {
@@ -52,21 +52,22 @@ final class Launcher {
     }
 
     /** Runs on the same single thread as {@link #killAll}, so no process can start unnoticed during shutdown. */
-    private static Process startAndRemember(ProcessBuilder program) throws IOException {
+    private static Process startAndRegister(ProcessBuilder program) throws IOException {
         if (isShuttingDown) {
             throw new IOException("the JVM is shutting down");
         }
-        RUNNING.removeIf(ended -> !ended.isAlive());
+        RUNNING_PROCESSES.removeIf(previousProcess -> !previousProcess.isAlive());
         Process process = program.start();
-        RUNNING.add(process);
+        RUNNING_PROCESSES.add(process);
         return process;
     }
 
     /** Call at JVM shutdown. Kills all started processes, waits until they have exited, and refuses further starts. */
     static void shutDown() {
         try {
-            CompletableFuture.runAsync(Launcher::killAll, STARTER).get(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            for (Process process : RUNNING) {
+            CompletableFuture.runAsync(Launcher::killAll, LAUNCHER_THREAD)
+                    .get(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            for (Process process : RUNNING_PROCESSES) {
                 process.waitFor(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         } catch (InterruptedException e) {
@@ -78,20 +79,23 @@ final class Launcher {
 
     private static void killAll() {
         isShuttingDown = true;
-        RUNNING.forEach(Process::destroyForcibly);
+        RUNNING_PROCESSES.forEach(Process::destroyForcibly);
     }
 
     private static List<String> withParentDeathSignal(List<String> command) {
-        List<String> all = new ArrayList<>();
-        SETSID.stream().filter(Files::isExecutable).findFirst().ifPresent(setsid -> all.add(setsid.toString()));
+        List<String> wrappedCommand = new ArrayList<>();
+        SETSID.stream()
+                .filter(Files::isExecutable)
+                .findFirst()
+                .ifPresent(setsid -> wrappedCommand.add(setsid.toString()));
         SETPRIV.stream().filter(Files::isExecutable).findFirst().ifPresent(setpriv -> {
-            all.addAll(List.of(setpriv.toString(), "--pdeathsig", "KILL", "--"));
+            wrappedCommand.addAll(List.of(setpriv.toString(), "--pdeathsig", "KILL", "--"));
         });
-        all.addAll(command);
-        return all;
+        wrappedCommand.addAll(command);
+        return wrappedCommand;
     }
 
-    private static Thread daemon(Runnable task) {
+    private static Thread newDaemonThread(Runnable task) {
         Thread thread = new Thread(task, "sandbox-launcher");
         thread.setDaemon(true);
         return thread;

@@ -52,22 +52,22 @@ final class LinkConnection {
         try {
             InputStream in = from.getInputStream();
             // Delay the server's greeting by the time that the TCP handshake would take.
-            Duration handshake = fromClient
+            Duration handshakeDelay = fromClient
                     ? Duration.ZERO
                     : link.roundTrip().multipliedBy(3).dividedBy(2);
             byte[] buffer = new byte[BUFFER_BYTES];
-            boolean isFirst = fromClient;
+            boolean isLoginPacket = fromClient;
             for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
-                if (isFirst) {
+                if (isLoginPacket) {
                     account = Optional.of(LoginPacket.account(Arrays.copyOf(buffer, count)));
-                    isFirst = false;
+                    isLoginPacket = false;
                 }
                 if (!link.awaitNotStalled(this)) {
                     return;
                 }
                 LockSupport.parkNanos(link.delay().toNanos());
-                out.write(buffer, count, link.roundTrip().dividedBy(2).plus(handshake));
-                handshake = Duration.ZERO;
+                out.write(buffer, count, link.roundTrip().dividedBy(2).plus(handshakeDelay));
+                handshakeDelay = Duration.ZERO;
             }
         } catch (IOException e) {
             // One side has disconnected. The finally block closes the other side.
@@ -88,6 +88,6 @@ final class LinkConnection {
                 // A socket that fails to close is already unusable.
             }
         }
-        link.closed(this);
+        link.onConnectionClosed(this);
     }
 }

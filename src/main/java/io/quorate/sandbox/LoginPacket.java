@@ -9,15 +9,15 @@ import java.nio.charset.StandardCharsets;
  */
 final class LoginPacket {
 
-    private static final int NAME = 4 + 4 + 4 + 1 + 23;
+    private static final int NAME_OFFSET = 4 + 4 + 4 + 1 + 23;
 
     private LoginPacket() {}
 
     /** The user name; an empty string if the client requests TLS. */
     static String account(byte[] packet) {
-        for (int end = NAME; end < packet.length; end++) {
+        for (int end = NAME_OFFSET; end < packet.length; end++) {
             if (packet[end] == 0) {
-                return new String(packet, NAME, end - NAME, StandardCharsets.UTF_8);
+                return new String(packet, NAME_OFFSET, end - NAME_OFFSET, StandardCharsets.UTF_8);
             }
         }
         return "";

@@ -9,10 +9,11 @@ import java.util.function.UnaryOperator;
  *
  * @param name identifies the replica within the topology
  * @param source the name of the server it replicates from
- * @param server modifies the topology's common server spec
+ * @param serverCustomizer modifies the topology's common server spec
  * @param link the replication channel's settings
  */
-public record ReplicaSpec(String name, String source, UnaryOperator<ServerSpec> server, ReplicationLink link) {
+public record ReplicaSpec(
+        String name, String source, UnaryOperator<ServerSpec> serverCustomizer, ReplicationLink link) {
 
     /** A read-only replica of the primary, with the topology's common options. */
     public static ReplicaSpec named(String name) {
@@ -21,11 +22,11 @@ public record ReplicaSpec(String name, String source, UnaryOperator<ServerSpec> 
 
     /** Replicates from the named server, which must be declared first. */
     public ReplicaSpec below(String otherSource) {
-        return new ReplicaSpec(name, otherSource, server, link);
+        return new ReplicaSpec(name, otherSource, serverCustomizer, link);
     }
 
     /** Uses a different version than the rest of the topology. */
-    public ReplicaSpec of(ServerDistribution distribution) {
+    public ReplicaSpec withDistribution(ServerDistribution distribution) {
         return with(spec -> new ServerSpec(distribution, spec.options(), spec.isBehindLink()));
     }
 
@@ -40,16 +41,16 @@ public record ReplicaSpec(String name, String source, UnaryOperator<ServerSpec> 
     }
 
     private ReplicaSpec with(UnaryOperator<ServerSpec> change) {
-        return new ReplicaSpec(name, source, spec -> change.apply(server.apply(spec)), link);
+        return new ReplicaSpec(name, source, spec -> change.apply(serverCustomizer.apply(spec)), link);
     }
 
     /** Sets the replication delay. */
     public ReplicaSpec delayedBy(Duration delay) {
-        return linked(new ReplicationLink(link.account(), Optional.of(delay), link.heartbeat()));
+        return withLink(new ReplicationLink(link.account(), Optional.of(delay), link.heartbeat()));
     }
 
     public ReplicaSpec withHeartbeat(Duration period) {
-        return linked(new ReplicationLink(link.account(), link.delay(), Optional.of(period)));
+        return withLink(new ReplicationLink(link.account(), link.delay(), Optional.of(period)));
     }
 
     /**
@@ -57,10 +58,10 @@ public record ReplicaSpec(String name, String source, UnaryOperator<ServerSpec> 
      * this replica.
      */
     public ReplicaSpec withAccount(String account) {
-        return linked(new ReplicationLink(account, link.delay(), link.heartbeat()));
+        return withLink(new ReplicationLink(account, link.delay(), link.heartbeat()));
     }
 
-    private ReplicaSpec linked(ReplicationLink other) {
-        return new ReplicaSpec(name, source, server, other);
+    private ReplicaSpec withLink(ReplicationLink newLink) {
+        return new ReplicaSpec(name, source, serverCustomizer, newLink);
     }
 }

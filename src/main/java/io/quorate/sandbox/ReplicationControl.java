@@ -40,11 +40,11 @@ public final class ReplicationControl {
     }
 
     /** Points the server at the given source and starts replication. */
-    public void follow(SandboxServer source, ReplicationLink link) {
+    public void replicateFrom(SandboxServer source, ReplicationLink link) {
         server.execute(sql.stop(), sql.changeSource(source.key(), link), sql.start());
     }
 
-    /** Like {@link #follow}, but deletes the present channel first, which may have another name. */
+    /** Like {@link #replicateFrom}, but deletes the present channel first, which may have another name. */
     public void replaceChannel(SandboxServer source, ReplicationLink link) {
         server.execute(sql.stop(), sql.reset(channel()), sql.changeSource(source.key(), link), sql.start());
     }

@@ -23,30 +23,30 @@ final class ReplicationSql {
      */
     String changeSource(InstanceKey source, ReplicationLink link) {
         String prefix = usesSourceKeyword() ? "SOURCE_" : "MASTER_";
-        List<String> all = new ArrayList<>(List.of(
+        List<String> clauses = new ArrayList<>(List.of(
                 prefix + "HOST='" + source.host() + "'",
                 prefix + "PORT=" + source.port(),
                 prefix + "USER='" + link.account() + "'",
                 prefix + "PASSWORD='" + link.account() + "'"));
-        link.delay().ifPresent(delay -> all.add(prefix + "DELAY=" + delay.toSeconds()));
-        link.heartbeat().ifPresent(period -> all.add(prefix + "HEARTBEAT_PERIOD=" + seconds(period)));
+        link.delay().ifPresent(delay -> clauses.add(prefix + "DELAY=" + delay.toSeconds()));
+        link.heartbeat().ifPresent(period -> clauses.add(prefix + "HEARTBEAT_PERIOD=" + seconds(period)));
         if (installation.isMariaDb()) {
-            all.add("MASTER_USE_GTID=slave_pos");
+            clauses.add("MASTER_USE_GTID=slave_pos");
             // From 11.4, a replica requires TLS by default, which MariaDB sandbox servers do not offer by default.
-            all.add(link.usesTls() ? "MASTER_SSL=1, MASTER_SSL_VERIFY_SERVER_CERT=0" : "MASTER_SSL=0");
+            clauses.add(link.usesTls() ? "MASTER_SSL=1, MASTER_SSL_VERIFY_SERVER_CERT=0" : "MASTER_SSL=0");
         } else {
-            all.add(prefix + "AUTO_POSITION=1");
+            clauses.add(prefix + "AUTO_POSITION=1");
             if (installation.version() >= 80_011) {
-                all.add("GET_" + prefix + "PUBLIC_KEY=1");
+                clauses.add("GET_" + prefix + "PUBLIC_KEY=1");
             }
             if (link.usesTls()) {
-                all.add(prefix + "SSL=1");
+                clauses.add(prefix + "SSL=1");
             } else if (installation.version() >= 80_400) {
                 // Newer versions use TLS by default, which hides the user name from a StallableLink.
-                all.add(prefix + "SSL=0");
+                clauses.add(prefix + "SSL=0");
             }
         }
-        String options = String.join(", ", all);
+        String options = String.join(", ", clauses);
         if (installation.isMariaDb()) {
             return "CHANGE MASTER '" + link.channel() + "' TO " + options;
         }
@@ -128,7 +128,7 @@ final class ReplicationSql {
      * Statements to run after {@link #awaitPosition}. MySQL 5.7 may count a transaction as executed
      * shortly before its rows are visible; a global read lock waits for the commit to finish.
      */
-    List<String> afterPosition() {
+    List<String> commitBarrierStatements() {
         return installation.isOracle() && installation.version() < 80_000
                 ? List.of("FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES")
                 : List.of();

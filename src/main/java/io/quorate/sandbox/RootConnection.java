@@ -29,7 +29,7 @@ final class RootConnection {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), 1000);
             return true;
-        } catch (IOException notYet) {
+        } catch (IOException e) {
             return false;
         }
     }
@@ -37,7 +37,7 @@ final class RootConnection {
     private static boolean acceptsLogin(String host, int port) {
         try (Connection connection = open(host, port)) {
             return connection.isValid(5);
-        } catch (SQLException notYet) {
+        } catch (SQLException e) {
             return false;
         }
     }

@@ -53,10 +53,10 @@ public final class Sandbox implements AutoCloseable {
     private final Thread shutdownHook;
     private final Map<ServerDistribution, Installation> installations = new EnumMap<>(ServerDistribution.class);
     private final List<SandboxServer> servers = new CopyOnWriteArrayList<>();
-    private final AtomicInteger started = new AtomicInteger();
+    private final AtomicInteger serverCount = new AtomicInteger();
 
     /** Cleanup holds the write lock. Threads that create files and processes hold the read lock. */
-    private final ReadWriteLock work = new ReentrantReadWriteLock();
+    private final ReadWriteLock workLock = new ReentrantReadWriteLock();
 
     private volatile boolean isClosed;
 
@@ -94,7 +94,7 @@ public final class Sandbox implements AutoCloseable {
     }
 
     /** Why this machine cannot run the distribution; empty if it can. Unpacks the distribution if necessary. */
-    public Optional<String> whyUnavailable(ServerDistribution distribution) {
+    public Optional<String> unavailabilityReason(ServerDistribution distribution) {
         try {
             installation(distribution);
             return Optional.empty();
@@ -104,15 +104,15 @@ public final class Sandbox implements AutoCloseable {
     }
 
     /** Returns the first distribution that this machine can run, and emits a message for each one skipped. */
-    public ServerDistribution firstAvailable(List<ServerDistribution> wanted) {
-        for (ServerDistribution distribution : wanted) {
-            Optional<String> reason = whyUnavailable(distribution);
+    public ServerDistribution firstAvailable(List<ServerDistribution> distributions) {
+        for (ServerDistribution distribution : distributions) {
+            Optional<String> reason = unavailabilityReason(distribution);
             if (reason.isEmpty()) {
                 return distribution;
             }
             messages.accept(reason.get());
         }
-        throw new SandboxException("None of " + wanted + " can run on this machine");
+        throw new SandboxException("None of " + distributions + " can run on this machine");
     }
 
     /** Starts a server with the standard options. */
@@ -125,18 +125,18 @@ public final class Sandbox implements AutoCloseable {
     }
 
     public SandboxServer start(ServerSpec spec, SandboxHost host) {
-        return whileOpen(() -> launch(spec, host));
+        return runIfOpen(() -> launch(spec, host));
     }
 
     private SandboxServer launch(ServerSpec spec, SandboxHost host) {
         Installation installation = installation(spec.distribution());
-        Path home = folder.resolve(Integer.toString(started.incrementAndGet()));
+        Path serverFolder = folder.resolve(Integer.toString(serverCount.incrementAndGet()));
         try {
-            Files.createDirectory(home);
+            Files.createDirectory(serverFolder);
         } catch (IOException e) {
-            throw new SandboxException("Cannot create " + home + ": " + e.getMessage(), e);
+            throw new SandboxException("Cannot create " + serverFolder + ": " + e.getMessage(), e);
         }
-        SandboxServer server = new SandboxServer(installation, spec, home, host);
+        SandboxServer server = new SandboxServer(installation, spec, serverFolder, host);
         servers.add(server);
         new DataTemplate(folders.cache(), folder, messages).copyTo(server.dataFolder(), installation);
         server.start();
@@ -149,22 +149,22 @@ public final class Sandbox implements AutoCloseable {
     }
 
     private Installation installation(ServerDistribution distribution) {
-        return whileOpen(() -> find(distribution));
+        return runIfOpen(() -> find(distribution));
     }
 
     private synchronized Installation find(ServerDistribution distribution) {
         return installations.computeIfAbsent(distribution, d -> new InstallationFinder(folders, messages).find(d));
     }
 
-    private <T> T whileOpen(Supplier<T> task) {
-        work.readLock().lock();
+    private <T> T runIfOpen(Supplier<T> task) {
+        workLock.readLock().lock();
         try {
             if (isClosed) {
                 throw new SandboxException("The sandbox in " + folder + " is closed");
             }
             return task.get();
         } finally {
-            work.readLock().unlock();
+            workLock.readLock().unlock();
         }
     }
 
@@ -215,7 +215,7 @@ public final class Sandbox implements AutoCloseable {
             throw new SandboxException("Cannot delete " + folder + ": " + e.getMessage(), e);
         } finally {
             if (hasWriteLock) {
-                work.writeLock().unlock();
+                workLock.writeLock().unlock();
             }
         }
     }
@@ -223,7 +223,7 @@ public final class Sandbox implements AutoCloseable {
     /** Waits until no thread is creating files. Returns false on timeout. */
     private boolean awaitWorkers() {
         try {
-            return work.writeLock().tryLock(WORKER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return workLock.writeLock().tryLock(WORKER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -231,15 +231,15 @@ public final class Sandbox implements AutoCloseable {
     }
 
     /** Deletes the folders of killed processes, which are recognized by an unlocked {@code owner} file. */
-    private static void removeAbandoned(Path work) throws IOException {
-        try (Stream<Path> folders = Files.list(work)) {
+    private static void removeAbandoned(Path workFolder) throws IOException {
+        try (Stream<Path> folders = Files.list(workFolder)) {
             for (Path folder : folders.filter(Sandbox::isSandbox).toList()) {
                 Path owner = folder.resolve("owner");
                 if (Files.isWritable(owner) && !OWN_FOLDERS.contains(folder) && isOld(folder)) {
-                    Optional<FileChannel> held = FolderLock.tryLock(owner);
-                    if (held.isPresent()) {
+                    Optional<FileChannel> lock = FolderLock.tryLock(owner);
+                    if (lock.isPresent()) {
                         FileTree.delete(folder);
-                        held.get().close();
+                        lock.get().close();
                     }
                 }
             }

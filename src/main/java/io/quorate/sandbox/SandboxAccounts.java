@@ -25,13 +25,13 @@ final class SandboxAccounts {
 
     /** One statement per line, for {@code --init-file}. */
     static List<String> statements(Installation installation) {
-        List<String> all = new ArrayList<>();
-        all.add("CREATE USER root@'%' IDENTIFIED BY ''");
-        all.add("GRANT ALL PRIVILEGES ON *.* TO root@'%' WITH GRANT OPTION");
-        all.add("CREATE USER " + MONITOR + "@'%' IDENTIFIED BY '" + MONITOR_PASSWORD + "'");
-        all.addAll(monitorGrants(installation.isMariaDb(), installation.version()));
-        all.addAll(replicationAccount(REPLICATION));
-        return all;
+        List<String> sqlStatements = new ArrayList<>();
+        sqlStatements.add("CREATE USER root@'%' IDENTIFIED BY ''");
+        sqlStatements.add("GRANT ALL PRIVILEGES ON *.* TO root@'%' WITH GRANT OPTION");
+        sqlStatements.add("CREATE USER " + MONITOR + "@'%' IDENTIFIED BY '" + MONITOR_PASSWORD + "'");
+        sqlStatements.addAll(monitorGrants(installation.isMariaDb(), installation.version()));
+        sqlStatements.addAll(replicationAccount(REPLICATION));
+        return sqlStatements;
     }
 
     /** Creates a replication account whose password equals its name. */
@@ -43,32 +43,32 @@ final class SandboxAccounts {
 
     /** @param version as in version comments: 80031 for 8.0.31 */
     static List<String> monitorGrants(boolean isMariaDb, int version) {
-        List<String> all = new ArrayList<>();
+        List<String> grants = new ArrayList<>();
         if (isMariaDb) {
-            all.add(
+            grants.add(
                     "PROCESS, RELOAD, BINLOG MONITOR, REPLICA MONITOR, REPLICATION MASTER ADMIN,"
                             + " REPLICATION SLAVE ADMIN, BINLOG ADMIN, READ_ONLY ADMIN, CONNECTION ADMIN, REPLICATION SLAVE ON *.*");
-            all.add("SET USER ON *.*");
+            grants.add("SET USER ON *.*");
         } else {
-            all.add("PROCESS, REPLICATION SLAVE, REPLICATION CLIENT, RELOAD ON *.*");
-            all.add("SELECT ON mysql.slave_master_info");
-            all.add(
+            grants.add("PROCESS, REPLICATION SLAVE, REPLICATION CLIENT, RELOAD ON *.*");
+            grants.add("SELECT ON mysql.slave_master_info");
+            grants.add(
                     version < 80_000
                             ? "SUPER ON *.*"
                             : "REPLICATION_SLAVE_ADMIN, SYSTEM_VARIABLES_ADMIN, BINLOG_ADMIN, CONNECTION_ADMIN ON *.*");
             if (version >= 80_000) {
-                all.add(version < 80_200 ? "SET_USER_ID ON *.*" : "SET_ANY_DEFINER ON *.*");
+                grants.add(version < 80_200 ? "SET_USER_ID ON *.*" : "SET_ANY_DEFINER ON *.*");
             }
             if (version >= 80_016) {
-                all.add("SYSTEM_USER ON *.*");
+                grants.add("SYSTEM_USER ON *.*");
             }
             if (version >= 80_400) {
-                all.add("TRANSACTION_GTID_TAG ON *.*");
+                grants.add("TRANSACTION_GTID_TAG ON *.*");
             }
         }
-        all.add("EVENT ON *.*");
-        all.add("SELECT ON performance_schema.*");
-        return all.stream()
+        grants.add("EVENT ON *.*");
+        grants.add("SELECT ON performance_schema.*");
+        return grants.stream()
                 .map(privileges -> "GRANT " + privileges + " TO " + MONITOR + "@'%'")
                 .toList();
     }

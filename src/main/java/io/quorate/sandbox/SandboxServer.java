@@ -35,7 +35,7 @@ public final class SandboxServer implements AutoCloseable {
         this.installation = installation;
         this.spec = spec;
         this.folder = folder;
-        this.directPort = FreePort.take();
+        this.directPort = FreePort.allocate();
         this.link = spec.isBehindLink() ? Optional.of(StallableLink.to(directPort)) : Optional.empty();
     }
 
@@ -44,14 +44,14 @@ public final class SandboxServer implements AutoCloseable {
         if (isRunning()) {
             throw new SandboxException(this + " is already running");
         }
-        ServerProcess started = launch();
+        ServerProcess serverProcess = launch();
         boolean isReady = Poll.until(
-                START_TIMEOUT, () -> !started.isAlive() || RootConnection.isReady(host.address(), directPort));
-        if (!isReady || !started.isAlive()) {
-            String reason = started.isAlive()
+                START_TIMEOUT, () -> !serverProcess.isAlive() || RootConnection.isReady(host.address(), directPort));
+        if (!isReady || !serverProcess.isAlive()) {
+            String reason = serverProcess.isAlive()
                     ? "accepted no connection within " + START_TIMEOUT.toMinutes() + " minutes"
                     : "exited during start-up";
-            throw new SandboxException(this + " " + reason + "; end of its log:\n" + started.logTail());
+            throw new SandboxException(this + " " + reason + "; end of its log:\n" + serverProcess.logTail());
         }
     }
 
@@ -64,16 +64,16 @@ public final class SandboxServer implements AutoCloseable {
             throw new SandboxException(this + " is closed");
         }
         ServerOptions options = new ServerOptions(installation, folder);
-        ServerProcess started = ServerProcess.start(
-                host, installation, folder, options.replicating(directPort, port(), spec.options()));
-        process = Optional.of(started);
-        return started;
+        ServerProcess serverProcess = ServerProcess.start(
+                host, installation, folder, options.forReplication(directPort, port(), spec.options()));
+        process = Optional.of(serverProcess);
+        return serverProcess;
     }
 
     /** Shuts the server down cleanly with SIGTERM. Does nothing if it is not running. */
     public void stop() {
         resumeIfPaused();
-        process.ifPresent(running -> running.terminate(STOP_TIMEOUT));
+        process.ifPresent(serverProcess -> serverProcess.terminate(STOP_TIMEOUT));
     }
 
     /** Sends SIGKILL. The server's connections are reset, and its data stays as it was at that moment. */
@@ -84,13 +84,13 @@ public final class SandboxServer implements AutoCloseable {
 
     /** Sends SIGSTOP. Like a hung host, the server neither responds nor closes its connections. */
     public void pause() {
-        running().freeze();
+        runningProcess().freeze();
         isPaused = true;
     }
 
     /** Sends SIGCONT, which undoes {@link #pause}. */
     public void resume() {
-        running().thaw();
+        runningProcess().thaw();
         isPaused = false;
     }
 
@@ -145,10 +145,10 @@ public final class SandboxServer implements AutoCloseable {
      * Whether the server reports {@code read_only}; meant for polling. Returns false if the query fails, because
      * fencing a server also kills client connections, possibly including this one.
      */
-    public boolean isSeenReadOnly() {
+    public boolean reportsReadOnly() {
         try {
             return queryOne("SELECT @@GLOBAL.read_only").equals(Optional.of("1"));
-        } catch (SandboxException noAnswer) {
+        } catch (SandboxException e) {
             return false;
         }
     }
@@ -157,18 +157,18 @@ public final class SandboxServer implements AutoCloseable {
         return query(sql, row -> row.getString(column));
     }
 
-    private Optional<String> query(String sql, Column column) {
+    private Optional<String> query(String sql, ColumnReader reader) {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
-            return rows.next() ? Optional.ofNullable(column.of(rows)) : Optional.empty();
+            return rows.next() ? Optional.ofNullable(reader.read(rows)) : Optional.empty();
         } catch (SQLException e) {
             throw new SandboxException(this + " failed to run `" + sql + "`: " + e.getMessage(), e);
         }
     }
 
-    private interface Column {
-        String of(ResultSet row) throws SQLException;
+    private interface ColumnReader {
+        String read(ResultSet row) throws SQLException;
     }
 
     public ReplicationControl replication() {
@@ -186,7 +186,7 @@ public final class SandboxServer implements AutoCloseable {
 
     /** Process id of the server itself, not of a wrapper. */
     public long pid() {
-        return running().pid();
+        return runningProcess().pid();
     }
 
     public ServerDistribution distribution() {
@@ -220,7 +220,7 @@ public final class SandboxServer implements AutoCloseable {
         return spec;
     }
 
-    private ServerProcess running() {
+    private ServerProcess runningProcess() {
         return process.filter(ServerProcess::isAlive).orElseThrow(() -> new SandboxException(this + " is not running"));
     }
 

@@ -42,12 +42,12 @@ public final class SandboxTopology implements AutoCloseable {
         return servers().subList(1, servers.size());
     }
 
-    void connect(List<ReplicaSpec> replicas) {
+    void setUpReplication(List<ReplicaSpec> replicas) {
         for (ReplicaSpec replica : replicas) {
             createAccount(replica.link().account());
         }
         for (ReplicaSpec replica : replicas) {
-            server(replica.name()).replication().follow(server(replica.source()), replica.link());
+            server(replica.name()).replication().replicateFrom(server(replica.source()), replica.link());
         }
         for (ReplicaSpec replica : replicas) {
             awaitReplicating(server(replica.name()), REPLICATION_TIMEOUT);
@@ -79,12 +79,12 @@ public final class SandboxTopology implements AutoCloseable {
     public static void awaitCaughtUp(SandboxServer replica, SandboxServer source, Duration timeout) {
         String position = source.replication().position();
         ReplicationSql sql = new ReplicationSql(replica.installation());
-        String wait = sql.awaitPosition(position, timeout);
-        if (!position.isEmpty() && !replica.queryOne(wait).equals(Optional.of("0"))) {
+        String waitQuery = sql.awaitPosition(position, timeout);
+        if (!position.isEmpty() && !replica.queryOne(waitQuery).equals(Optional.of("0"))) {
             throw new SandboxException(replica + " has not reached " + position + " of " + source
                     + "; end of its log:\n" + replica.logTail());
         }
-        replica.execute(sql.afterPosition().toArray(String[]::new));
+        replica.execute(sql.commitBarrierStatements().toArray(String[]::new));
     }
 
     /** Waits until all running replicas have applied every transaction that the primary has now. */

@@ -21,7 +21,7 @@ final class ServerArchive {
     private static final String LINUX_TAR = "mysql-Linux-amd64.tar.gz";
 
     /** The files of a directory tree that a server needs. Clients, other languages and static libraries are skipped. */
-    private static final Pattern WANTED =
+    private static final Pattern REQUIRED_FILES =
             Pattern.compile(".*/linux/(bin/mariadbd|share/(?:english|charsets)/.+|share/mariadb_[a-z_]+\\.sql)");
 
     private ServerArchive() {}
@@ -52,11 +52,11 @@ final class ServerArchive {
     }
 
     private static void unpackFolder(ZipFile zip, Path base) throws IOException {
-        for (Enumeration<? extends ZipEntry> all = zip.entries(); all.hasMoreElements(); ) {
-            ZipEntry entry = all.nextElement();
-            Matcher wanted = WANTED.matcher(entry.getName());
-            if (wanted.matches()) {
-                Path target = base.resolve(wanted.group(1));
+        for (Enumeration<? extends ZipEntry> entries = zip.entries(); entries.hasMoreElements(); ) {
+            ZipEntry entry = entries.nextElement();
+            Matcher matcher = REQUIRED_FILES.matcher(entry.getName());
+            if (matcher.matches()) {
+                Path target = base.resolve(matcher.group(1));
                 Files.createDirectories(target.getParent());
                 try (InputStream in = zip.getInputStream(entry)) {
                     Files.copy(in, target);

@@ -56,8 +56,8 @@ final class ServerOptions {
     /**
      * The options shared by initializing, preparing and running a server. The layout of the data files depends on them.
      */
-    List<String> basic() {
-        List<String> all = new ArrayList<>(List.of(
+    List<String> commonOptions() {
+        List<String> options = new ArrayList<>(List.of(
                 "--no-defaults",
                 "--basedir=" + installation.baseFolder(),
                 "--datadir=" + folder.resolve("data"),
@@ -80,12 +80,12 @@ final class ServerOptions {
                 "--max-connections=150",
                 "--table-open-cache=200",
                 "--table-definition-cache=400"));
-        pluginFolder().ifPresent(plugins -> all.add("--plugin-dir=" + plugins));
+        pluginFolder().ifPresent(plugins -> options.add("--plugin-dir=" + plugins));
         if (System.getProperty("user.name").equals("root")) {
-            all.add("--user=root");
+            options.add("--user=root");
         }
-        all.addAll(installation.isMariaDb() ? mariaDbBasics() : oracleBasics());
-        return all;
+        options.addAll(installation.isMariaDb() ? mariaDbOptions() : oracleOptions());
+        return options;
     }
 
     private Optional<Path> pluginFolder() {
@@ -98,7 +98,7 @@ final class ServerOptions {
     /**
      * TLS is off because MariaDB 11.4 and later would generate an RSA key at each start, which takes up to ten seconds.
      */
-    private static List<String> mariaDbBasics() {
+    private static List<String> mariaDbOptions() {
         return List.of(
                 "--skip-ssl",
                 "--innodb-log-file-size=4M",
@@ -107,16 +107,16 @@ final class ServerOptions {
                 "--performance-schema=OFF");
     }
 
-    private List<String> oracleBasics() {
-        List<String> all =
+    private List<String> oracleOptions() {
+        List<String> options =
                 new ArrayList<>(List.of("--loose-mysqlx=OFF", "--loose-log-syslog=OFF", "--secure-file-priv=NULL"));
-        all.add(installation.version() >= 80_030 ? "--innodb-redo-log-capacity=8M" : "--innodb-log-file-size=4M");
+        options.add(installation.version() >= 80_030 ? "--innodb-redo-log-capacity=8M" : "--innodb-log-file-size=4M");
         if (installation.version() >= 80_022) {
-            all.addAll(smallPerformanceSchema());
+            options.addAll(smallPerformanceSchema());
         } else {
-            all.add("--performance-schema=OFF");
+            options.add("--performance-schema=OFF");
         }
-        return all;
+        return options;
     }
 
     /**
@@ -125,18 +125,18 @@ final class ServerOptions {
      * the process list.
      */
     private static List<String> smallPerformanceSchema() {
-        List<String> all = new ArrayList<>(List.of(
+        List<String> options = new ArrayList<>(List.of(
                 "--performance-schema=ON",
                 "--performance-schema-show-processlist=ON",
                 "--performance-schema-max-thread-instances=250"));
-        DISABLED_INSTRUMENTATION.forEach(option -> all.add("--loose-performance-schema-" + option + "=0"));
-        return all;
+        DISABLED_INSTRUMENTATION.forEach(option -> options.add("--loose-performance-schema-" + option + "=0"));
+        return options;
     }
 
     /** The options for a server that takes part in replication. */
-    List<String> replicating(int port, int publicPort, List<String> extraOptions) {
-        List<String> all = new ArrayList<>(basic());
-        all.addAll(List.of(
+    List<String> forReplication(int port, int publicPort, List<String> extraOptions) {
+        List<String> options = new ArrayList<>(commonOptions());
+        options.addAll(List.of(
                 "--port=" + port,
                 "--report-host=127.0.0.1",
                 "--report-port=" + publicPort,
@@ -145,41 +145,41 @@ final class ServerOptions {
                 "--binlog-format=ROW",
                 "--relay-log=relay",
                 "--relay-log-recovery=ON"));
-        all.addAll(installation.isMariaDb() ? mariaDbReplication() : oracleReplication());
-        extraOptions.forEach(option -> all.add("--" + option));
-        return all;
+        options.addAll(installation.isMariaDb() ? mariaDbReplicationOptions() : oracleReplicationOptions());
+        extraOptions.forEach(option -> options.add("--" + option));
+        return options;
     }
 
-    private static List<String> mariaDbReplication() {
+    private static List<String> mariaDbReplicationOptions() {
         return List.of("--gtid-strict-mode=ON", "--gtid-domain-id=0", "--log-slave-updates=ON");
     }
 
-    private List<String> oracleReplication() {
-        List<String> all = new ArrayList<>(List.of("--gtid-mode=ON", "--enforce-gtid-consistency=ON"));
-        all.add(installation.version() >= 80_026 ? "--log-replica-updates=ON" : "--log-slave-updates=ON");
+    private List<String> oracleReplicationOptions() {
+        List<String> options = new ArrayList<>(List.of("--gtid-mode=ON", "--enforce-gtid-consistency=ON"));
+        options.add(installation.version() >= 80_026 ? "--log-replica-updates=ON" : "--log-slave-updates=ON");
         if (installation.version() < 80_000) {
-            all.addAll(List.of("--master-info-repository=TABLE", "--relay-log-info-repository=TABLE"));
+            options.addAll(List.of("--master-info-repository=TABLE", "--relay-log-info-repository=TABLE"));
         }
-        return all;
+        return options;
     }
 
     /**
      * The options for adding accounts to the template. Binary logging is off, so that a new server has executed no
      * transaction.
      */
-    List<String> preparing(int port, Path statements) {
-        List<String> all = new ArrayList<>(basic());
-        all.addAll(List.of("--port=" + port, "--skip-log-bin", "--skip-name-resolve", "--init-file=" + statements));
-        return all;
+    List<String> forAccountSetup(int port, Path statements) {
+        List<String> options = new ArrayList<>(commonOptions());
+        options.addAll(List.of("--port=" + port, "--skip-log-bin", "--skip-name-resolve", "--init-file=" + statements));
+        return options;
     }
 
     /** The options for creating the data directory, once per version. */
-    List<String> initializing() {
-        List<String> all = new ArrayList<>(basic());
-        all.addAll(
+    List<String> forInitialization() {
+        List<String> options = new ArrayList<>(commonOptions());
+        options.addAll(
                 installation.isMariaDb()
                         ? List.of("--bootstrap", "--log-warnings=0", "--enforce-storage-engine=", "--skip-log-bin")
                         : List.of("--initialize-insecure", "--skip-log-bin"));
-        return all;
+        return options;
     }
 }

@@ -129,9 +129,9 @@ final class ServerProcess {
 
     String logTail() {
         try {
-            byte[] all = Files.readAllBytes(log);
-            int from = Math.max(0, all.length - TAIL_BYTES);
-            return new String(all, from, all.length - from, StandardCharsets.UTF_8).strip();
+            byte[] logBytes = Files.readAllBytes(log);
+            int from = Math.max(0, logBytes.length - TAIL_BYTES);
+            return new String(logBytes, from, logBytes.length - from, StandardCharsets.UTF_8).strip();
         } catch (IOException e) {
             return "(no log: " + e.getMessage() + ")";
         }

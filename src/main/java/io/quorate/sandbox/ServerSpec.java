@@ -22,10 +22,10 @@ public record ServerSpec(ServerDistribution distribution, List<String> options, 
     }
 
     /** Returns a copy with these options added. */
-    public ServerSpec with(String... more) {
-        List<String> all = new ArrayList<>(options);
-        all.addAll(List.of(more));
-        return new ServerSpec(distribution, all, isBehindLink);
+    public ServerSpec with(String... extraOptions) {
+        List<String> allOptions = new ArrayList<>(options);
+        allOptions.addAll(List.of(extraOptions));
+        return new ServerSpec(distribution, allOptions, isBehindLink);
     }
 
     public ServerSpec behindLink() {

@@ -42,18 +42,18 @@ final class SharedLibraries {
     }
 
     /** Adds a library folder to the installation if it needs one. Throws if a library cannot be obtained. */
-    Installation complete(Installation installation) {
-        List<String> missing = missing(installation);
-        if (missing.isEmpty() || !installation.loader().isEmpty()) {
+    Installation addMissingLibraries(Installation installation) {
+        List<String> missingLibraries = missingLibraries(installation);
+        if (missingLibraries.isEmpty() || !installation.loader().isEmpty()) {
             return installation;
         }
-        for (String library : missing) {
+        for (String library : missingLibraries) {
             provide(installation.distribution(), library);
         }
         return installation.withLibraries(folder);
     }
 
-    private static List<String> missing(Installation installation) {
+    private static List<String> missingLibraries(Installation installation) {
         Shell.Result ldd = Shell.run(
                 Duration.ofMinutes(2),
                 installation.baseFolder(),
@@ -66,10 +66,13 @@ final class SharedLibraries {
         try {
             FolderLock.withLock(folder, () -> {
                 messages.accept(library + " is not on this system: "
-                        + (Files.exists(file) ? "using the cached copy in " + folder : unpack(distribution, library, file)));
+                        + (Files.exists(file)
+                                ? "using the cached copy in " + folder
+                                : unpack(distribution, library, file)));
             });
         } catch (IOException e) {
-            throw new DistributionUnavailable(distribution, library + " is missing and could not be unpacked: " + e.getMessage());
+            throw new DistributionUnavailable(
+                    distribution, library + " is missing and could not be unpacked: " + e.getMessage());
         }
     }
 
@@ -77,11 +80,12 @@ final class SharedLibraries {
         Files.createDirectories(folder);
         Path scratch = Files.createTempDirectory(folder, "unpack");
         try {
-            for (String name : PACKAGES.getOrDefault(library, List.of())) {
-                Optional<Path> found = download(name, scratch).flatMap(p -> find(p, scratch, library));
-                if (found.isPresent()) {
-                    Files.move(found.get().toRealPath(), file);
-                    return "unpacked package " + name + " into " + folder;
+            for (String packageName : PACKAGES.getOrDefault(library, List.of())) {
+                Optional<Path> libraryFile =
+                        download(packageName, scratch).flatMap(debFile -> extractLibrary(debFile, scratch, library));
+                if (libraryFile.isPresent()) {
+                    Files.move(libraryFile.get().toRealPath(), file);
+                    return "unpacked package " + packageName + " into " + folder;
                 }
             }
         } finally {
@@ -97,15 +101,16 @@ final class SharedLibraries {
      * Downloads a package with the system's package lists. If the system has none, as in a container image, the lists
      * are first downloaded into the scratch folder.
      */
-    private static Optional<Path> download(String name, Path scratch) {
-        List<String> get = List.of("apt-get", "download", name);
-        if (Shell.run(DOWNLOAD_TIMEOUT, scratch, get).isSuccess()) {
+    private static Optional<Path> download(String packageName, Path scratch) {
+        List<String> downloadCommand = List.of("apt-get", "download", packageName);
+        if (Shell.run(DOWNLOAD_TIMEOUT, scratch, downloadCommand).isSuccess()) {
             return packageFile(scratch);
         }
-        List<String> privateLists = List.of(
+        List<String> privateListOptions = List.of(
                 "-o", "Dir::State::lists=" + scratch, "-o", "Dir::Cache=" + scratch, "-o", "APT::Sandbox::User=");
-        if (Shell.run(DOWNLOAD_TIMEOUT, scratch, aptGet(privateLists, "update")).isSuccess()
-                && Shell.run(DOWNLOAD_TIMEOUT, scratch, aptGet(privateLists, "download", name))
+        if (Shell.run(DOWNLOAD_TIMEOUT, scratch, aptGet(privateListOptions, "update"))
+                        .isSuccess()
+                && Shell.run(DOWNLOAD_TIMEOUT, scratch, aptGet(privateListOptions, "download", packageName))
                         .isSuccess()) {
             return packageFile(scratch);
         }
@@ -127,22 +132,22 @@ final class SharedLibraries {
     }
 
     /** Finds the library in the package, also under its name after the 64-bit time transition (libaio.so.1t64). */
-    private static Optional<Path> find(Path packageFile, Path scratch, String library) {
+    private static Optional<Path> extractLibrary(Path packageFile, Path scratch, String library) {
         Path tree = scratch.resolve("tree");
-        List<String> unpack = List.of("dpkg-deb", "-x", packageFile.toString(), tree.toString());
-        if (!Shell.run(Duration.ofSeconds(30), scratch, unpack).isSuccess()) {
+        List<String> unpackCommand = List.of("dpkg-deb", "-x", packageFile.toString(), tree.toString());
+        if (!Shell.run(Duration.ofSeconds(30), scratch, unpackCommand).isSuccess()) {
             return Optional.empty();
         }
-        Pattern names = Pattern.compile(Pattern.quote(library) + "(t64)?");
+        Pattern namePattern = Pattern.compile(Pattern.quote(library) + "(t64)?");
         try (Stream<Path> files = Files.walk(tree)) {
-            return files.filter(f -> matches(names, f)).findFirst();
+            return files.filter(f -> matches(namePattern, f)).findFirst();
         } catch (IOException e) {
             return Optional.empty();
         }
     }
 
-    private static boolean matches(Pattern names, Path file) {
-        Matcher matcher = names.matcher(String.valueOf(file.getFileName()));
+    private static boolean matches(Pattern namePattern, Path file) {
+        Matcher matcher = namePattern.matcher(String.valueOf(file.getFileName()));
         return matcher.matches();
     }
 }

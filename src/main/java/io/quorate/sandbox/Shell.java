@@ -73,14 +73,14 @@ final class Shell {
         builder.environment().putAll(environment);
         builder.environment().put("LC_ALL", "C");
         Process process = Launcher.start(builder);
-        boolean ended = awaitExit(process, timeout);
-        String printed;
+        boolean hasExited = awaitExit(process, timeout);
+        String outputText;
         try (InputStream in = Files.newInputStream(output)) {
-            printed = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            outputText = new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
-        return ended
-                ? new Result(process.exitValue(), printed)
-                : new Result(124, printed + "\nstopped after " + timeout.toSeconds() + " s");
+        return hasExited
+                ? new Result(process.exitValue(), outputText)
+                : new Result(124, outputText + "\nstopped after " + timeout.toSeconds() + " s");
     }
 
     private static boolean awaitExit(Process process, Duration timeout) {

@@ -27,7 +27,7 @@ public final class StallableLink implements AutoCloseable {
     private final int targetPort;
     private final List<LinkConnection> connections = new CopyOnWriteArrayList<>();
     private ServerSocket listener;
-    private Predicate<Optional<String>> isHeld = user -> false;
+    private Predicate<Optional<String>> stallFilter = user -> false;
     private Optional<String> rejectedAccount = Optional.empty();
     private Duration delay = Duration.ZERO;
     private volatile Duration roundTrip = Duration.ZERO;
@@ -40,7 +40,7 @@ public final class StallableLink implements AutoCloseable {
 
     /** Creates a link to a port of 127.0.0.1. The server need not be listening yet. */
     public static StallableLink to(int targetPort) {
-        return new StallableLink(FreePort.take(), targetPort);
+        return new StallableLink(FreePort.allocate(), targetPort);
     }
 
     /** The port on 127.0.0.1 at which the link listens. */
@@ -50,17 +50,17 @@ public final class StallableLink implements AutoCloseable {
 
     /** Stalls all current and new connections in both directions, without closing them. */
     public void stall() {
-        hold(user -> true);
+        setStallFilter(user -> true);
     }
 
     /** Stalls the connections of one account. A new connection still receives the server's greeting. */
     public void stallOnly(String account) {
-        hold(user -> user.isPresent() && user.get().equals(account));
+        setStallFilter(user -> user.isPresent() && user.get().equals(account));
     }
 
     /** Stalls all connections except those of one account. A new connection still receives the server's greeting. */
     public void stallAllBut(String account) {
-        hold(user -> user.isPresent() && !user.get().equals(account));
+        setStallFilter(user -> user.isPresent() && !user.get().equals(account));
     }
 
     /** Closes the connections of one account, and each new one as soon as it logs in. Other accounts are unaffected. */
@@ -80,17 +80,17 @@ public final class StallableLink implements AutoCloseable {
         synchronized (this) {
             rejectedAccount = Optional.empty();
         }
-        hold(user -> false);
+        setStallFilter(user -> false);
     }
 
-    private synchronized void hold(Predicate<Optional<String>> filter) {
-        isHeld = filter;
+    private synchronized void setStallFilter(Predicate<Optional<String>> filter) {
+        stallFilter = filter;
         notifyAll();
     }
 
     /** Delays each forwarded chunk by this time; zero turns the delay off. */
-    public synchronized void slowBy(Duration perChunk) {
-        delay = perChunk;
+    public synchronized void slowBy(Duration delayPerChunk) {
+        delay = delayPerChunk;
     }
 
     /**
@@ -126,7 +126,7 @@ public final class StallableLink implements AutoCloseable {
      * closed or rejected.
      */
     synchronized boolean awaitNotStalled(LinkConnection connection) throws InterruptedException {
-        while (isHeld.test(connection.account()) && !connection.isClosed()) {
+        while (stallFilter.test(connection.account()) && !connection.isClosed()) {
             wait();
         }
         return !connection.isClosed() && !isRejected(connection);
@@ -136,7 +136,7 @@ public final class StallableLink implements AutoCloseable {
         return delay;
     }
 
-    void closed(LinkConnection connection) {
+    void onConnectionClosed(LinkConnection connection) {
         connections.remove(connection);
         synchronized (this) {
             notifyAll();
@@ -167,7 +167,7 @@ public final class StallableLink implements AutoCloseable {
         }
     }
 
-    private void connect(ServerSocket acceptedBy, Socket client) throws IOException {
+    private void connect(ServerSocket serverSocket, Socket client) throws IOException {
         Socket server = new Socket();
         try {
             // Bind to the client's own address, so that the server's host cache treats the client as it would without
@@ -182,7 +182,7 @@ public final class StallableLink implements AutoCloseable {
         LinkConnection connection = new LinkConnection(this, client, server);
         connections.add(connection);
         connection.start();
-        if (acceptedBy.isClosed()) {
+        if (serverSocket.isClosed()) {
             // The link was cut while this connection was being set up, so cut() may have missed it.
             connection.close();
         }

@@ -19,23 +19,23 @@ public final class TopologyBuilder {
 
     private final Sandbox sandbox;
     private final List<ReplicaSpec> replicas = new ArrayList<>();
-    private ServerSpec common;
+    private ServerSpec commonSpec;
     private UnaryOperator<ServerSpec> primary = spec -> spec;
 
-    TopologyBuilder(Sandbox sandbox, ServerSpec common) {
+    TopologyBuilder(Sandbox sandbox, ServerSpec commonSpec) {
         this.sandbox = sandbox;
-        this.common = common;
+        this.commonSpec = commonSpec;
     }
 
     /** Adds options for all servers. */
     public TopologyBuilder with(String... options) {
-        common = common.with(options);
+        commonSpec = commonSpec.with(options);
         return this;
     }
 
     /** Puts each server behind its own {@link StallableLink}. */
     public TopologyBuilder behindLinks() {
-        common = common.behindLink();
+        commonSpec = commonSpec.behindLink();
         return this;
     }
 
@@ -80,7 +80,7 @@ public final class TopologyBuilder {
     public SandboxTopology start() {
         SandboxTopology topology = new SandboxTopology(startAll(specs()));
         try {
-            topology.connect(replicas);
+            topology.setUpReplication(replicas);
             return topology;
         } catch (SandboxException e) {
             topology.close();
@@ -93,18 +93,18 @@ public final class TopologyBuilder {
      * replicate yet.
      */
     void reconnect(SandboxTopology servers) {
-        servers.connect(replicas);
+        servers.setUpReplication(replicas);
     }
 
     private Map<String, ServerSpec> specs() {
         Map<String, ServerSpec> specs = new LinkedHashMap<>();
-        specs.put(SandboxTopology.PRIMARY, primary.apply(common));
+        specs.put(SandboxTopology.PRIMARY, primary.apply(commonSpec));
         for (ReplicaSpec replica : replicas) {
             if (!specs.containsKey(replica.source()) || specs.containsKey(replica.name())) {
                 throw new SandboxException("Replica " + replica.name() + " has a duplicate name, or its source "
                         + replica.source() + " is not declared before it");
             }
-            specs.put(replica.name(), readOnly(replica.server().apply(common)));
+            specs.put(replica.name(), readOnly(replica.serverCustomizer().apply(commonSpec)));
         }
         return specs;
     }
@@ -117,18 +117,20 @@ public final class TopologyBuilder {
     }
 
     private Map<String, SandboxServer> startAll(Map<String, ServerSpec> specs) {
-        ExecutorService starters = Executors.newFixedThreadPool(START_PARALLELISM);
+        ExecutorService executor = Executors.newFixedThreadPool(START_PARALLELISM);
         try {
-            Map<String, CompletableFuture<SandboxServer>> starting = new LinkedHashMap<>();
+            Map<String, CompletableFuture<SandboxServer>> futures = new LinkedHashMap<>();
             specs.forEach((name, spec) ->
-                    starting.put(name, CompletableFuture.supplyAsync(() -> sandbox.start(spec), starters)));
+                    futures.put(name, CompletableFuture.supplyAsync(() -> sandbox.start(spec), executor)));
             Map<String, SandboxServer> servers = new LinkedHashMap<>();
-            starting.forEach((name, server) -> servers.put(name, server.join()));
+            futures.forEach((name, server) -> servers.put(name, server.join()));
             return servers;
         } catch (CompletionException e) {
-            throw e.getCause() instanceof SandboxException known ? known : new SandboxException("Cannot start the servers of the topology", e);
+            throw e.getCause() instanceof SandboxException cause
+                    ? cause
+                    : new SandboxException("Cannot start the servers of the topology", e);
         } finally {
-            starters.shutdown();
+            executor.shutdown();
         }
     }
 }

@@ -18,13 +18,13 @@ public record Acknowledgements(FleetLookup fleet, Changes changes) {
     public record Note(String owner, String comment) {
         public Note {
             if (comment.isBlank()) {
-                throw Rejected.field("comment", "is empty; give the reason for the acknowledgement");
+                throw Rejected.invalidField("comment", "is empty; give the reason for the acknowledgement");
             }
         }
     }
 
     /** Refuses an unknown or running recovery. */
-    public CompletionStage<RecoveryRecord> recovery(Requester requester, String uid, Note note) {
+    public CompletionStage<RecoveryRecord> acknowledgeRecovery(Requester requester, String uid, Note note) {
         RecoveryRecord recovery = FleetLookup.recovery(fleet.state(), uid);
         if (recovery.isRunning()) {
             throw new Rejected(
@@ -36,29 +36,31 @@ public record Acknowledgements(FleetLookup fleet, Changes changes) {
     }
 
     /** Acknowledges the recovery with this numeric ID or UID. Completes with 0 if the recovery is unknown. */
-    public CompletionStage<Long> ifPresent(Requester requester, String id, Note note) {
-        boolean numeric = history().stream().anyMatch(r -> Long.toString(r.id()).equals(id));
-        return changes.count(requester, change(new Scope(numeric ? Scope.Kind.ID : Scope.Kind.UID, id), note));
+    public CompletionStage<Long> acknowledgeIfPresent(Requester requester, String id, Note note) {
+        boolean isNumericId = history().stream()
+                .anyMatch(recovery -> Long.toString(recovery.id()).equals(id));
+        return changes.proposeAndCount(
+                requester, change(new Scope(isNumericId ? Scope.Kind.ID : Scope.Kind.UID, id), note));
     }
 
     /**
      * Acknowledges a cluster's recoveries. The hint is a cluster name, an alias, one of the cluster's servers, or a
      * name that the cluster had during a recovery.
      */
-    public CompletionStage<Long> cluster(Requester requester, String hint, Note note) {
-        List<Scope> scopes = ClusterRecoveries.toAcknowledge(hint, fleet.find(hint), history());
+    public CompletionStage<Long> acknowledgeCluster(Requester requester, String hint, Note note) {
+        List<Scope> scopes = ClusterRecoveries.scopesToAcknowledge(hint, fleet.findCluster(hint), history());
         if (scopes.isEmpty()) {
             throw FleetLookup.unknownCluster(hint);
         }
         return acknowledgeEach(requester, scopes, note);
     }
 
-    public CompletionStage<Long> instance(Requester requester, InstanceKey key, Note note) {
-        return acknowledgeEach(requester, ClusterRecoveries.toAcknowledge(key, history()), note);
+    public CompletionStage<Long> acknowledgeInstance(Requester requester, InstanceKey key, Note note) {
+        return acknowledgeEach(requester, ClusterRecoveries.scopesToAcknowledge(key, history()), note);
     }
 
-    public CompletionStage<Long> all(Requester requester, Note note) {
-        return changes.count(requester, change(new Scope(Scope.Kind.ALL, ""), note));
+    public CompletionStage<Long> acknowledgeAll(Requester requester, Note note) {
+        return changes.proposeAndCount(requester, change(new Scope(Scope.Kind.ALL, ""), note));
     }
 
     private CompletionStage<Long> acknowledgeEach(Requester requester, List<Scope> scopes, Note note) {

@@ -15,12 +15,12 @@ public record Changes(ReplicatedLog log) {
 
     /** Completes with the resulting state, or fails with {@link Rejected}. Takes effect once per request ID. */
     CompletionStage<ReplicatedState> propose(Requester requester, Change change) {
-        return apply(requester, change).thenApply(Changes::accepted);
+        return apply(requester, change).thenApply(Changes::stateOrThrow);
     }
 
     /** Like {@link #propose}, but completes with the number of affected records. */
-    CompletionStage<Long> count(Requester requester, Change change) {
-        return apply(requester, change).thenApply(result -> value(result.outcome()));
+    CompletionStage<Long> proposeAndCount(Requester requester, Change change) {
+        return apply(requester, change).thenApply(result -> valueOrThrow(result.outcome()));
     }
 
     /**
@@ -29,8 +29,8 @@ public record Changes(ReplicatedLog log) {
      */
     public CompletionStage<Long> proposeWithoutRequestId(Requester requester, Change change) {
         return requester.isDryRun()
-                ? count(requester, change)
-                : log.propose(change).thenApply(Changes::value);
+                ? proposeAndCount(requester, change)
+                : log.propose(change).thenApply(Changes::valueOrThrow);
     }
 
     /**
@@ -44,9 +44,10 @@ public record Changes(ReplicatedLog log) {
             if (requester.isDryRun()) {
                 Transition result = change.applyTo(state);
                 state = result.state();
-                sum = sum.thenApply(before -> plus(before, result.outcome()));
+                sum = sum.thenApply(subtotal -> addCount(subtotal, result.outcome()));
             } else {
-                sum = sum.thenCompose(before -> log.propose(change).thenApply(outcome -> plus(before, outcome)));
+                sum = sum.thenCompose(
+                        subtotal -> log.propose(change).thenApply(outcome -> addCount(subtotal, outcome)));
             }
         }
         return sum;
@@ -60,18 +61,18 @@ public record Changes(ReplicatedLog log) {
                         .thenApply(outcome -> new Transition(log.state(), outcome));
     }
 
-    private static ReplicatedState accepted(Transition result) {
-        value(result.outcome());
+    private static ReplicatedState stateOrThrow(Transition result) {
+        valueOrThrow(result.outcome());
         return result.state();
     }
 
-    private static long value(Outcome outcome) {
+    private static long valueOrThrow(Outcome outcome) {
         return outcome.fold(value -> value, reason -> {
             throw new Rejected(ProblemCode.REFUSED_BY_STATE, reason);
         });
     }
 
-    private static long plus(long sum, Outcome outcome) {
+    private static long addCount(long sum, Outcome outcome) {
         return outcome.fold(count -> sum + count, refusal -> sum);
     }
 }

@@ -26,18 +26,18 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /** Aliases, policies, domains and topology snapshots of clusters. */
-public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, ConfiguredPolicy configured) {
+public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, ConfiguredPolicy configuredPolicy) {
 
     /** Sets the cluster's manual alias; an empty alias removes it. The cluster need not be known yet. */
     public CompletionStage<ReplicatedState> setAlias(Requester requester, String clusterName, String alias) {
         if (!alias.isEmpty()) {
             requirePublishable(alias);
-            String holder =
+            String aliasOwner =
                     fleet.view().clusterByAlias(alias).map(ClusterView::name).orElse(clusterName);
-            if (!holder.equals(clusterName)) {
+            if (!aliasOwner.equals(clusterName)) {
                 throw new Rejected(
                         ProblemCode.REFUSED_BY_STATE,
-                        "The alias '" + alias + "' belongs to " + holder + "; change that cluster's alias first");
+                        "The alias '" + alias + "' belongs to " + aliasOwner + "; change that cluster's alias first");
             }
         }
         return changes.propose(requester, new MetadataChange.SetAliasOverride(clusterName, alias));
@@ -48,20 +48,20 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
      * keys have a maximum length.
      */
     private void requirePublishable(String alias) {
-        int reserved = PrimaryEntries.partsOf(keyPrefix).stream()
-                .mapToInt(Clusters::bytes)
+        int reservedBytes = PrimaryEntries.keysUnder(keyPrefix).stream()
+                .mapToInt(Clusters::utf8Length)
                 .max()
                 .orElseThrow();
-        int limit = KeyValues.MAX_KEY_BYTES - reserved;
-        if (bytes(alias) > limit) {
+        int limit = KeyValues.MAX_KEY_BYTES - reservedBytes;
+        if (utf8Length(alias) > limit) {
             throw new Rejected(
                     ProblemCode.INVALID_BODY,
-                    "the alias has " + bytes(alias) + " bytes, which is too long for a key under the prefix " + keyPrefix
-                            + "; use at most " + limit);
+                    "the alias has " + utf8Length(alias) + " bytes, which is too long for a key under the prefix "
+                            + keyPrefix + "; use at most " + limit);
         }
     }
 
-    private static int bytes(String text) {
+    private static int utf8Length(String text) {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
@@ -71,21 +71,22 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
      */
     public CompletionStage<ReplicatedState> setPolicy(
             Requester requester, ClusterView cluster, boolean replace, Map<String, String> settings) {
-        SortedMap<String, String> checked = new TreeMap<>();
+        SortedMap<String, String> validatedSettings = new TreeMap<>();
         settings.forEach((name, text) -> {
             if (!text.isBlank()) {
-                configured.objection(name, text.strip()).ifPresent(reason -> {
+                configuredPolicy.validationError(name, text.strip()).ifPresent(reason -> {
                     throw new Rejected(ProblemCode.INVALID_BODY, reason);
                 });
             }
-            checked.put(name, text.strip());
+            validatedSettings.put(name, text.strip());
         });
-        return changes.propose(requester, new SetPolicy(FleetLookup.id(cluster), replace, checked));
+        return changes.propose(
+                requester, new SetPolicy(FleetLookup.requireClusterId(cluster), replace, validatedSettings));
     }
 
     /** The server recorded for the cluster's domain. */
     public Optional<String> domainInstance(ClusterView cluster) {
-        String domain = domain(cluster);
+        String domain = requireDomain(cluster);
         return Optional.ofNullable(
                         fleet.state().registrations().hostAttributes().get(Registrations.NO_HOST))
                 .map(attributes -> attributes.get(domain))
@@ -94,22 +95,22 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
 
     /** Records the only writable primary for the cluster's domain, and returns it. */
     public CompletionStage<InstanceKey> setDomainInstance(Requester requester, ClusterView cluster) {
-        String domain = domain(cluster);
-        List<InstanceKey> writable = Primaries.writable(cluster);
-        if (writable.size() != 1) {
+        String domain = requireDomain(cluster);
+        List<InstanceKey> writablePrimaries = Primaries.writable(cluster);
+        if (writablePrimaries.size() != 1) {
             throw new Rejected(
                             ProblemCode.REFUSED_BY_STATE,
-                            "Cluster " + cluster.name() + " has " + writable.size()
-                                    + " writable masters, expected exactly one: " + writable)
-                    .because(Cause.AMBIGUOUS_DOMAIN_PRIMARY.of(writable.size(), cluster.name()));
+                            "Cluster " + cluster.name() + " has " + writablePrimaries.size()
+                                    + " writable masters, expected exactly one: " + writablePrimaries)
+                    .because(Cause.AMBIGUOUS_DOMAIN_PRIMARY.of(writablePrimaries.size(), cluster.name()));
         }
-        InstanceKey primary = writable.get(0);
+        InstanceKey primary = writablePrimaries.get(0);
         return changes.propose(
                         requester, new PutHostAttribute(Registrations.NO_HOST, domain, primary.toString(), fleet.now()))
                 .thenApply(state -> primary);
     }
 
-    private static String domain(ClusterView cluster) {
+    private static String requireDomain(ClusterView cluster) {
         if (cluster.domain().isEmpty()) {
             throw new Rejected(
                             ProblemCode.REFUSED,
@@ -121,11 +122,11 @@ public record Clusters(FleetLookup fleet, Changes changes, String keyPrefix, Con
     }
 
     /** Records all topologies and returns the number of servers in them. */
-    public CompletionStage<Integer> snapshot(Requester requester, Instant at) {
-        List<RecordTopologies> parts = TopologyRecorder.changes(fleet.view(), at);
-        int servers = parts.stream()
+    public CompletionStage<Integer> recordSnapshot(Requester requester, Instant snapshotTime) {
+        List<RecordTopologies> parts = TopologyRecorder.changes(fleet.view(), snapshotTime);
+        int serverCount = parts.stream()
                 .mapToInt(part -> part.snapshot().servers().size())
                 .sum();
-        return changes.proposeAll(requester, parts).thenApply(count -> servers);
+        return changes.proposeAll(requester, parts).thenApply(count -> serverCount);
     }
 }

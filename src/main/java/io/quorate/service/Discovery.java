@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Discovers, refreshes and forgets servers. */
-public record Discovery(FleetLookup fleet, Changes changes, DiscoveryCommands prober, Duration forgetFor) {
+public record Discovery(FleetLookup fleet, Changes changes, DiscoveryCommands prober, Duration forgetDuration) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
 
@@ -57,21 +57,21 @@ public record Discovery(FleetLookup fleet, Changes changes, DiscoveryCommands pr
                             "Invalid instance: " + key + "; expected a host name and a port above 0")
                     .because(Cause.INVALID_KEY.of(key));
         }
-        return prober.probe(key).handle((observation, thrown) -> {
-            Optional<String> error = thrown == null
+        return prober.probe(key).handle((observation, failure) -> {
+            Optional<String> error = failure == null
                     ? observation.failure().map(ProbeFailure::message)
-                    : Optional.of(Failures.messageOf(thrown));
+                    : Optional.of(Failures.messageOf(failure));
             if (error.isPresent()) {
                 throw new Rejected(ProblemCode.SERVER_UNREACHABLE, "Cannot read " + key + ": " + error.get())
                         .because(
-                                thrown == null
-                                        ? Cause.ofNetwork(
+                                failure == null
+                                        ? Cause.ofNetworkFailure(
                                                 key,
                                                 observation
                                                         .failure()
                                                         .orElseThrow()
                                                         .kind())
-                                        : Failures.networkCauses(key, thrown));
+                                        : Failures.networkCauses(key, failure));
             }
             return observation;
         });
@@ -93,7 +93,7 @@ public record Discovery(FleetLookup fleet, Changes changes, DiscoveryCommands pr
                     .because(Cause.NOTHING_TO_FORGET.of(key));
         }
         return changes.propose(
-                requester, new FleetChange.Forget(List.of(key), fleet.now().plus(forgetFor)));
+                requester, new FleetChange.Forget(List.of(key), fleet.now().plus(forgetDuration)));
     }
 
     public CompletionStage<ReplicatedState> forget(Requester requester, ClusterView cluster) {
@@ -104,6 +104,6 @@ public record Discovery(FleetLookup fleet, Changes changes, DiscoveryCommands pr
                 .map(Member::key)
                 .toList();
         return changes.propose(
-                requester, new FleetChange.Forget(keys, fleet.now().plus(forgetFor)));
+                requester, new FleetChange.Forget(keys, fleet.now().plus(forgetDuration)));
     }
 }

@@ -31,14 +31,15 @@ public record Downtimes(FleetLookup fleet, Changes changes) {
     /** A period that begins now. A length of zero selects the default. */
     public Period period(String owner, String reason, Duration length) {
         if (length.isNegative()) {
-            throw Rejected.parameter("duration", length.toSeconds() + "s", "a positive duration");
+            throw Rejected.invalidParameter("duration", length.toSeconds() + "s", "a positive duration");
         }
         Instant now = fleet.now();
         return new Period(owner.strip(), reason.strip(), now, now.plus(length.isZero() ? DEFAULT_LENGTH : length));
     }
 
     public Optional<Downtime> downtime(ReplicatedState state, InstanceKey key) {
-        return Optional.ofNullable(state.notes().downtimes().get(key)).filter(found -> found.isActiveAt(fleet.now()));
+        return Optional.ofNullable(state.metadata().downtimes().get(key))
+                .filter(downtime -> downtime.isActiveAt(fleet.now()));
     }
 
     public CompletionStage<Downtime> begin(Requester requester, InstanceKey key, Period period) {
@@ -56,15 +57,17 @@ public record Downtimes(FleetLookup fleet, Changes changes) {
             Requester requester, ClusterView cluster, Optional<Period> period) {
         Optional<ClusterDowntime> downtime =
                 period.map(p -> new ClusterDowntime(p.owner(), p.reason(), p.begins(), p.ends()));
-        return changes.propose(requester, new ClusterChange.SetDowntime(FleetLookup.id(cluster), downtime));
+        return changes.propose(
+                requester, new ClusterChange.SetDowntime(FleetLookup.requireClusterId(cluster), downtime));
     }
 
     public Optional<Maintenance> maintenance(ReplicatedState state, InstanceKey key) {
-        return Optional.ofNullable(state.notes().maintenances().get(key)).filter(lock -> lock.isActiveAt(fleet.now()));
+        return Optional.ofNullable(state.metadata().maintenances().get(key))
+                .filter(lock -> lock.isActiveAt(fleet.now()));
     }
 
     public List<Maintenance> maintenances() {
-        return fleet.state().notes().maintenances().values().stream()
+        return fleet.state().metadata().maintenances().values().stream()
                 .filter(lock -> lock.isActiveAt(fleet.now()))
                 .toList();
     }
@@ -73,9 +76,9 @@ public record Downtimes(FleetLookup fleet, Changes changes) {
         Optional<Instant> ends = Optional.of(period.ends());
         Change change =
                 new MetadataChange.BeginMaintenance(key, period.owner(), period.reason(), period.begins(), ends);
-        Maintenance requested = new Maintenance(0, key, period.owner(), period.reason(), period.begins(), ends);
+        Maintenance requestedLock = new Maintenance(0, key, period.owner(), period.reason(), period.begins(), ends);
         return changes.propose(requester, change)
-                .thenApply(state -> maintenance(state, key).orElse(requested));
+                .thenApply(state -> maintenance(state, key).orElse(requestedLock));
     }
 
     /** Does nothing if the server is not in maintenance. */

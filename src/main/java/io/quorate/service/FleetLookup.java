@@ -47,34 +47,36 @@ public record FleetLookup(Ports ports, int defaultPort) {
     public InstanceKey parseKey(String parameter, String text) {
         return InstanceKey.parse(text, defaultPort)
                 .filter(key -> key.isValid() && key.port() <= 65_535)
-                .orElseThrow(() -> Rejected.parameter(parameter, text, "host:port"));
+                .orElseThrow(() -> Rejected.invalidParameter(parameter, text, "host:port"));
     }
 
-    public CompletionStage<InstanceKey> key(String text) {
-        return key("instance", text);
+    public CompletionStage<InstanceKey> resolveKey(String text) {
+        return resolveKey("instance", text);
     }
 
-    public CompletionStage<InstanceKey> key(String parameter, String text) {
+    public CompletionStage<InstanceKey> resolveKey(String parameter, String text) {
         return resolve(parseKey(parameter, text), true);
     }
 
-    public CompletionStage<Optional<InstanceKey>> optionalKey(String parameter, Optional<String> text) {
+    public CompletionStage<Optional<InstanceKey>> resolveOptionalKey(String parameter, Optional<String> text) {
         return text.isEmpty()
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : key(parameter, text.get()).thenApply(Optional::of);
+                : resolveKey(parameter, text.get()).thenApply(Optional::of);
     }
 
     /** @param fuzzy whether part of a host name is enough when it matches exactly one known server */
-    public CompletionStage<InstanceKey> resolve(InstanceKey given, boolean fuzzy) {
-        if (!given.isValid() || ports.readModel().lookupView().clusterOf(given).isPresent()) {
-            return CompletableFuture.completedFuture(given);
+    public CompletionStage<InstanceKey> resolve(InstanceKey requestedKey, boolean fuzzy) {
+        if (!requestedKey.isValid()
+                || ports.readModel().lookupView().clusterOf(requestedKey).isPresent()) {
+            return CompletableFuture.completedFuture(requestedKey);
         }
-        return host(given.host())
-                .thenApply(host -> new InstanceKey(host, given.port()))
-                .thenApply(key -> fuzzy ? NameLookup.instance(ports.readModel().lookupView(), key) : key);
+        return resolveHost(requestedKey.host())
+                .thenApply(host -> new InstanceKey(host, requestedKey.port()))
+                .thenApply(key ->
+                        fuzzy ? NameLookup.resolveInstance(ports.readModel().lookupView(), key) : key);
     }
 
-    public CompletionStage<String> host(String name) {
+    public CompletionStage<String> resolveHost(String name) {
         return ports.hostNames().resolve(name).exceptionally(failure -> {
             throw new Rejected(
                             ProblemCode.UNRESOLVABLE_NAME,
@@ -84,10 +86,10 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     public CompletionStage<KnownServer> instance(String text) {
-        return key(text).thenApply(this::known);
+        return resolveKey(text).thenApply(this::requireKnownServer);
     }
 
-    public KnownServer known(InstanceKey key) {
+    public KnownServer requireKnownServer(InstanceKey key) {
         return view().clusterOf(key)
                 .flatMap(cluster -> cluster.member(key).map(member -> new KnownServer(cluster, member)))
                 .orElseThrow(() -> new Rejected(ProblemCode.UNKNOWN_INSTANCE, "no server " + key + " is known")
@@ -95,12 +97,12 @@ public record FleetLookup(Ports ports, int defaultPort) {
     }
 
     /** @param hint a cluster name, an alias or one of the cluster's servers */
-    public Optional<ClusterView> find(String hint) {
-        return NameLookup.cluster(view(), hint, defaultPort);
+    public Optional<ClusterView> findCluster(String hint) {
+        return NameLookup.resolveCluster(view(), hint, defaultPort);
     }
 
     public ClusterView cluster(String hint) {
-        return find(hint).orElseThrow(() -> unknownCluster(hint));
+        return findCluster(hint).orElseThrow(() -> unknownCluster(hint));
     }
 
     public static RecoveryRecord recovery(ReplicatedState state, String uid) {
@@ -114,11 +116,10 @@ public record FleetLookup(Ports ports, int defaultPort) {
     public PlanContext planContext(InstanceKey... keys) {
         List<Topology> clusters = ClusterScope.clustersOf(
                 List.of(keys), key -> view().clusterOf(key).map(ClusterView::topology));
-        return new PlanContext(
-                Compatibility.merged(clusters), ports.operations().policy(), now());
+        return new PlanContext(Compatibility.merge(clusters), ports.operations().policy(), now());
     }
 
-    static String id(ClusterView cluster) {
+    static String requireClusterId(ClusterView cluster) {
         return cluster.id().orElseThrow(() -> new Rejected(ProblemCode.REFUSED_BY_STATE, cluster.describeMissingId()));
     }
 

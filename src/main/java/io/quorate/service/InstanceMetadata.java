@@ -42,8 +42,8 @@ public record InstanceMetadata(FleetLookup fleet, Changes changes) {
     }
 
     /** Sets the host name that replicas use for this source. An empty name removes it. */
-    public CompletionStage<ReplicatedState> advertise(Requester requester, InstanceKey key, String host) {
-        return changes.propose(requester, new MetadataChange.SetUnresolvedName(key, host.strip()));
+    public CompletionStage<ReplicatedState> setAdvertisedHost(Requester requester, InstanceKey key, String host) {
+        return changes.propose(requester, new MetadataChange.SetHostnameOverride(key, host.strip()));
     }
 
     public CompletionStage<HostAttribute> putAttribute(Requester requester, String host, String name, String value) {

@@ -9,30 +9,31 @@ import java.util.Optional;
 /** Records when this node first saw the current leader. */
 public final class LeaderChangeTracker implements AutoCloseable {
 
-    private record Observed(Leadership leadership, Instant since) {}
+    private record LeaderChange(Leadership leadership, Instant since) {}
 
     private final InstantSource clock;
     private final ReplicatedLog.Subscription subscription;
-    private volatile Observed observed;
+    private volatile LeaderChange lastChange;
 
     public LeaderChangeTracker(ReplicatedLog log, InstantSource clock) {
         this.clock = clock;
-        this.observed = new Observed(log.leadership(), clock.instant());
+        this.lastChange = new LeaderChange(log.leadership(), clock.instant());
         this.subscription = log.onLeadership(this::onLeadership);
     }
 
-    private synchronized void onLeadership(Leadership now) {
-        boolean isSame = now.leader().equals(observed.leadership().leader())
-                && now.epoch() == observed.leadership().epoch();
-        if (!isSame) {
-            observed = new Observed(now, clock.instant());
+    private synchronized void onLeadership(Leadership leadership) {
+        boolean isSameLeader =
+                leadership.leader().equals(lastChange.leadership().leader())
+                        && leadership.epoch() == lastChange.leadership().epoch();
+        if (!isSameLeader) {
+            lastChange = new LeaderChange(leadership, clock.instant());
         }
     }
 
     /** Empty while there is no leader. */
-    public Optional<Instant> since() {
-        Observed now = observed;
-        return now.leadership().leader().map(leader -> now.since());
+    public Optional<Instant> leaderSince() {
+        LeaderChange change = lastChange;
+        return change.leadership().leader().map(leader -> change.since());
     }
 
     @Override

@@ -31,17 +31,17 @@ public final class Members {
      * voter matches.
      */
     public static Optional<MemberStatus> byHint(NodeClusterStatus status, String hint) {
-        List<MemberStatus> matching = status.members().stream()
+        List<MemberStatus> matchingVoters = status.members().stream()
                 .filter(MemberStatus::voter)
                 .filter(member -> member.id().contains(hint)
                         || member.address().contains(hint)
                         || member.httpUri().orElse("").contains(hint)
                         || member.labels().getOrDefault("hostname", "").contains(hint))
                 .toList();
-        return matching.stream()
+        return matchingVoters.stream()
                 .filter(member -> !status.leader().equals(Optional.of(member.id())))
                 .findFirst()
-                .or(() -> matching.stream().findFirst());
+                .or(() -> matchingVoters.stream().findFirst());
     }
 
     /** The leader's Raft address, or an empty string if no leader is known. */

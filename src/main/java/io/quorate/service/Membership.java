@@ -9,32 +9,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Changes the members and the leader of the Raft cluster. Members are named by ID or address. */
-public record Membership(LocalMember local) {
+public record Membership(LocalMember localMember) {
 
     /** The ID of the named member; an unknown name is returned unchanged, and Raft then refuses it. */
-    public String id(String name) {
-        return Members.byIdOrAddress(local.nodeCluster().status(), name, local.defaultPort())
+    public String resolveId(String name) {
+        return Members.byIdOrAddress(localMember.nodeCluster().status(), name, localMember.defaultPort())
                 .map(MemberStatus::id)
                 .orElse(name);
     }
 
     /** Returns the new leader. Without a target, the current leader chooses one. */
-    public CompletionStage<String> transfer(Optional<String> target) {
-        return checked(local.nodeCluster().transfer(target.map(this::id)));
+    public CompletionStage<String> transferLeadership(Optional<String> target) {
+        return translateRefusal(localMember.nodeCluster().transferLeadership(target.map(this::resolveId)));
     }
 
     /** Adds a learner and returns its ID, which defaults to its address. */
     public CompletionStage<String> add(Optional<String> id, String address, Map<String, String> labels) {
-        String full = Members.withPort(address, local.defaultPort());
-        return checked(local.nodeCluster().add(id.orElse(full), full, labels)).thenApply(done -> id.orElse(full));
+        String addressWithPort = Members.withPort(address, localMember.defaultPort());
+        return translateRefusal(localMember.nodeCluster().add(id.orElse(addressWithPort), addressWithPort, labels))
+                .thenApply(ignored -> id.orElse(addressWithPort));
     }
 
     public CompletionStage<Void> remove(String name) {
-        return checked(local.nodeCluster().remove(id(name)));
+        return translateRefusal(localMember.nodeCluster().remove(resolveId(name)));
     }
 
     public CompletionStage<Void> promote(String name) {
-        return checked(local.nodeCluster().promote(id(name)));
+        return translateRefusal(localMember.nodeCluster().promote(resolveId(name)));
     }
 
     public CompletionStage<Void> setPriority(String name, long priority) {
@@ -42,13 +43,13 @@ public record Membership(LocalMember local) {
             throw new Rejected(
                     ProblemCode.INVALID_REQUEST, "Invalid priority: '" + priority + "' is not between 0 and 100");
         }
-        return checked(local.nodeCluster().prefer(id(name), (int) priority));
+        return translateRefusal(localMember.nodeCluster().setPriority(resolveId(name), (int) priority));
     }
 
     /**
      * Turns the {@code IllegalArgumentException} with which Raft refuses a membership change into a {@code Rejected}.
      */
-    private static <T> CompletionStage<T> checked(CompletionStage<T> change) {
+    private static <T> CompletionStage<T> translateRefusal(CompletionStage<T> change) {
         return change.exceptionallyCompose(thrown -> CompletableFuture.failedFuture(
                 Failures.cause(thrown) instanceof IllegalArgumentException
                         ? new Rejected(ProblemCode.REFUSED_BY_STATE, Failures.messageOf(thrown))

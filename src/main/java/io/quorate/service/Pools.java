@@ -23,7 +23,7 @@ public record Pools(FleetLookup fleet, Changes changes, Duration expiry) {
 
     private static final int MAX_MEMBERS = 5_000;
 
-    public SortedMap<String, Pool> active(ReplicatedState state) {
+    public SortedMap<String, Pool> activePools(ReplicatedState state) {
         SortedMap<String, Pool> pools = new TreeMap<>(state.registrations().pools());
         pools.values().removeIf(pool -> !fleet.now().isBefore(pool.expiresAt()));
         return pools;
@@ -34,25 +34,27 @@ public record Pools(FleetLookup fleet, Changes changes, Duration expiry) {
             Requester requester,
             String name,
             List<String> servers,
-            Function<String, CompletionStage<InstanceKey>> resolve) {
+            Function<String, CompletionStage<InstanceKey>> resolver) {
         if (servers.size() > MAX_MEMBERS) {
-            throw Rejected.field("instances", "has " + servers.size() + " servers; expected at most " + MAX_MEMBERS);
+            throw Rejected.invalidField(
+                    "instances", "has " + servers.size() + " servers; expected at most " + MAX_MEMBERS);
         }
         List<CompletableFuture<InstanceKey>> keys = servers.stream()
-                .map(resolve)
+                .map(resolver)
                 .map(CompletionStage::toCompletableFuture)
                 .toList();
-        return CompletableFuture.allOf(keys.toArray(CompletableFuture[]::new)).thenCompose(all -> {
+        return CompletableFuture.allOf(keys.toArray(CompletableFuture[]::new)).thenCompose(ignored -> {
             NavigableSet<InstanceKey> members = new TreeSet<>();
             keys.forEach(key -> members.add(key.join()));
             Instant now = fleet.now();
             return changes.propose(requester, new SubmitPool(name, members, now, now.plus(expiry)))
-                    .thenApply(state -> active(state).getOrDefault(name, new Pool(members, now, now.plus(expiry))));
+                    .thenApply(
+                            state -> activePools(state).getOrDefault(name, new Pool(members, now, now.plus(expiry))));
         });
     }
 
     /** The highest known lag of the reachable servers, in seconds. A primary counts as zero. */
-    public static Optional<Long> lag(Stream<Member> members) {
+    public static Optional<Long> maxLag(Stream<Member> members) {
         return members.filter(Member::isLastCheckValid)
                 .flatMap(member -> (member.isReplica() ? member.lag().seconds() : Optional.of(0L)).stream())
                 .max(Long::compare);

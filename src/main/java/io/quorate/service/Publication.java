@@ -31,58 +31,62 @@ import java.util.function.Supplier;
 public record Publication(FleetLookup fleet, Changes changes, Ports ports, String keyPrefix) {
 
     /** The published entries, and the number of writable primaries that they describe. */
-    public record Pairs(int primaries, Map<String, String> pairs) {}
+    public record PublishedEntries(int primaryCount, Map<String, String> pairs) {}
 
     /**
      * Publishes the writable primaries of the clusters. Refused while one of the clusters has a running recovery, or if
      * another primary is published for it while this request runs.
      */
-    public CompletionStage<Pairs> publish(Requester requester, Supplier<Collection<ClusterView>> clusters) {
+    public CompletionStage<PublishedEntries> publish(Requester requester, Supplier<Collection<ClusterView>> clusters) {
         ObserveOnly.refuseUnlessDryRun(ports, requester);
         // Read the key versions before the DNS lookups. If a recovery publishes a primary during the lookups, the
         // version check then keeps this request from overwriting it.
-        ReplicatedState before = fleet.state();
-        List<CompletableFuture<Map<String, String>>> found = new ArrayList<>();
-        List<Condition> unchanged = new ArrayList<>();
-        TreeSet<String> stale = new TreeSet<>();
+        ReplicatedState initialState = fleet.state();
+        List<CompletableFuture<Map<String, String>>> entryFutures = new ArrayList<>();
+        List<Condition> versionConditions = new ArrayList<>();
+        TreeSet<String> staleKeys = new TreeSet<>();
 
         for (ClusterView cluster : clusters.get()) {
             Optional<InstanceKey> primary = writablePrimary(cluster);
             if (primary.isPresent()) {
-                running(cluster, before).ifPresent(Publication::refuse);
-                String base = keyPrefix.replaceAll("/+$", "") + "/" + cluster.alias();
-                found.add(PrimaryEntries.of(ports.hostNames(), base, primary.get())
+                describeRunningRecovery(cluster, initialState).ifPresent(Publication::refuse);
+                String baseKey = keyPrefix.replaceAll("/+$", "") + "/" + cluster.alias();
+                entryFutures.add(PrimaryEntries.of(ports.hostNames(), baseKey, primary.get())
                         .toCompletableFuture());
-                unchanged.add(Condition.version(base, before.keyValues().version(base)));
-                stale.addAll(PrimaryEntries.partsOf(base));
+                versionConditions.add(
+                        Condition.version(baseKey, initialState.keyValues().version(baseKey)));
+                staleKeys.addAll(PrimaryEntries.keysUnder(baseKey));
             }
         }
 
-        return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new)).thenCompose(all -> {
-            Map<String, String> pairs = new LinkedHashMap<>();
-            found.forEach(entries -> pairs.putAll(entries.join()));
-            stale.removeAll(pairs.keySet());
-            problem(pairs).ifPresent(Publication::refuse);
-            Pairs result = new Pairs(found.size(), pairs);
-            return pairs.isEmpty()
-                    ? CompletableFuture.completedFuture(result)
-                    : changes.propose(requester, new WriteKeyValues(unchanged, new TreeMap<>(pairs), stale))
-                            .thenApply(state -> result);
-        });
+        return CompletableFuture.allOf(entryFutures.toArray(CompletableFuture[]::new))
+                .thenCompose(ignored -> {
+                    Map<String, String> pairs = new LinkedHashMap<>();
+                    entryFutures.forEach(entries -> pairs.putAll(entries.join()));
+                    staleKeys.removeAll(pairs.keySet());
+                    findInvalidKeyError(pairs).ifPresent(Publication::refuse);
+                    PublishedEntries result = new PublishedEntries(entryFutures.size(), pairs);
+                    return pairs.isEmpty()
+                            ? CompletableFuture.completedFuture(result)
+                            : changes.propose(
+                                            requester,
+                                            new WriteKeyValues(versionConditions, new TreeMap<>(pairs), staleKeys))
+                                    .thenApply(state -> result);
+                });
     }
 
-    private static Optional<String> running(ClusterView cluster, ReplicatedState state) {
+    private static Optional<String> describeRunningRecovery(ClusterView cluster, ReplicatedState state) {
         return state.recoveries().recoveries().stream()
                 .filter(RecoveryRecord::isRunning)
-                .filter(r -> r.failure().clusterName().equals(cluster.name()))
+                .filter(recovery -> recovery.failure().clusterName().equals(cluster.name()))
                 .findFirst()
-                .map(r -> "recovery " + r.id() + " of " + cluster.alias()
+                .map(recovery -> "recovery " + recovery.id() + " of " + cluster.alias()
                         + " is running and will publish the new primary; retry when it has ended");
     }
 
-    private static Optional<String> problem(Map<String, String> pairs) {
+    private static Optional<String> findInvalidKeyError(Map<String, String> pairs) {
         return pairs.keySet().stream()
-                .map(KeyValues::problemWithKey)
+                .map(KeyValues::findKeyError)
                 .flatMap(Optional::stream)
                 .findFirst();
     }

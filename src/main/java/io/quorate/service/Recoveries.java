@@ -29,16 +29,17 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
 
     /** Recovers the failed server. This method has no dry run; use {@link #preview} for that. */
     public CompletionStage<RecoveryCommands.Recovered> recover(
-            Requester requester, InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
-        return commands(requester, "recover " + failed).recover(failed, candidate, skipHooks);
+            Requester requester, InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
+        return commands(requester, "recover " + failedServer).recover(failedServer, candidate, skipHooks);
     }
 
     /** What a recovery of this primary would do now, whether or not it has failed. */
     public CompletionStage<TakeoverOutcome> preview(InstanceKey primary, Optional<InstanceKey> candidate) {
         ClusterView cluster = fleet.view()
                 .clusterOf(primary)
-                .filter(found ->
-                        found.topology().roots().stream().map(Member::key).anyMatch(primary::equals))
+                .filter(candidateCluster -> candidateCluster.topology().roots().stream()
+                        .map(Member::key)
+                        .anyMatch(primary::equals))
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.REFUSED,
                         primary + " is not the primary of a known cluster; only a primary's recovery has a dry run"));
@@ -55,7 +56,7 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
                 .takeOver(takeover);
     }
 
-    public CompletionStage<TakeoverOutcome> force(
+    public CompletionStage<TakeoverOutcome> forceFailover(
             Requester requester, ClusterView cluster, Optional<InstanceKey> target, Optional<String> planId) {
         String command = target.isPresent() ? "force-master-takeover" : "force-master-failover";
         return commands(requester, "replace the primary of " + cluster.alias())
@@ -79,16 +80,16 @@ public record Recoveries(FleetLookup fleet, Changes changes, Ports ports) {
     }
 
     /** The server that replaced a failed primary. */
-    public InstanceKey successorOf(InstanceKey failed) {
+    public InstanceKey successorOf(InstanceKey failedServer) {
         RecoveryHistory history = ports.readModel().state().recoveries();
-        return history.servers()
-                .of(failed)
+        return history.serverStatuses()
+                .of(failedServer)
                 .filter(ServerStatus::isLeftBehind)
                 .map(ServerStatus::primary)
-                .or(() -> SuccessorChain.of(failed, history.recoveries()))
+                .or(() -> SuccessorChain.currentSuccessorOf(failedServer, history.recoveries()))
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.REFUSED,
-                        "No known recovery has replaced " + failed + "; name the source to replicate from"));
+                        "No known recovery has replaced " + failedServer + "; name the source to replicate from"));
     }
 
     private RecoveryCommands commands(Requester requester, String description) {

@@ -44,8 +44,8 @@ public final class Rejected extends RuntimeException {
         return because(List.of(cause));
     }
 
-    Rejected because(List<Cause.Detail> all) {
-        return new Rejected(code, typeName, String.valueOf(getMessage()), remedy, all);
+    Rejected because(List<Cause.Detail> newCauses) {
+        return new Rejected(code, typeName, String.valueOf(getMessage()), remedy, newCauses);
     }
 
     public List<Cause.Detail> causes() {
@@ -56,11 +56,11 @@ public final class Rejected extends RuntimeException {
         return Problem.of(code, typeName, String.valueOf(getMessage()), remedy, requestId);
     }
 
-    public static Rejected parameter(String name, String value, String expected) {
+    public static Rejected invalidParameter(String name, String value, String expected) {
         return new Rejected(ProblemCode.INVALID_PARAMETER, "'" + name + "' is '" + value + "'; expected " + expected);
     }
 
-    public static Rejected field(String name, String problem) {
+    public static Rejected invalidField(String name, String problem) {
         return new Rejected(ProblemCode.INVALID_BODY, "'" + name + "' " + problem);
     }
 
@@ -68,7 +68,7 @@ public final class Rejected extends RuntimeException {
         ProblemCode code = switch (refusal.code()) {
             case UNKNOWN_SERVER -> ProblemCode.UNKNOWN_INSTANCE;
             case LOCKED, RECOVERY_RUNNING, TOPOLOGY_CHANGED -> ProblemCode.REFUSED_BY_STATE;
-            case NOT_LEADING -> ProblemCode.NO_LEADER;
+            case NOT_LEADER -> ProblemCode.NO_LEADER;
             case OUTCOME_UNKNOWN -> ProblemCode.OUTCOME_UNKNOWN;
             default -> ProblemCode.REFUSED;
         };

@@ -22,7 +22,7 @@ public record Services(Ports ports, Options options) {
 
     /** The settings that the use cases read. */
     public record Options(
-            int defaultPort, Duration forgetFor, Duration poolExpiry, String keyPrefix, ConfiguredPolicy policy) {}
+            int defaultPort, Duration forgetDuration, Duration poolExpiry, String keyPrefix, ConfiguredPolicy policy) {}
 
     public FleetLookup fleet() {
         return new FleetLookup(ports, options.defaultPort());
@@ -53,7 +53,7 @@ public record Services(Ports ports, Options options) {
     }
 
     public Discovery discovery() {
-        return new Discovery(fleet(), changes(), ports.discovery(), options.forgetFor());
+        return new Discovery(fleet(), changes(), ports.discovery(), options.forgetDuration());
     }
 
     public Acknowledgements acknowledgements() {
@@ -76,24 +76,24 @@ public record Services(Ports ports, Options options) {
     }
 
     /** Runs a use case for an interface without request IDs, such as JMX, and audits its success or failure. */
-    public <T> CompletionStage<T> audited(
-            String type,
+    public <T> CompletionStage<T> runAudited(
+            String auditType,
             Optional<InstanceKey> subject,
             String user,
-            String success,
+            String successMessage,
             Function<Requester, CompletionStage<T>> useCase) {
         return CompletableFuture.completedFuture(
-                        new Direct(user, UUID.randomUUID().toString(), false))
+                        new DirectRequester(user, UUID.randomUUID().toString(), false))
                 .thenCompose(useCase)
                 .whenComplete((result, failure) -> ports.audit()
                         .record(
-                                type,
+                                auditType,
                                 subject,
                                 user,
-                                failure == null ? success : "failed: " + Failures.messageOf(failure)));
+                                failure == null ? successMessage : "failed: " + Failures.messageOf(failure)));
     }
 
-    private record Direct(String user, String id, boolean isDryRun) implements Requester {
+    private record DirectRequester(String user, String id, boolean isDryRun) implements Requester {
         @Override
         public RequestRegistry.Request idempotentRequest(String description) {
             return RequestRegistry.Request.of(id, description, "");

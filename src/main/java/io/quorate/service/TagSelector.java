@@ -14,23 +14,26 @@ public record TagSelector(String name, String value, boolean hasValue, boolean i
     public static TagSelector parse(String selector) {
         String text = selector.strip();
         boolean negated = text.startsWith("~") || text.startsWith("!");
-        String plain = negated ? text.substring(1) : text;
-        int equals = plain.indexOf('=');
-        String name = (equals < 0 ? plain : plain.substring(0, equals)).strip();
+        String expression = negated ? text.substring(1) : text;
+        int equalsIndex = expression.indexOf('=');
+        String name = (equalsIndex < 0 ? expression : expression.substring(0, equalsIndex)).strip();
         if (name.isEmpty()) {
             throw new Rejected(ProblemCode.INVALID_PARAMETER, "No tag given: expected tag=name or tag=name=value")
                     .because(Cause.EMPTY_TAG.of());
         }
         return new TagSelector(
-                name, equals < 0 ? "" : plain.substring(equals + 1).strip(), equals >= 0, negated);
+                name,
+                equalsIndex < 0 ? "" : expression.substring(equalsIndex + 1).strip(),
+                equalsIndex >= 0,
+                negated);
     }
 
     public boolean matches(Map<String, String> tags) {
-        String present = tags.get(name);
+        String actualValue = tags.get(name);
         if (!hasValue) {
-            return (present != null) != isNegated;
+            return (actualValue != null) != isNegated;
         }
-        return present != null && present.equals(value) != isNegated;
+        return actualValue != null && actualValue.equals(value) != isNegated;
     }
 
     @Override

@@ -16,12 +16,12 @@ import java.util.function.Predicate;
 public record Tags(FleetLookup fleet, Changes changes) {
 
     public SortedMap<String, String> of(InstanceKey key) {
-        return fleet.state().notes().tags().getOrDefault(key, Collections.emptySortedMap());
+        return fleet.state().metadata().tags().getOrDefault(key, Collections.emptySortedMap());
     }
 
     /** The tagged servers that match every selector. */
     public List<InstanceKey> matching(List<TagSelector> selectors) {
-        return fleet.state().notes().tags().entrySet().stream()
+        return fleet.state().metadata().tags().entrySet().stream()
                 .filter(entry -> selectors.stream().allMatch(tag -> tag.matches(entry.getValue())))
                 .map(Map.Entry::getKey)
                 .toList();

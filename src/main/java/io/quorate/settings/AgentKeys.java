@@ -32,23 +32,23 @@ public final class AgentKeys {
     public static final Key<String> AGENT_SSL_CA_FILE = AREA.text("AgentSSLCAFile")
             .unsupported(Status.Unsupported.AGENTS)
             .doc("CA certificates that verify agents (PEM).");
-    public static final Key<List<String>> AGENT_SSL_VALID_OUS = AREA.texts("AgentSSLValidOUs")
+    public static final Key<List<String>> AGENT_SSL_VALID_OUS = AREA.textList("AgentSSLValidOUs")
             .unsupported(Status.Unsupported.AGENTS)
             .doc("Organizational units of agents' certificates.");
-    public static final Key<Integer> AGENT_POLL_MINUTES = AREA.count("AgentPollMinutes", 60)
+    public static final Key<Integer> AGENT_POLL_MINUTES = AREA.nonNegativeInteger("AgentPollMinutes", 60)
             .unsupported(Status.Unsupported.AGENTS)
             .doc("Poll interval for agents.");
-    public static final Key<Integer> UNSEEN_AGENT_FORGET_HOURS = AREA.count("UnseenAgentForgetHours", 6)
+    public static final Key<Integer> UNSEEN_AGENT_FORGET_HOURS = AREA.nonNegativeInteger("UnseenAgentForgetHours", 6)
             .unsupported(Status.Unsupported.AGENTS)
             .doc("An unreachable agent is forgotten after this time.");
-    public static final Key<Integer> STALE_SEED_FAIL_MINUTES = AREA.count("StaleSeedFailMinutes", 60)
+    public static final Key<Integer> STALE_SEED_FAIL_MINUTES = AREA.nonNegativeInteger("StaleSeedFailMinutes", 60)
             .unsupported(Status.Unsupported.AGENTS)
             .doc("A seed (a data copy between agents) that makes no progress fails after this time.");
     public static final Key<Integer> SEED_ACCEPTABLE_BYTES_DIFF = AREA.integer("SeedAcceptableBytesDiff", 8192)
             .noEffect("orchestrator ignores it too.")
             .doc("Size difference accepted after a seed.");
     public static final Key<Integer> SEED_WAIT_SECONDS_BEFORE_SEND = AREA.integer("SeedWaitSecondsBeforeSend", 2)
-            .in(ChronoUnit.SECONDS)
+            .withUnit(ChronoUnit.SECONDS)
             .unsupported(Status.Unsupported.AGENTS)
             .doc("Delay between starting a seed's receiver and its sender.");
 

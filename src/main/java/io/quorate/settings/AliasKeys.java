@@ -11,7 +11,7 @@ final class AliasKeys {
                 .aliasOf("RecoveryPeriodBlockSeconds", "Applies when that key is absent or 0.");
         AREA.flag("DetachLostSlavesAfterMasterFailover", true).aliasOf("DetachLostReplicasAfterMasterFailover");
         AREA.flag("MasterFailoverDetachSlaveMasterHost", false).aliasOf("MasterFailoverDetachReplicaMasterHost");
-        AREA.count("PostponeSlaveRecoveryOnLagMinutes", 0).aliasOf("PostponeReplicaRecoveryOnLagMinutes");
+        AREA.nonNegativeInteger("PostponeSlaveRecoveryOnLagMinutes", 0).aliasOf("PostponeReplicaRecoveryOnLagMinutes");
         AREA.text("BackendDBHost").from(Origin.HAM4DB).aliasOf("MySQLOrchestratorHost");
         AREA.port("BackendDBPort", 3306).from(Origin.HAM4DB).aliasOf("MySQLOrchestratorPort");
         AREA.text("BackendDatabase").from(Origin.HAM4DB).aliasOf("MySQLOrchestratorDatabase");

@@ -28,17 +28,17 @@ public final class Area {
     }
 
     /** A whole number, 0 or more unless {@link KeyBuilder#between} says otherwise. */
-    KeyBuilder<Integer> count(String name, int defaultValue) {
+    KeyBuilder<Integer> nonNegativeInteger(String name, int defaultValue) {
         return new KeyBuilder<>(keys::add, name, KeyType.INTEGER, defaultValue);
     }
 
     /** A whole number that may be negative. */
     KeyBuilder<Integer> integer(String name, int defaultValue) {
-        return count(name, defaultValue).between(Integer.MIN_VALUE, Integer.MAX_VALUE);
+        return nonNegativeInteger(name, defaultValue).between(Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
     KeyBuilder<Integer> port(String name, int defaultValue) {
-        return count(name, defaultValue).between(1, 65_535);
+        return nonNegativeInteger(name, defaultValue).between(1, 65_535);
     }
 
     KeyBuilder<Double> number(String name, double defaultValue) {
@@ -53,8 +53,8 @@ public final class Area {
         return text(name, "");
     }
 
-    KeyBuilder<String> word(String name, String defaultValue, String... words) {
-        return new KeyBuilder<>(keys::add, name, KeyType.WORD, defaultValue).oneOf(words);
+    KeyBuilder<String> word(String name, String defaultValue, String... allowedWords) {
+        return new KeyBuilder<>(keys::add, name, KeyType.WORD, defaultValue).oneOf(allowedWords);
     }
 
     KeyBuilder<Secret> secret(String name) {
@@ -65,7 +65,7 @@ public final class Area {
         return new KeyBuilder<>(keys::add, name, KeyType.PATTERN, "");
     }
 
-    KeyBuilder<List<String>> texts(String name, String... defaultValue) {
+    KeyBuilder<List<String>> textList(String name, String... defaultValue) {
         return new KeyBuilder<>(keys::add, name, KeyType.TEXTS, List.of(defaultValue));
     }
 

@@ -8,93 +8,102 @@ public final class BackendKeys {
     static final Area AREA = new Area("Backend database");
 
     public static final Key<String> BACKEND_DB = AREA.text("BackendDB", "mysql")
-            .restart()
+            .requiresRestart()
             .doc("Database that stores this node's state: `sqlite` (built in) or `mysql`.");
     public static final Key<String> SQLITE3_DATA_FILE = AREA.text("SQLite3DataFile")
-            .restart()
-            .doc("SQLite file whose table `quorate_backup` holds a backup of the state; orchestrator's tables are untouched."
-                    + " A single node's journal is in the same directory: `NAME-log.db` for `NAME.db`. `:memory:` stores nothing, unless"
-                    + " an earlier release left `quorate-log.db` in the working directory.");
+            .requiresRestart()
+            .doc(
+                    "SQLite file whose table `quorate_backup` holds a backup of the state; orchestrator's tables are untouched."
+                            + " A single node's journal is in the same directory: `NAME-log.db` for `NAME.db`. `:memory:` stores nothing, unless"
+                            + " an earlier release left `quorate-log.db` in the working directory.");
     public static final Key<Boolean> SKIP_ORCHESTRATOR_DATABASE_UPDATE = AREA.flag(
                     "SkipOrchestratorDatabaseUpdate", false)
-            .restart()
+            .requiresRestart()
             .doc("Refuse to start instead of creating the MySQL schema or journal. The lease tables are"
                     + " still added to an existing journal.");
     public static final Key<Boolean> PANIC_IF_DIFFERENT_DATABASE_DEPLOY = AREA.flag(
                     "PanicIfDifferentDatabaseDeploy", false)
-            .restart()
+            .requiresRestart()
             .doc("Like `SkipOrchestratorDatabaseUpdate`. Tables of a newer version are always refused.");
-    public static final Key<String> MYSQL_ORCHESTRATOR_HOST =
-            AREA.text("MySQLOrchestratorHost").restart().doc("Host of the MySQL backend; empty = this machine.");
+    public static final Key<String> MYSQL_ORCHESTRATOR_HOST = AREA.text("MySQLOrchestratorHost")
+            .requiresRestart()
+            .doc("Host of the MySQL backend; empty = this machine.");
     public static final Key<Integer> MYSQL_ORCHESTRATOR_PORT =
-            AREA.port("MySQLOrchestratorPort", 3306).restart().doc("Port of the MySQL backend.");
+            AREA.port("MySQLOrchestratorPort", 3306).requiresRestart().doc("Port of the MySQL backend.");
     public static final Key<String> MYSQL_ORCHESTRATOR_DATABASE =
-            AREA.text("MySQLOrchestratorDatabase").restart().doc("Backend schema; created if missing.");
+            AREA.text("MySQLOrchestratorDatabase").requiresRestart().doc("Backend schema; created if missing.");
     public static final Key<String> MYSQL_ORCHESTRATOR_USER =
-            AREA.text("MySQLOrchestratorUser").restart().doc("Account on the MySQL backend.");
+            AREA.text("MySQLOrchestratorUser").requiresRestart().doc("Account on the MySQL backend.");
     public static final Key<Secret> MYSQL_ORCHESTRATOR_PASSWORD =
-            AREA.secret("MySQLOrchestratorPassword").restart().doc("Password of the backend account.");
+            AREA.secret("MySQLOrchestratorPassword").requiresRestart().doc("Password of the backend account.");
     public static final Key<String> MYSQL_ORCHESTRATOR_CREDENTIALS_CONFIG_FILE = AREA.text(
                     "MySQLOrchestratorCredentialsConfigFile")
-            .restart()
+            .requiresRestart()
             .doc("Option file with `user` and `password` under `[client]`; overrides"
-            + " `MySQLOrchestratorUser` and `MySQLOrchestratorPassword`.");
-    public static final Key<Integer> MYSQL_ORCHESTRATOR_MAX_POOL_CONNECTIONS = AREA.count(
+                    + " `MySQLOrchestratorUser` and `MySQLOrchestratorPassword`.");
+    public static final Key<Integer> MYSQL_ORCHESTRATOR_MAX_POOL_CONNECTIONS = AREA.nonNegativeInteger(
                     "MySQLOrchestratorMaxPoolConnections", 128)
-            .restart()
+            .requiresRestart()
             .doc("Maximum number of backend connections; 0 = no limit. `LogMode` `shared` uses one; the"
                     + " other modes need at least three and use up to four.");
-    public static final Key<Integer> MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS = AREA.count(
+    public static final Key<Integer> MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "MySQLOrchestratorReadTimeoutSeconds", 30)
-            .restart()
+            .requiresRestart()
             .doc("How long to wait for an answer from the backend before dropping the connection; 0 = one day.");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_REJECT_READ_ONLY = AREA.flag(
                     "MySQLOrchestratorRejectReadOnly", false)
-            .restart()
+            .requiresRestart()
             .doc("Drop the connection to a backend with `read_only` set, even if the account may write"
                     + " there. A failed write always drops it.");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS = AREA.flag(
                     "MySQLOrchestratorUseMutualTLS", false)
-            .restart()
+            .requiresRestart()
             .doc("Use TLS to the backend, with a client certificate if one is set.");
-    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE =
-            AREA.text("MySQLOrchestratorSSLPrivateKeyFile").restart().doc("Client private key for the backend (PEM).");
-    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CERT_FILE =
-            AREA.text("MySQLOrchestratorSSLCertFile").restart().doc("Client certificate for the backend (PEM).");
-    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CA_FILE =
-            AREA.text("MySQLOrchestratorSSLCAFile").restart().doc("CA certificates that verify the backend (PEM).");
+    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE = AREA.text(
+                    "MySQLOrchestratorSSLPrivateKeyFile")
+            .requiresRestart()
+            .doc("Client private key for the backend (PEM).");
+    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CERT_FILE = AREA.text("MySQLOrchestratorSSLCertFile")
+            .requiresRestart()
+            .doc("Client certificate for the backend (PEM).");
+    public static final Key<String> MYSQL_ORCHESTRATOR_SSL_CA_FILE = AREA.text("MySQLOrchestratorSSLCAFile")
+            .requiresRestart()
+            .doc("CA certificates that verify the backend (PEM).");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY = AREA.flag(
                     "MySQLOrchestratorSSLSkipVerify", false)
-            .restart()
+            .requiresRestart()
             .doc("Do not verify the backend's certificate.");
     public static final Key<Integer> MYSQL_ORCHESTRATOR_MAX_ALLOWED_PACKET = AREA.integer(
                     "MySQLOrchestratorMaxAllowedPacket", -1)
             .atLeast(-1)
             .from(Origin.PERCONA)
-            .restart()
+            .requiresRestart()
             .doc("Largest packet to the backend in bytes; values below 1 MiB are raised to 1 MiB; -1 or 0 = the"
                     + " server's limit.");
     public static final Key<Boolean> BACKEND_ALLOW_UNSAFE_DURABILITY = AREA.flag("BackendAllowUnsafeDurability", false)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Accept a MySQL backend whose `innodb_flush_log_at_trx_commit` or `sync_binlog` is not 1."
                     + " A crash of its host can then lose acknowledged changes.");
-    public static final Key<Integer> BACKEND_LEASE_MILLIS = AREA.count("BackendLeaseMillis", 2500)
+    public static final Key<Integer> BACKEND_LEASE_MILLIS = AREA.nonNegativeInteger("BackendLeaseMillis", 2500)
             .between(1000, 60_000)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("On a shared backend, how long the leader may be silent before another node takes over.");
     public static final Key<Boolean> START_WITH_NEW_STORE = AREA.flag("StartWithNewStore", false)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Create a store although [another mode or backend](../backup.md#changing-the-mode-or-the-backend)"
                     + " has left state behind. Needed only for the first start after the change.");
-    public static final Key<Integer> MYSQL_CONNECT_TIMEOUT_SECONDS =
-            AREA.count("MySQLConnectTimeoutSeconds", 2).atLeast(1).doc("Connect timeout for monitored servers.");
-    public static final Key<Integer> MYSQL_CONNECTION_LIFETIME_SECONDS = AREA.count("MySQLConnectionLifetimeSeconds", 0)
+    public static final Key<Integer> MYSQL_CONNECT_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
+                    "MySQLConnectTimeoutSeconds", 2)
+            .atLeast(1)
+            .doc("Connect timeout for monitored servers.");
+    public static final Key<Integer> MYSQL_CONNECTION_LIFETIME_SECONDS = AREA.nonNegativeInteger(
+                    "MySQLConnectionLifetimeSeconds", 0)
             .doc("Maximum age of a connection to a monitored server; 0 = no limit.");
     public static final Key<Integer> INSTANCE_WRITE_BUFFER_SIZE = AREA.integer("InstanceWriteBufferSize", 100)
-            .restart()
+            .requiresRestart()
             .noEffect("Probe results are kept in memory.")
             .doc("Batch size of instance writes.");
     public static final Key<Boolean> BUFFER_INSTANCE_WRITES = AREA.flag("BufferInstanceWrites", false)
@@ -102,7 +111,7 @@ public final class BackendKeys {
             .doc("Batch instance writes.");
     public static final Key<Integer> INSTANCE_FLUSH_INTERVAL_MILLISECONDS = AREA.integer(
                     "InstanceFlushIntervalMilliseconds", 100)
-            .restart()
+            .requiresRestart()
             .noEffect("See `InstanceWriteBufferSize`.")
             .doc("Flush interval of instance writes.");
 

@@ -30,8 +30,8 @@ public final class Catalogue {
             AliasKeys.AREA,
             RetiredKeys.AREA);
 
-    private static final Map<String, Key<?>> BY_NAME = byName();
-    private static final Map<String, Key<?>> BY_LOWER_CASE = byLowerCase();
+    private static final Map<String, Key<?>> BY_NAME = indexByName();
+    private static final Map<String, Key<?>> BY_LOWER_CASE = indexByLowerCaseName();
 
     static {
         BY_NAME.values().forEach(Catalogue::validate);
@@ -56,7 +56,7 @@ public final class Catalogue {
 
     /** Finds a key regardless of case, preferring the exact spelling. */
     public static Optional<Key<?>> findIgnoringCase(String name) {
-        return find(name).or(() -> Optional.ofNullable(BY_LOWER_CASE.get(lower(name))));
+        return find(name).or(() -> Optional.ofNullable(BY_LOWER_CASE.get(toLowerCase(name))));
     }
 
     /** Finds a key by its exact spelling, and throws {@link IllegalArgumentException} if there is none. */
@@ -64,7 +64,7 @@ public final class Catalogue {
         return find(name).orElseThrow(() -> new IllegalArgumentException("No configuration key " + name));
     }
 
-    private static Map<String, Key<?>> byName() {
+    private static Map<String, Key<?>> indexByName() {
         Map<String, Key<?>> keys = new LinkedHashMap<>();
         for (Area area : AREAS) {
             for (Key<?> key : area.keys()) {
@@ -76,28 +76,28 @@ public final class Catalogue {
         return Collections.unmodifiableMap(keys);
     }
 
-    private static Map<String, Key<?>> byLowerCase() {
+    private static Map<String, Key<?>> indexByLowerCaseName() {
         Map<String, Key<?>> keys = new LinkedHashMap<>();
         // If two names differ only in case, one of them is an alias. The real key is listed first, so putIfAbsent keeps
         // it.
-        BY_NAME.values().forEach(key -> keys.putIfAbsent(lower(key.name()), key));
+        BY_NAME.values().forEach(key -> keys.putIfAbsent(toLowerCase(key.name()), key));
         return Collections.unmodifiableMap(keys);
     }
 
     private static void validate(Key<?> key) {
-        key.target().ifPresent(name -> {
+        key.aliasTarget().ifPresent(name -> {
             Key<?> target = get(name);
             if (target.type() != key.type() || !target.isCurrent()) {
                 throw new IllegalStateException(key.name() + " cannot be an alias of " + name
-                + ", which has another type, is obsolete or is itself an alias");
+                        + ", which has another type, is obsolete or is itself an alias");
             }
         });
-        if (key.type() == KeyType.WORD && !key.words().contains(key.defaultValue())) {
+        if (key.type() == KeyType.WORD && !key.allowedWords().contains(key.defaultValue())) {
             throw new IllegalStateException(key.name() + ": the default is not one of the allowed words");
         }
     }
 
-    private static String lower(String name) {
+    private static String toLowerCase(String name) {
         return name.toLowerCase(Locale.ROOT);
     }
 }

@@ -12,7 +12,7 @@ public final class ClassificationKeys {
             .doc("Query on a replica that returns its lag in seconds, such as one on a heartbeat table."
                     + " Replaces the lag that the server reports.");
     public static final Key<Map<String, String>> CLUSTER_NAME_TO_ALIAS = AREA.mapping("ClusterNameToAlias")
-            .restart()
+            .requiresRestart()
             .doc("Maps regular expressions on the cluster name to aliases. The first match applies.");
     public static final Key<String> DETECT_CLUSTER_ALIAS_QUERY =
             AREA.text("DetectClusterAliasQuery").doc("Query on the primary that returns the alias of its cluster.");
@@ -38,12 +38,14 @@ public final class ClassificationKeys {
             .doc("Query that returns the server's semi-sync priority; 0 = asynchronous, higher values"
                     + " are preferred.");
     public static final Key<Boolean> SUPPORT_FUZZY_POOL_HOSTNAMES = AREA.flag("SupportFuzzyPoolHostnames", true)
-            .restart()
+            .requiresRestart()
             .doc("Accept unambiguous short host names for pool members.");
-    public static final Key<Integer> INSTANCE_POOL_EXPIRY_MINUTES =
-            AREA.count("InstancePoolExpiryMinutes", 60).restart().doc("How long a submitted pool is valid.");
+    public static final Key<Integer> INSTANCE_POOL_EXPIRY_MINUTES = AREA.nonNegativeInteger(
+                    "InstancePoolExpiryMinutes", 60)
+            .requiresRestart()
+            .doc("How long a submitted pool is valid.");
     public static final Key<List<String>> OSC_IGNORE_HOSTNAME_FILTERS = AREA.hostPatterns("OSCIgnoreHostnameFilters")
-            .restart()
+            .requiresRestart()
             .doc("Replicas never suggested as control replicas for online schema changes.");
     public static final Key<Boolean> VERIFY_REPLICATION_FILTERS = AREA.flag("VerifyReplicationFilters", false)
             .doc("Refuse to move a replica without replication filters below a server that has such filters.");

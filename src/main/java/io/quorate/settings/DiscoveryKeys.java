@@ -8,40 +8,43 @@ public final class DiscoveryKeys {
 
     static final Area AREA = new Area("Discovery and names");
 
-    public static final Key<Integer> INSTANCE_POLL_SECONDS = AREA.count("InstancePollSeconds", 5)
+    public static final Key<Integer> INSTANCE_POLL_SECONDS = AREA.nonNegativeInteger("InstancePollSeconds", 5)
             .atLeast(1)
             .doc("Interval of full probes of each server. Pings (`PulseMilliseconds`) detect failed"
                     + " sources sooner.");
-    public static final Key<Integer> REASONABLE_INSTANCE_CHECK_SECONDS = AREA.count("ReasonableInstanceCheckSeconds", 1)
+    public static final Key<Integer> REASONABLE_INSTANCE_CHECK_SECONDS = AREA.nonNegativeInteger(
+                    "ReasonableInstanceCheckSeconds", 1)
             .doc("The last probe result becomes stale when a probe has run for `InstancePollSeconds`"
                     + " plus this time. The minimum is 1.");
-    public static final Key<Integer> STUCK_REPLICA_SECONDS = AREA.count("StuckReplicaSeconds", 90)
+    public static final Key<Integer> STUCK_REPLICA_SECONDS = AREA.nonNegativeInteger("StuckReplicaSeconds", 90)
             .from(Origin.QUORATE)
             .doc("Report `StuckReplica` when a replica with pending work makes no progress for"
                     + " this long; 0 = off. The default exceeds `replica_net_timeout`, after which a replica"
                     + " reconnects automatically.");
-    public static final Key<Integer> DISCOVERY_MAX_CONCURRENCY = AREA.count("DiscoveryMaxConcurrency", 300)
+    public static final Key<Integer> DISCOVERY_MAX_CONCURRENCY = AREA.nonNegativeInteger("DiscoveryMaxConcurrency", 300)
             .atLeast(1)
-            .restart()
+            .requiresRestart()
             .doc("How many probes may run at the same time.");
-    public static final Key<Integer> DISCOVERY_QUEUE_CAPACITY = AREA.count("DiscoveryQueueCapacity", 100_000)
-            .restart()
+    public static final Key<Integer> DISCOVERY_QUEUE_CAPACITY = AREA.nonNegativeInteger(
+                    "DiscoveryQueueCapacity", 100_000)
+            .requiresRestart()
             .noEffect("Each server has its own probe schedule; there is no queue.")
             .doc("Capacity of the discovery queue.");
     public static final Key<Integer> DISCOVERY_QUEUE_MAX_STATISTICS_SIZE = AREA.integer(
                     "DiscoveryQueueMaxStatisticsSize", 120)
             .noEffect("See `DiscoveryQueueCapacity`.")
             .doc("Number of per-second samples of the discovery queue.");
-    public static final Key<Integer> DISCOVERY_COLLECTION_RETENTION_SECONDS = AREA.count(
+    public static final Key<Integer> DISCOVERY_COLLECTION_RETENTION_SECONDS = AREA.nonNegativeInteger(
                     "DiscoveryCollectionRetentionSeconds", 120)
-            .restart()
+            .requiresRestart()
             .atLeast(1)
             .doc("Retention of per-probe discovery metrics.");
-    public static final Key<List<String>> DISCOVERY_SEEDS = AREA.texts("DiscoverySeeds")
-            .restart()
+    public static final Key<List<String>> DISCOVERY_SEEDS = AREA.textList("DiscoverySeeds")
+            .requiresRestart()
             .doc("Servers to discover at start-up, `host:port`. One per topology is enough.");
     public static final Key<Boolean> DISCOVER_BY_SHOW_SLAVE_HOSTS = AREA.flag("DiscoverByShowSlaveHosts", false)
-            .noEffect("Quorate always runs that statement, and finds replicas without `report_host` in the process list.")
+            .noEffect(
+                    "Quorate always runs that statement, and finds replicas without `report_host` in the process list.")
             .doc("Find replicas with `SHOW REPLICAS`.");
     public static final Key<List<String>> DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS =
             AREA.hostPatterns("DiscoveryIgnoreReplicaHostnameFilters").doc("Replicas that discovery skips.");
@@ -56,20 +59,22 @@ public final class DiscoveryKeys {
     public static final Key<Boolean> ENABLE_DISCOVERY_FILTERS_LOGS = AREA.flag("EnableDiscoveryFiltersLogs", true)
             .from(Origin.PERCONA)
             .doc("Log each server skipped for its replication account.");
-    public static final Key<Integer> UNSEEN_INSTANCE_FORGET_HOURS =
-            AREA.count("UnseenInstanceForgetHours", 240).doc("A server not seen for this long is forgotten.");
+    public static final Key<Integer> UNSEEN_INSTANCE_FORGET_HOURS = AREA.nonNegativeInteger(
+                    "UnseenInstanceForgetHours", 240)
+            .doc("A server not seen for this long is forgotten.");
     public static final Key<Double> DEAD_INSTANCE_POLL_SECONDS_MULTIPLY_FACTOR = AREA.number(
                     "DeadInstancePollSecondsMultiplyFactor", 1)
             .atLeast(1)
             .from(Origin.PERCONA)
             .doc("Backoff factor for probes of an unreachable server; 1 = none. Sources and fenced"
                     + " servers are exempt.");
-    public static final Key<Integer> DEAD_INSTANCE_POLL_SECONDS_MAX = AREA.count("DeadInstancePollSecondsMax", 300)
-            .in(ChronoUnit.SECONDS)
+    public static final Key<Integer> DEAD_INSTANCE_POLL_SECONDS_MAX = AREA.nonNegativeInteger(
+                    "DeadInstancePollSecondsMax", 300)
+            .withUnit(ChronoUnit.SECONDS)
             .from(Origin.PERCONA)
             .doc("Maximum backoff interval, at least `InstancePollSeconds`. The default is raised to"
-            + " `InstancePollSeconds` if that is larger.");
-    public static final Key<Integer> DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY = AREA.count(
+                    + " `InstancePollSeconds` if that is larger.");
+    public static final Key<Integer> DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY = AREA.nonNegativeInteger(
                     "DeadInstanceDiscoveryMaxConcurrency", 0)
             .from(Origin.PERCONA)
             .doc("Maximum concurrent scheduled probes of unreachable servers, except sources and fenced"
@@ -80,8 +85,8 @@ public final class DiscoveryKeys {
             .doc("Log when a server becomes unreachable, is retried or returns.");
     public static final Key<String> HOSTNAME_RESOLVE_METHOD = AREA.word(
                     "HostnameResolveMethod", "default", "", "none", "default", "cname", "ip", "addr")
-            .restart()
-            .otherwise("default")
+            .requiresRestart()
+            .fallbackWord("default")
             .doc("How host names are normalized: `none` and `default` keep the name, `ip` resolves it"
                     + " to an address, `cname` takes the name of that address from reverse DNS or the hosts"
                     + " file, if there is one, and `addr` also does so for a server given by IP address.");
@@ -95,8 +100,8 @@ public final class DiscoveryKeys {
                     "@@hostname",
                     "report_host",
                     "@@report_host")
-            .restart()
-            .otherwise("none")
+            .requiresRestart()
+            .fallbackWord("none")
             .doc("Variable that gives a server's name: `hostname` or `report_host`. `none` = the name"
                     + " used to connect.");
     public static final Key<Boolean> SKIP_BINLOG_SERVER_UNRESOLVE_CHECK = AREA.flag(
@@ -107,9 +112,9 @@ public final class DiscoveryKeys {
             AREA.integer("ExpiryHostnameResolvesMinutes", 60).doc("How long a resolved name is cached; at least 1.");
     public static final Key<String> REJECT_HOSTNAME_RESOLVE_PATTERN = AREA.pattern("RejectHostnameResolvePattern")
             .doc("Resolved names that match are discarded, and the previous name is kept.");
-    public static final Key<Integer> SNAPSHOT_TOPOLOGIES_INTERVAL_HOURS = AREA.count(
+    public static final Key<Integer> SNAPSHOT_TOPOLOGIES_INTERVAL_HOURS = AREA.nonNegativeInteger(
                     "SnapshotTopologiesIntervalHours", 0)
-            .restart()
+            .requiresRestart()
             .doc("Interval of topology snapshots, which `topology/…?at=` displays; 0 = off.");
 
     private DiscoveryKeys() {}

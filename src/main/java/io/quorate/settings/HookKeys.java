@@ -10,7 +10,7 @@ public final class HookKeys {
 
     public static final Key<String> PROCESSES_SHELL_COMMAND =
             AREA.text("ProcessesShellCommand", "bash").doc("Shell that runs hook commands.");
-    public static final Key<Integer> HOOK_TIMEOUT_SECONDS = AREA.count("HookTimeoutSeconds", 60)
+    public static final Key<Integer> HOOK_TIMEOUT_SECONDS = AREA.nonNegativeInteger("HookTimeoutSeconds", 60)
             .atLeast(1)
             .from(Origin.QUORATE)
             .doc("Default timeout of a command or webhook. Each [hook](recovery/hooks.md#objects)"
@@ -33,7 +33,7 @@ public final class HookKeys {
             .doc("Run after an intermediate source or Group Replication member is replaced.");
     public static final Key<List<?>> POST_FAILOVER_PROCESSES = AREA.commands("PostFailoverProcesses")
             .doc("Run after every recovery that ends with a successor. `PostMasterFailoverProcesses` or"
-            + " `PostIntermediateMasterFailoverProcesses` run first.");
+                    + " `PostIntermediateMasterFailoverProcesses` run first.");
     public static final Key<List<?>> POST_UNSUCCESSFUL_FAILOVER_PROCESSES = AREA.commands(
                     "PostUnsuccessfulFailoverProcesses")
             .doc("Run after a recovery that ends without a successor.");

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
  */
 public final class HostPattern {
 
-    private static final Pattern V4 = Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)(?:\\.(?!$)|$)){4}");
-    private static final Pattern V6_SHAPE = Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F.]*:[0-9a-fA-F:.]*");
+    private static final Pattern IPV4 = Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)(?:\\.(?!$)|$)){4}");
+    private static final Pattern IPV6_CANDIDATE = Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F.]*:[0-9a-fA-F:.]*");
 
     private HostPattern() {}
 
@@ -25,10 +25,10 @@ public final class HostPattern {
 
     /** Whether the text is an IP address, without brackets or port. */
     public static boolean isAddress(String entry) {
-        return V4.matcher(entry).matches() || (V6_SHAPE.matcher(entry).matches() && isV6(entry));
+        return IPV4.matcher(entry).matches() || (IPV6_CANDIDATE.matcher(entry).matches() && isIpv6(entry));
     }
 
-    private static boolean isV6(String entry) {
+    private static boolean isIpv6(String entry) {
         try {
             // The entry contains a colon, so getByName only parses it and never makes a DNS lookup.
             return InetAddress.getByName(entry).getAddress().length > 0;

@@ -12,58 +12,63 @@ public final class HttpSecurityKeys {
             AREA.flag("ReadOnly", false).doc("Refuse all changes through the API.");
     public static final Key<Boolean> HTTP_MUTATIONS_BY_GET = AREA.flag("HTTPMutationsByGet", true)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Accept changes by GET, which orchestrator's clients use. Otherwise changes require" + " POST.");
-    public static final Key<List<String>> HTTP_ALLOWED_ORIGINS = AREA.texts("HTTPAllowedOrigins")
+    public static final Key<List<String>> HTTP_ALLOWED_ORIGINS = AREA.textList("HTTPAllowedOrigins")
             .from(Origin.QUORATE)
             .doc("Other sites whose pages may request changes, as `scheme://host[:port]`; `*` = any site.");
     public static final Key<String> AUTHENTICATION_METHOD = AREA.word(
                     "AuthenticationMethod", "", "", "none", "basic", "multi", "proxy", "token", "oauth")
-            .restart()
+            .requiresRestart()
             .doc("HTTP [authentication](security.md#authentication): `basic` (one account), `multi` (also the user"
                     + " `readonly`), `proxy` (a header set by a proxy) or `token`; empty = none.");
     public static final Key<String> HTTP_AUTH_USER = AREA.text("HTTPAuthUser")
-            .restart()
+            .requiresRestart()
             .doc("Account for `basic` and `multi`. With `token`, the account that creates access" + " tokens.");
     public static final Key<Secret> HTTP_AUTH_PASSWORD =
-            AREA.secret("HTTPAuthPassword").restart().doc("Password of `HTTPAuthUser`.");
+            AREA.secret("HTTPAuthPassword").requiresRestart().doc("Password of `HTTPAuthUser`.");
     public static final Key<String> AUTH_USER_HEADER = AREA.text("AuthUserHeader", "X-Forwarded-User")
             .doc("Header in which the proxy passes the user name; case-insensitive.");
     public static final Key<List<String>> POWER_AUTH_USERS =
-            AREA.texts("PowerAuthUsers", "*").doc("Users with write access under `proxy`; `*` = all.");
+            AREA.textList("PowerAuthUsers", "*").doc("Users with write access under `proxy`; `*` = all.");
     public static final Key<List<String>> POWER_AUTH_GROUPS =
-            AREA.texts("PowerAuthGroups").doc("Local Unix groups with write access under `proxy`.");
-    public static final Key<Integer> ACCESS_TOKEN_USE_EXPIRY_SECONDS = AREA.count("AccessTokenUseExpirySeconds", 60)
-            .restart()
+            AREA.textList("PowerAuthGroups").doc("Local Unix groups with write access under `proxy`.");
+    public static final Key<Integer> ACCESS_TOKEN_USE_EXPIRY_SECONDS = AREA.nonNegativeInteger(
+                    "AccessTokenUseExpirySeconds", 60)
+            .requiresRestart()
             .doc("A new access token must be redeemed within this time.");
-    public static final Key<Integer> ACCESS_TOKEN_EXPIRY_MINUTES =
-            AREA.count("AccessTokenExpiryMinutes", 1440).restart().doc("How long a token is valid.");
+    public static final Key<Integer> ACCESS_TOKEN_EXPIRY_MINUTES = AREA.nonNegativeInteger(
+                    "AccessTokenExpiryMinutes", 1440)
+            .requiresRestart()
+            .doc("How long a token is valid.");
     public static final Key<Boolean> USE_SSL = AREA.flag("UseSSL", false)
-            .restart()
+            .requiresRestart()
             .doc("HTTPS on `ListenAddress`, TLS 1.2 or newer. Renewed files are used for new connections.");
     public static final Key<Boolean> USE_MUTUAL_TLS = AREA.flag("UseMutualTLS", false)
-            .restart()
+            .requiresRestart()
             .doc("Require client certificates and check their organizational unit.");
     public static final Key<String> SSL_PRIVATE_KEY_FILE = AREA.text("SSLPrivateKeyFile")
-            .restart()
+            .requiresRestart()
             .doc("HTTPS private key (PEM). If it is encrypted, the node prompts for the" + " passphrase.");
     public static final Key<String> SSL_CERT_FILE =
-            AREA.text("SSLCertFile").restart().doc("HTTPS certificate (PEM).");
+            AREA.text("SSLCertFile").requiresRestart().doc("HTTPS certificate (PEM).");
     public static final Key<String> SSL_CA_FILE =
-            AREA.text("SSLCAFile").restart().doc("CA certificates that verify clients and other nodes (PEM).");
-    public static final Key<Boolean> SSL_SKIP_VERIFY =
-            AREA.flag("SSLSkipVerify", false).restart().doc("Do not verify the HTTPS certificates of other nodes.");
-    public static final Key<List<String>> SSL_VALID_OUS =
-            AREA.texts("SSLValidOUs").restart().doc("Organizational units that client certificates may carry.");
+            AREA.text("SSLCAFile").requiresRestart().doc("CA certificates that verify clients and other nodes (PEM).");
+    public static final Key<Boolean> SSL_SKIP_VERIFY = AREA.flag("SSLSkipVerify", false)
+            .requiresRestart()
+            .doc("Do not verify the HTTPS certificates of other nodes.");
+    public static final Key<List<String>> SSL_VALID_OUS = AREA.textList("SSLValidOUs")
+            .requiresRestart()
+            .doc("Organizational units that client certificates may carry.");
     public static final Key<Boolean> STATUS_OU_VERIFY =
-            AREA.flag("StatusOUVerify", false).restart().doc("Apply `SSLValidOUs` to the status check too.");
+            AREA.flag("StatusOUVerify", false).requiresRestart().doc("Apply `SSLValidOUs` to the status check too.");
     public static final Key<String> OAUTH_CLIENT_ID = AREA.text("OAuthClientId")
             .noEffect("orchestrator never completed OAuth support.")
             .doc("Application id for OAuth.");
     public static final Key<Secret> OAUTH_CLIENT_SECRET =
             AREA.secret("OAuthClientSecret").noEffect("See `OAuthClientId`.").doc("Application secret for OAuth.");
     public static final Key<List<String>> OAUTH_SCOPES =
-            AREA.texts("OAuthScopes").noEffect("See `OAuthClientId`.").doc("OAuth scopes to request.");
+            AREA.textList("OAuthScopes").noEffect("See `OAuthClientId`.").doc("OAuth scopes to request.");
 
     private HttpSecurityKeys() {}
 }

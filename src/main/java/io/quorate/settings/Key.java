@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * @param unit the unit of a duration; empty for other values
  * @param min the smallest number allowed
  * @param max the largest number allowed
- * @param words the words allowed, for {@link KeyType#WORD}
+ * @param allowedWords the words allowed, for {@link KeyType#WORD}
  * @param fallbackWord replaces an unknown word, with a warning; empty if unknown words are errors
  * @param description the key's meaning, in one or two sentences
  */
@@ -33,12 +33,12 @@ public record Key<T>(
         Optional<ChronoUnit> unit,
         int min,
         int max,
-        List<String> words,
+        List<String> allowedWords,
         Optional<String> fallbackWord,
         String description) {
 
     public Key {
-        words = List.copyOf(words);
+        allowedWords = List.copyOf(allowedWords);
     }
 
     /** Whether the value must never be shown. */
@@ -47,8 +47,8 @@ public record Key<T>(
     }
 
     /** The name of the key that this key is an alias of; empty if it is not an alias. */
-    public Optional<String> target() {
-        return status instanceof Status.Alias old ? Optional.of(old.target()) : Optional.empty();
+    public Optional<String> aliasTarget() {
+        return status instanceof Status.Alias alias ? Optional.of(alias.target()) : Optional.empty();
     }
 
     /**
@@ -65,22 +65,23 @@ public record Key<T>(
     }
 
     /** Describes a valid value, to follow the word "expected" in a message. */
-    public String expectation() {
+    public String describeExpectedValue() {
         return switch (type) {
             case FLAG -> "true or false, without quotes";
-            case INTEGER -> "a whole number " + range() + ", without quotes";
-            case NUMBER -> "a number " + range() + ", without quotes";
+            case INTEGER -> "a whole number " + describeRange() + ", without quotes";
+            case NUMBER -> "a number " + describeRange() + ", without quotes";
             case TEXT -> "a string in double quotes";
             case SECRET -> "a string in double quotes (not shown)";
             case WORD ->
-                "one of " + words.stream().map(word -> '"' + word + '"').collect(Collectors.joining(", "));
+                "one of " + allowedWords.stream().map(word -> '"' + word + '"').collect(Collectors.joining(", "));
             case PATTERN -> "a regular expression in double quotes";
             case TEXTS -> "a list of strings, such as [\"a\", \"b\"]";
             case COMMANDS ->
                 "a list of shell commands, such as [\"echo {failureType}\"], or of objects with \"command\" or \"url\"";
             case PATTERNS -> "a list of regular expressions, such as [\"^test-\"]";
             case HOST_PATTERNS -> "a list of IP addresses or regular expressions on host:port, such as [\"^test-\"]";
-            case CLUSTER_FILTERS -> "a list of cluster names, alias=NAME, alias~=EXPRESSION, regular expressions, or \"*\"";
+            case CLUSTER_FILTERS ->
+                "a list of cluster names, alias=NAME, alias~=EXPRESSION, regular expressions, or \"*\"";
             case MAPPING -> "an object of strings, such as {\"a\": \"b\"}";
             case HOOK_SETS ->
                 "an object that maps names to hook sets, such as {\"billing\": {\"PostFailoverProcesses\": [\"echo done\"]}}";
@@ -88,7 +89,7 @@ public record Key<T>(
     }
 
     /** The bounds of a number, in words. */
-    public String range() {
+    public String describeRange() {
         return max == Integer.MAX_VALUE ? "of " + min + " or more" : "from " + min + " to " + max;
     }
 

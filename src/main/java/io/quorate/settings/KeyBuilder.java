@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /** Declares a key. {@link #doc} completes the key and adds it to its {@link Area}. */
 final class KeyBuilder<T> {
 
-    private static final Map<String, ChronoUnit> SUFFIXES = Map.of(
+    private static final Map<String, ChronoUnit> UNIT_BY_SUFFIX = Map.of(
             "Milliseconds", ChronoUnit.MILLIS,
             "Millis", ChronoUnit.MILLIS,
             "Seconds", ChronoUnit.SECONDS,
@@ -20,7 +20,7 @@ final class KeyBuilder<T> {
     private final String name;
     private final KeyType type;
     private final T defaultValue;
-    private final Consumer<Key<?>> area;
+    private final Consumer<Key<?>> addToArea;
     private Optional<String> policyName = Optional.empty();
     private Origin origin = Origin.OPENARK;
     private Status status = new Status.Implemented();
@@ -28,14 +28,14 @@ final class KeyBuilder<T> {
     private Optional<ChronoUnit> unit;
     private int min;
     private int max = Integer.MAX_VALUE;
-    private List<String> words = List.of();
-    private Optional<String> otherwise = Optional.empty();
+    private List<String> allowedWords = List.of();
+    private Optional<String> fallbackWord = Optional.empty();
 
-    KeyBuilder(Consumer<Key<?>> area, String name, KeyType type, T defaultValue) {
+    KeyBuilder(Consumer<Key<?>> addToArea, String name, KeyType type, T defaultValue) {
         this.name = name;
         this.type = type;
         this.defaultValue = defaultValue;
-        this.area = area;
+        this.addToArea = addToArea;
         this.unit = type == KeyType.INTEGER ? unitOf(name) : Optional.empty();
     }
 
@@ -45,7 +45,7 @@ final class KeyBuilder<T> {
     }
 
     /** A change needs a restart. */
-    KeyBuilder<T> restart() {
+    KeyBuilder<T> requiresRestart() {
         reload = Reload.RESTART;
         return this;
     }
@@ -72,19 +72,19 @@ final class KeyBuilder<T> {
     }
 
     /** Sets the unit of a duration whose name does not end in its unit. */
-    KeyBuilder<T> in(ChronoUnit unitOfValue) {
+    KeyBuilder<T> withUnit(ChronoUnit unitOfValue) {
         unit = Optional.of(unitOfValue);
         return this;
     }
 
     /** Treats any unknown word as this word, with a warning, as orchestrator does. */
-    KeyBuilder<T> otherwise(String word) {
-        otherwise = Optional.of(word);
+    KeyBuilder<T> fallbackWord(String word) {
+        fallbackWord = Optional.of(word);
         return this;
     }
 
     KeyBuilder<T> oneOf(String... allowed) {
-        words = List.of(allowed);
+        allowedWords = List.of(allowed);
         return this;
     }
 
@@ -120,15 +120,15 @@ final class KeyBuilder<T> {
                 unit,
                 min,
                 max,
-                words,
-                otherwise,
+                allowedWords,
+                fallbackWord,
                 description);
-        area.accept(key);
+        addToArea.accept(key);
         return key;
     }
 
     private static Optional<ChronoUnit> unitOf(String name) {
-        return SUFFIXES.entrySet().stream()
+        return UNIT_BY_SUFFIX.entrySet().stream()
                 .filter(suffix -> name.endsWith(suffix.getKey()))
                 // At most one suffix matches, because the comparison is case-sensitive: "Milliseconds" does not end in
                 // "Seconds".

@@ -8,30 +8,33 @@ public final class ProcessKeys {
 
     static final Area AREA = new Area("Process, web, logging, audit");
 
-    public static final Key<Boolean> DEBUG = AREA.flag("Debug", false).restart().doc("Log at level DEBUG.");
+    public static final Key<Boolean> DEBUG =
+            AREA.flag("Debug", false).requiresRestart().doc("Log at level DEBUG.");
     public static final Key<Boolean> ENABLE_SYSLOG = AREA.flag("EnableSyslog", false)
-            .restart()
+            .requiresRestart()
             .doc("Also send log lines of level INFO and above to the local syslog.");
     public static final Key<String> LISTEN_ADDRESS = AREA.text("ListenAddress", ":3000")
-            .restart()
+            .requiresRestart()
             .doc("Listen address of the web UI and API, `[host]:port`; no host = all addresses.");
     public static final Key<String> LISTEN_SOCKET = AREA.text("ListenSocket")
-            .restart()
+            .requiresRestart()
             .doc("Unix socket to listen on instead of TCP, without TLS. Members of a Raft cluster need" + " TCP.");
     public static final Key<String> URL_PREFIX = AREA.text("URLPrefix")
-            .restart()
+            .requiresRestart()
             .doc("Path prefix of the web UI and API behind a shared proxy, such as `/orchestrator`.");
     public static final Key<String> API_DIALECT = AREA.word("APIDialect", "orchestrator", "orchestrator", "ham4db")
             .from(Origin.QUORATE)
-            .doc("The [response envelope](api-v1.md#ham4db) of `/api/`. Defaults to `ham4db` if a configuration file has"
-                    + " a ham4db key or a file name that begins with `ham4db`.");
-    public static final Key<List<String>> RELOAD_CONFIG_DIRECTORIES = AREA.texts("ReloadConfigDirectories")
+            .doc(
+                    "The [response envelope](api-v1.md#ham4db) of `/api/`. Defaults to `ham4db` if a configuration file has"
+                            + " a ham4db key or a file name that begins with `ham4db`.");
+    public static final Key<List<String>> RELOAD_CONFIG_DIRECTORIES = AREA.textList("ReloadConfigDirectories")
             .from(Origin.QUORATE)
-            .restart()
-            .doc("Directories under which `reload-configuration?config=FILE` may read. Defaults to the directories of the"
-                    + " loaded files; an empty list allows none.");
+            .requiresRestart()
+            .doc(
+                    "Directories under which `reload-configuration?config=FILE` may read. Defaults to the directories of the"
+                            + " loaded files; an empty list allows none.");
     public static final Key<String> STATUS_ENDPOINT = AREA.text("StatusEndpoint", "/api/status")
-            .restart()
+            .requiresRestart()
             .doc("Additional path of the status check; `URLPrefix` is not added. `/api/status` stays" + " available.");
     public static final Key<String> WEB_MESSAGE = AREA.text("WebMessage").doc("Banner text for the web UI.");
     public static final Key<String> REMOVE_TEXT_FROM_HOSTNAME_DISPLAY = AREA.text("RemoveTextFromHostnameDisplay")
@@ -39,57 +42,60 @@ public final class ProcessKeys {
     public static final Key<List<String>> PROBLEM_IGNORE_HOSTNAME_FILTERS =
             AREA.hostPatterns("ProblemIgnoreHostnameFilters").doc("Servers that are never listed as problems.");
     public static final Key<String> AUDIT_LOG_FILE = AREA.text("AuditLogFile")
-            .restart()
+            .requiresRestart()
             .doc("File to which each audit record is appended, fields separated by tabs.");
     public static final Key<Boolean> AUDIT_TO_SYSLOG = AREA.flag("AuditToSyslog", false)
-            .restart()
+            .requiresRestart()
             .doc("Send audit records to the local syslog, through the program `logger`.");
     public static final Key<Boolean> AUDIT_TO_BACKEND_DB = AREA.flag("AuditToBackendDB", true)
-            .restart()
+            .requiresRestart()
             .doc("Store audit records in the replicated state, for the audit API. Off by default in"
                     + " orchestrator.");
-    public static final Key<Integer> AUDIT_PURGE_DAYS = AREA.count("AuditPurgeDays", 7)
+    public static final Key<Integer> AUDIT_PURGE_DAYS = AREA.nonNegativeInteger("AuditPurgeDays", 7)
             .doc("Age at which audit records, detections and finished recoveries are deleted.");
-    public static final Key<String> GRAPHITE_ADDR =
-            AREA.text("GraphiteAddr").restart().doc("`host:port` of a Graphite plaintext listener; empty = off.");
+    public static final Key<String> GRAPHITE_ADDR = AREA.text("GraphiteAddr")
+            .requiresRestart()
+            .doc("`host:port` of a Graphite plaintext listener; empty = off.");
     public static final Key<String> GRAPHITE_PATH = AREA.text("GraphitePath")
-            .restart()
+            .requiresRestart()
             .doc("Prefix of Graphite metric names; `{hostname}` expands to this node's name.");
     public static final Key<Boolean> GRAPHITE_CONVERT_HOSTNAME_DOTS_TO_UNDERSCORES = AREA.flag(
                     "GraphiteConvertHostnameDotsToUnderscores", true)
-            .restart()
+            .requiresRestart()
             .doc("Replace dots in `{hostname}` with `_`, so that it stays one path element.");
     public static final Key<Integer> GRAPHITE_POLL_SECONDS = AREA.integer("GraphitePollSeconds", 60)
-            .restart()
+            .requiresRestart()
             .doc("Interval of the Graphite export; 0 or less = off. Always 60 s in orchestrator.");
     public static final Key<String> PREPEND_MESSAGES_WITH_ORC_IDENTITY = AREA.word(
                     "PrependMessagesWithOrcIdentity", "", "", "none", "FQDN", "hostname", "custom")
-            .otherwise("none")
+            .fallbackWord("none")
             .from(Origin.PERCONA)
-            .restart()
+            .requiresRestart()
             .doc("Node name to put before each API message.");
     public static final Key<String> CUSTOM_ORC_IDENTITY = AREA.text("CustomOrcIdentity")
             .from(Origin.PERCONA)
-            .restart()
+            .requiresRestart()
             .doc("The name used when `PrependMessagesWithOrcIdentity` is `custom`.");
     public static final Key<Boolean> PROMETHEUS_ENABLED = AREA.flag("PrometheusEnabled", true)
             .from(Origin.PROXYSQL)
-            .restart()
+            .requiresRestart()
             .doc("Serve Prometheus metrics at `/metrics`.");
     public static final Key<Boolean> PROMETHEUS_PER_SERVER = AREA.flag("PrometheusPerServer", false)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Add up to four series per server to `/metrics`.");
     public static final Key<String> JMX_LISTEN_ADDRESS = AREA.text("JmxListenAddress")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("`host:port` for remote JMX; empty = off. Needs `JmxUser` and `JmxPassword`.");
     public static final Key<String> JMX_USER =
-            AREA.text("JmxUser").from(Origin.QUORATE).restart().doc("User name for remote JMX.");
+            AREA.text("JmxUser").from(Origin.QUORATE).requiresRestart().doc("User name for remote JMX.");
     public static final Key<Secret> JMX_PASSWORD =
-            AREA.secret("JmxPassword").from(Origin.QUORATE).restart().doc("Password for remote JMX.");
-    public static final Key<Boolean> JMX_READ_ONLY =
-            AREA.flag("JmxReadOnly", false).from(Origin.QUORATE).restart().doc("Refuse operations over remote JMX.");
+            AREA.secret("JmxPassword").from(Origin.QUORATE).requiresRestart().doc("Password for remote JMX.");
+    public static final Key<Boolean> JMX_READ_ONLY = AREA.flag("JmxReadOnly", false)
+            .from(Origin.QUORATE)
+            .requiresRestart()
+            .doc("Refuse operations over remote JMX.");
 
     private ProcessKeys() {}
 }

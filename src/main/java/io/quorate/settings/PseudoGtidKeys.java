@@ -8,7 +8,7 @@ public final class PseudoGtidKeys {
     static final Area AREA = new Area("Pseudo-GTID");
 
     public static final Key<Boolean> AUTO_PSEUDO_GTID = AREA.flag("AutoPseudoGTID", false)
-            .restart()
+            .requiresRestart()
             .doc("Inject Pseudo-GTID entries on the writable primary of each cluster that has a"
                     + " position-based replica. Also sets `PseudoGTIDPattern`,"
                     + " `PseudoGTIDPatternIsFixedSubstring`, `PseudoGTIDMonotonicHint` and `DetectPseudoGTIDQuery`.");
@@ -21,9 +21,10 @@ public final class PseudoGtidKeys {
             AREA.text("PseudoGTIDMonotonicHint").doc("Substring that marks Pseudo-GTID entries as ascending.");
     public static final Key<String> DETECT_PSEUDO_GTID_QUERY =
             AREA.text("DetectPseudoGTIDQuery").doc("Query that returns 1 if Pseudo-GTID entries are being injected.");
-    public static final Key<Integer> BINLOG_EVENTS_CHUNK_SIZE =
-            AREA.count("BinlogEventsChunkSize", 10_000).atLeast(1).doc("Events read from a binary log at a time.");
-    public static final Key<List<String>> SKIP_BINLOG_EVENTS_CONTAINING = AREA.texts("SkipBinlogEventsContaining")
+    public static final Key<Integer> BINLOG_EVENTS_CHUNK_SIZE = AREA.nonNegativeInteger("BinlogEventsChunkSize", 10_000)
+            .atLeast(1)
+            .doc("Events read from a binary log at a time.");
+    public static final Key<List<String>> SKIP_BINLOG_EVENTS_CONTAINING = AREA.textList("SkipBinlogEventsContaining")
             .doc("Events that contain any of these strings are skipped when logs are matched.");
 
     private PseudoGtidKeys() {}

@@ -8,57 +8,61 @@ public final class PublishingKeys {
     static final Area AREA = new Area("Key-value stores and proxies");
 
     public static final Key<String> KV_CLUSTER_MASTER_PREFIX = AREA.text("KVClusterMasterPrefix", "mysql/master")
-            .restart()
+            .requiresRestart()
             .doc("Prefix of the keys that name each cluster's primary.");
     public static final Key<String> CONSUL_ADDRESS = AREA.text("ConsulAddress")
-            .restart()
+            .requiresRestart()
             .doc("`host:port` of a Consul agent for [service"
                     + " discovery](../recovery/service-discovery.md); empty = off.");
     public static final Key<String> CONSUL_SCHEME = AREA.word("ConsulScheme", "http", "http", "https")
-            .restart()
+            .requiresRestart()
             .doc("Protocol of the Consul agent. With `https` its certificate is verified.");
     public static final Key<Secret> CONSUL_ACL_TOKEN =
-            AREA.secret("ConsulAclToken").restart().doc("Consul ACL token.");
+            AREA.secret("ConsulAclToken").requiresRestart().doc("Consul ACL token.");
     public static final Key<String> CONSUL_CA_FILE = AREA.text("ConsulCAFile")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("CA certificates that verify Consul (PEM); empty = the JDK's trust store.");
     public static final Key<Boolean> CONSUL_SKIP_VERIFY = AREA.flag("ConsulSkipVerify", false)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Do not verify Consul's certificate, as in orchestrator.");
     public static final Key<Boolean> CONSUL_CROSS_DATA_CENTER_DISTRIBUTION = AREA.flag(
                     "ConsulCrossDataCenterDistribution", false)
-            .restart()
+            .requiresRestart()
             .doc("Write the primaries to all data centers that Consul knows.");
     public static final Key<String> CONSUL_KV_STORE_PROVIDER = AREA.word(
                     "ConsulKVStoreProvider", "consul", "consul", "consul-txn", "consul_txn")
-            .otherwise("consul")
-            .restart()
+            .fallbackWord("consul")
+            .requiresRestart()
             .doc("All values behave alike: a cluster's keys are written in one transaction, which is"
                     + " needed to reject a stale node's write.");
     public static final Key<Integer> CONSUL_MAX_KVS_PER_TRANSACTION = AREA.integer("ConsulMaxKVsPerTransaction", 5)
-            .restart()
+            .requiresRestart()
             .doc("Keys per transaction, 5 to 64. Has no effect: each cluster uses one transaction of"
                     + " at most six keys.");
     public static final Key<String> ZK_ADDRESS =
-            AREA.text("ZkAddress").restart().doc("ZooKeeper servers, `host[:port],…`; empty = none.");
+            AREA.text("ZkAddress").requiresRestart().doc("ZooKeeper servers, `host[:port],…`; empty = none.");
     public static final Key<String> ETCD_ADDRESS = AREA.text("EtcdAddress")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Endpoints of etcd 3.4 or later, `http[s]://host[:port],…`; empty = off.");
-    public static final Key<String> ETCD_USER =
-            AREA.text("EtcdUser").from(Origin.QUORATE).restart().doc("User for etcd; empty = no authentication.");
+    public static final Key<String> ETCD_USER = AREA.text("EtcdUser")
+            .from(Origin.QUORATE)
+            .requiresRestart()
+            .doc("User for etcd; empty = no authentication.");
     public static final Key<Secret> ETCD_PASSWORD =
-            AREA.secret("EtcdPassword").from(Origin.QUORATE).restart().doc("Password of `EtcdUser`.");
+            AREA.secret("EtcdPassword").from(Origin.QUORATE).requiresRestart().doc("Password of `EtcdUser`.");
     public static final Key<String> ETCD_CA_FILE = AREA.text("EtcdCAFile")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("CA certificates that verify etcd (PEM); empty = the JDK's trust store.");
-    public static final Key<String> ETCD_CERT_FILE =
-            AREA.text("EtcdCertFile").from(Origin.QUORATE).restart().doc("Optional client certificate for etcd (PEM).");
+    public static final Key<String> ETCD_CERT_FILE = AREA.text("EtcdCertFile")
+            .from(Origin.QUORATE)
+            .requiresRestart()
+            .doc("Optional client certificate for etcd (PEM).");
     public static final Key<String> ETCD_KEY_FILE =
-            AREA.text("EtcdKeyFile").from(Origin.QUORATE).restart().doc("Client private key for etcd (PEM).");
+            AREA.text("EtcdKeyFile").from(Origin.QUORATE).requiresRestart().doc("Client private key for etcd (PEM).");
     public static final Key<String> PROXYSQL_ADMIN_ADDRESS = AREA.text("ProxySQLAdminAddress")
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.PROXYSQL)
@@ -79,11 +83,11 @@ public final class PublishingKeys {
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.PROXYSQL)
             .doc("Use TLS to ProxySQL.");
-    public static final Key<Integer> PROXYSQL_WRITER_HOSTGROUP = AREA.count("ProxySQLWriterHostgroup", 0)
+    public static final Key<Integer> PROXYSQL_WRITER_HOSTGROUP = AREA.nonNegativeInteger("ProxySQLWriterHostgroup", 0)
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.PROXYSQL)
             .doc("Host group of the primary; 0 = leave ProxySQL alone.");
-    public static final Key<Integer> PROXYSQL_READER_HOSTGROUP = AREA.count("ProxySQLReaderHostgroup", 0)
+    public static final Key<Integer> PROXYSQL_READER_HOSTGROUP = AREA.nonNegativeInteger("ProxySQLReaderHostgroup", 0)
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.PROXYSQL)
             .doc("Host group of the replicas; 0 = none.");

@@ -9,111 +9,117 @@ public final class RaftKeys {
     static final Area AREA = new Area("Raft");
 
     public static final Key<Boolean> RAFT_ENABLED =
-            AREA.flag("RaftEnabled", false).restart().doc("Run as a member of a Raft cluster.");
+            AREA.flag("RaftEnabled", false).requiresRestart().doc("Run as a member of a Raft cluster.");
     public static final Key<String> LOG_MODE = AREA.word("LogMode", "auto", "auto", "raft", "shared", "single")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Where state changes are logged: `raft` (replicated), `single` (this node only) or"
                     + " `shared` (one MySQL backend for all nodes). `auto` = `raft` with `RaftEnabled`; `shared`"
                     + " with a MySQL backend and the default `FailureAgreement` and `ProbeAssignment`; otherwise"
                     + " `single`.");
     public static final Key<String> NODE_ID = AREA.text("NodeId")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Permanent ID of this node in the Raft cluster; empty = `RaftAdvertise` with its port. On"
                     + " a shared backend, the node's name; empty = the host name.");
-    public static final Key<String> RAFT_BIND =
-            AREA.text("RaftBind", "127.0.0.1:10008").restart().doc("Listen address for Raft traffic, `host[:port]`.");
-    public static final Key<String> RAFT_ADVERTISE =
-            AREA.text("RaftAdvertise").restart().doc("Raft address that other nodes connect to; empty = `RaftBind`.");
+    public static final Key<String> RAFT_BIND = AREA.text("RaftBind", "127.0.0.1:10008")
+            .requiresRestart()
+            .doc("Listen address for Raft traffic, `host[:port]`.");
+    public static final Key<String> RAFT_ADVERTISE = AREA.text("RaftAdvertise")
+            .requiresRestart()
+            .doc("Raft address that other nodes connect to; empty = `RaftBind`.");
     public static final Key<String> RAFT_DATA_DIR = AREA.text("RaftDataDir")
-            .restart()
+            .requiresRestart()
             .doc("Data directory of a Raft member, which holds its SQLite database; created if" + " missing.");
-    public static final Key<Integer> DEFAULT_RAFT_PORT = AREA.count("DefaultRaftPort", 10_008)
+    public static final Key<Integer> DEFAULT_RAFT_PORT = AREA.nonNegativeInteger("DefaultRaftPort", 10_008)
             .between(0, 65_535)
-            .restart()
+            .requiresRestart()
             .doc("Port for Raft addresses that specify none; 0 = no port is added.");
-    public static final Key<List<String>> RAFT_NODES = AREA.texts("RaftNodes")
-            .restart()
+    public static final Key<List<String>> RAFT_NODES = AREA.textList("RaftNodes")
+            .requiresRestart()
             .doc("Raft addresses of all nodes, including this one. Use the same list on every node."
                     + " Empty = one node.");
     public static final Key<String> HTTP_ADVERTISE = AREA.text("HTTPAdvertise")
-            .restart()
+            .requiresRestart()
             .doc("API address that other nodes connect to, `scheme://host:port`; empty = derived from"
                     + " `ListenAddress` and `RaftAdvertise` or, on a shared backend, the host name.");
-    public static final Key<Integer> RAFT_ELECTION_TIMEOUT_MILLIS = AREA.count("RaftElectionTimeoutMillis", 1000)
+    public static final Key<Integer> RAFT_ELECTION_TIMEOUT_MILLIS = AREA.nonNegativeInteger(
+                    "RaftElectionTimeoutMillis", 1000)
             .between(100, 60_000)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Election timeout, randomized between one and two times this value. The other Raft"
                     + " timeouts derive from it. Use 2000 or more between continents.");
-    public static final Key<Integer> RAFT_HEARTBEAT_MILLIS = AREA.count("RaftHeartbeatMillis", 0)
+    public static final Key<Integer> RAFT_HEARTBEAT_MILLIS = AREA.nonNegativeInteger("RaftHeartbeatMillis", 0)
             .between(0, 20_000)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Interval of the leader's heartbeats; 0 = a tenth of `RaftElectionTimeoutMillis`.");
     public static final Key<String> DATA_CENTER = AREA.text("DataCenter")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Data center of this node, for display, shared probing and `FenceIsolatedPrimary`.");
-    public static final Key<Integer> RAFT_SNAPSHOT_ENTRIES = AREA.count("RaftSnapshotEntries", 10_000)
+    public static final Key<Integer> RAFT_SNAPSHOT_ENTRIES = AREA.nonNegativeInteger("RaftSnapshotEntries", 10_000)
             .atLeast(10)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Take a snapshot and compact the Raft log after this many entries.");
-    public static final Key<Integer> RAFT_SNAPSHOT_BYTES = AREA.count("RaftSnapshotBytes", 8 * 1024 * 1024)
+    public static final Key<Integer> RAFT_SNAPSHOT_BYTES = AREA.nonNegativeInteger("RaftSnapshotBytes", 8 * 1024 * 1024)
             .atLeast(1024)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Also take a snapshot after this many bytes of entries. Capped at 1/128 of the heap.");
-    public static final Key<Integer> STORE_QUOTA_MEGABYTES = AREA.count("StoreQuotaMegabytes", 0)
+    public static final Key<Integer> STORE_QUOTA_MEGABYTES = AREA.nonNegativeInteger("StoreQuotaMegabytes", 0)
             .between(0, 512)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc(
                     "Size limit of the key-value store in MiB, with or without Raft; the limits of metadata and histories"
-                    + " are derived from it. 0 = an eighth of the heap, at most 512. The smallest value among the nodes applies.");
-    public static final Key<Integer> RAFT_KEEP_ENTRIES = AREA.count("RaftKeepEntries", 5_000)
+                            + " are derived from it. 0 = an eighth of the heap, at most 512. The smallest value among the nodes applies.");
+    public static final Key<Integer> RAFT_KEEP_ENTRIES = AREA.nonNegativeInteger("RaftKeepEntries", 5_000)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Log entries retained after compaction, so that a slightly lagging follower needs no"
                     + " snapshot. Their size is also [limited](limits.md).");
-    public static final Key<List<String>> RAFT_JOIN = AREA.texts("RaftJoin")
+    public static final Key<List<String>> RAFT_JOIN = AREA.textList("RaftJoin")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("HTTP addresses of members through which a new node joins when `RaftNodes` does not" + " list it.");
-    public static final Key<Integer> RAFT_JOIN_TIMEOUT_SECONDS = AREA.count("RaftJoinTimeoutSeconds", 0)
+    public static final Key<Integer> RAFT_JOIN_TIMEOUT_SECONDS = AREA.nonNegativeInteger("RaftJoinTimeoutSeconds", 0)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("A node that has never joined exits if it finds no leader within this time; 0 = keep" + " trying.");
-    public static final Key<Integer> RAFT_BACKEND_GONE_SECONDS = AREA.count("RaftBackendGoneSeconds", 30)
+    public static final Key<Integer> RAFT_BACKEND_UNWRITABLE_SECONDS = AREA.nonNegativeInteger(
+                    "RaftBackendGoneSeconds", 30)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("A node exits after its backend has been unwritable for this long, even when idle. A"
                     + " leader transfers leadership after a sixth of this time. 0 = no check when idle.");
-    public static final Key<Boolean> RAFT_TLS_ENABLED =
-            AREA.flag("RaftTLSEnabled", false).from(Origin.QUORATE).restart().doc("Use mutual TLS for Raft traffic.");
+    public static final Key<Boolean> RAFT_TLS_ENABLED = AREA.flag("RaftTLSEnabled", false)
+            .from(Origin.QUORATE)
+            .requiresRestart()
+            .doc("Use mutual TLS for Raft traffic.");
     public static final Key<String> RAFT_TLS_PRIVATE_KEY_FILE = AREA.text("RaftTLSPrivateKeyFile")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Private key for Raft (PEM); empty = `SSLPrivateKeyFile`.");
     public static final Key<String> RAFT_TLS_CERT_FILE = AREA.text("RaftTLSCertFile")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Certificate for Raft (PEM); empty = `SSLCertFile`.");
     public static final Key<String> RAFT_TLS_CA_FILE = AREA.text("RaftTLSCAFile")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("CA certificates that verify other nodes (PEM); empty = `SSLCAFile`.");
     public static final Key<String> PROBE_ASSIGNMENT = AREA.word("ProbeAssignment", "all", "all", "shared")
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("Whether each node probes all servers, or the nodes share the work.");
-    public static final Key<Integer> PROBE_OWNERS_PRIMARY = AREA.count("ProbeOwnersPrimary", 2)
+    public static final Key<Integer> PROBE_OWNERS_PRIMARY = AREA.nonNegativeInteger("ProbeOwnersPrimary", 2)
             .atLeast(1)
             .from(Origin.QUORATE)
             .doc("How many nodes probe each primary and intermediate source when the work is shared.");
-    public static final Key<Integer> PROBE_OWNERS_REPLICA = AREA.count("ProbeOwnersReplica", 1)
+    public static final Key<Integer> PROBE_OWNERS_REPLICA = AREA.nonNegativeInteger("ProbeOwnersReplica", 1)
             .atLeast(1)
             .from(Origin.QUORATE)
             .doc("How many nodes probe each server without replicas when the work is shared.");

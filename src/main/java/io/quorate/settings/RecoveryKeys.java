@@ -9,12 +9,12 @@ public final class RecoveryKeys {
 
     public static final Key<Boolean> OBSERVE_ONLY = AREA.flag("ObserveOnly", false)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("[Run beside orchestrator](../migrating.md#1-observe): change no server, run no hook, publish no key,"
                     + " and audit what would have been done. Set it on every node.");
     public static final Key<Boolean> IMPORT_ON_FIRST_START = AREA.flag("ImportOnFirstStart", true)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("With an empty store, [import](migration.md#automatic-import) the state that orchestrator or ham4db"
                     + " left in the configured backend.");
     public static final Key<Boolean> REDUCE_REPLICATION_ANALYSIS_COUNT = AREA.flag(
@@ -29,23 +29,26 @@ public final class RecoveryKeys {
             .perCluster("recoveryBlockSeconds")
             .doc("Anti-flapping period: how long a recovery [blocks](recovery/README.md#block-periods) another of"
                     + " the same kind, unless it is acknowledged.");
-    public static final Key<Integer> FAILURE_CONFIRMATION_ATTEMPTS = AREA.count("FailureConfirmationAttempts", 1)
+    public static final Key<Integer> FAILURE_CONFIRMATION_ATTEMPTS = AREA.nonNegativeInteger(
+                    "FailureConfirmationAttempts", 1)
             .atLeast(1)
             .from(Origin.QUORATE)
             .perCluster("confirmationAttempts")
             .doc("Consecutive failed probes or pings required before a recovery. Several run each"
-            + " second. If they time out instead of being refused, at least 2 are always required.");
-    public static final Key<Integer> FAILURE_CONFIRMATION_SECONDS = AREA.count("FailureConfirmationSeconds", 0)
+                    + " second. If they time out instead of being refused, at least 2 are always required.");
+    public static final Key<Integer> FAILURE_CONFIRMATION_SECONDS = AREA.nonNegativeInteger(
+                    "FailureConfirmationSeconds", 0)
             .from(Origin.QUORATE)
             .perCluster("confirmationSeconds")
             .doc("Minimum duration of a failure before a recovery; 0 = no extra wait.");
-    public static final Key<Integer> FAILURE_CONFIRMATION_REPLICAS = AREA.count("FailureConfirmationReplicas", 1)
+    public static final Key<Integer> FAILURE_CONFIRMATION_REPLICAS = AREA.nonNegativeInteger(
+                    "FailureConfirmationReplicas", 1)
             .atLeast(1)
             .from(Origin.QUORATE)
             .perCluster("confirmationReplicas")
             .doc("How many replicas must confirm a failure by losing their connection, capped at the"
                     + " number of reachable replicas. A stopped replica does not confirm.");
-    public static final Key<Integer> PRIMARY_STALL_SECONDS = AREA.count("PrimaryStallSeconds", 8)
+    public static final Key<Integer> PRIMARY_STALL_SECONDS = AREA.nonNegativeInteger("PrimaryStallSeconds", 8)
             .from(Origin.QUORATE)
             .perCluster("stallSeconds")
             .doc("How long to wait for an unresponsive primary before a failover. Does not apply to a"
@@ -71,7 +74,7 @@ public final class RecoveryKeys {
             .perCluster("replaceUnwritablePrimary")
             .doc("Fail over a reachable primary that cannot commit (see `WriteProbeSeconds`), after"
                     + " setting `read_only` or `offline_mode` on it. A lock wait does not trigger this.");
-    public static final Key<Integer> REPLACE_PRIMARY_REFUSING_CLIENTS_SECONDS = AREA.count(
+    public static final Key<Integer> REPLACE_PRIMARY_REFUSING_CLIENTS_SECONDS = AREA.nonNegativeInteger(
                     "ReplacePrimaryRefusingClientsSeconds", 0)
             .from(Origin.QUORATE)
             .perCluster("replaceRefusingPrimarySeconds")
@@ -86,8 +89,7 @@ public final class RecoveryKeys {
     public static final Key<Boolean> FENCE_ISOLATED_PRIMARY = AREA.flag("FenceIsolatedPrimary", false)
             .from(Origin.QUORATE)
             .perCluster("fenceIsolatedPrimary")
-            .doc(
-                    "A node that has no quorum and cannot reach the replicas in other data centers sets its local primary"
+            .doc("A node that has no quorum and cannot reach the replicas in other data centers sets its local primary"
                     + " read-only. A failover waits long enough for that to happen. Needs `DataCenter`.");
     public static final Key<Boolean> RECOVER_WRITABLE_REPLICAS = AREA.flag("RecoverWritableReplicas", false)
             .from(Origin.QUORATE)
@@ -107,7 +109,7 @@ public final class RecoveryKeys {
                     "PreventCrossRegionMasterFailover", false)
             .perCluster("sameRegion")
             .doc("Promote only in the region of the dead primary.");
-    public static final Key<Integer> FAIL_MASTER_PROMOTION_ON_LAG_MINUTES = AREA.count(
+    public static final Key<Integer> FAIL_MASTER_PROMOTION_ON_LAG_MINUTES = AREA.nonNegativeInteger(
                     "FailMasterPromotionOnLagMinutes", 0)
             .perCluster("promotionLagLimitMinutes")
             .doc("Do not automatically promote a replica that lags this much or more; 0 = no limit."
@@ -145,11 +147,11 @@ public final class RecoveryKeys {
                     "MasterFailoverDetachReplicaMasterHost", false)
             .doc("Detach the promoted server from the old primary when"
                     + " `ApplyMySQLPromotionAfterMasterFailover` is off.");
-    public static final Key<Integer> AWAIT_FAILED_PRIMARY_HOURS = AREA.count("AwaitFailedPrimaryHours", 24)
+    public static final Key<Integer> AWAIT_FAILED_PRIMARY_HOURS = AREA.nonNegativeInteger("AwaitFailedPrimaryHours", 24)
             .from(Origin.QUORATE)
-            .restart()
+            .requiresRestart()
             .doc("How long after a failover `AutomaticRejoin` applies. The fence of the old primary does not expire."
-            + " With 0, the old primary is set read-only just once, and only if it returns within a minute.");
+                    + " With 0, the old primary is set read-only just once, and only if it returns within a minute.");
     public static final Key<String> AUTOMATIC_REJOIN = AREA.word("AutomaticRejoin", "never", "never", "attach", "clone")
             .from(Origin.QUORATE)
             .perCluster("onReturn")
@@ -157,16 +159,16 @@ public final class RecoveryKeys {
                     + " operator. `attach`: make it a replica if it has no errant transactions. `clone`:"
                     + " attach if possible; otherwise DELETE ALL ITS DATA, including errant transactions,"
                     + " and copy the new primary with MySQL's clone plugin.");
-    public static final Key<Integer> MASTER_FAILOVER_LOST_INSTANCES_DOWNTIME_MINUTES = AREA.count(
+    public static final Key<Integer> MASTER_FAILOVER_LOST_INSTANCES_DOWNTIME_MINUTES = AREA.nonNegativeInteger(
                     "MasterFailoverLostInstancesDowntimeMinutes", 525_600)
             .doc("Downtime given to the dead primary and to lost replicas; 0 or absent = a year, as in"
                     + " orchestrator.");
-    public static final Key<Integer> POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES = AREA.count(
+    public static final Key<Integer> POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES = AREA.nonNegativeInteger(
                     "PostponeReplicaRecoveryOnLagMinutes", 0)
             .doc("Replicas whose lag or configured delay exceeds this are repointed last; 0 = off.");
     public static final Key<List<String>> PROMOTION_IGNORE_HOSTNAME_FILTERS =
             AREA.hostPatterns("PromotionIgnoreHostnameFilters").doc("Servers that are never promoted.");
-    public static final Key<Integer> CANDIDATE_INSTANCE_EXPIRE_MINUTES = AREA.count(
+    public static final Key<Integer> CANDIDATE_INSTANCE_EXPIRE_MINUTES = AREA.nonNegativeInteger(
                     "CandidateInstanceExpireMinutes", 60)
             .doc("How long a promotion rule registered through the API is valid.");
     public static final Key<Boolean> EXPECT_FAILURE_ANALYSIS_CONCENSUS = AREA.flag(
@@ -177,11 +179,11 @@ public final class RecoveryKeys {
             .doc("Keep exactly as many semi-sync replicas as the primary waits for, by priority.");
     public static final Key<Boolean> RECOVER_LOCKED_SEMI_SYNC_MASTER = AREA.flag("RecoverLockedSemiSyncMaster", false)
             .doc("Enable semi-sync on more replicas until a blocked primary can commit.");
-    public static final Key<Integer> REASONABLE_LOCKED_SEMI_SYNC_MASTER_SECONDS = AREA.count(
+    public static final Key<Integer> REASONABLE_LOCKED_SEMI_SYNC_MASTER_SECONDS = AREA.nonNegativeInteger(
                     "ReasonableLockedSemiSyncMasterSeconds", 0)
             .doc("How long commits must be blocked before `LockedSemiSyncMaster` is reported; 0 ="
                     + " `ReasonableReplicationLagSeconds`.");
-    public static final Key<Integer> GRACEFUL_TAKEOVER_WINDOW_MILLISECONDS = AREA.count(
+    public static final Key<Integer> GRACEFUL_TAKEOVER_WINDOW_MILLISECONDS = AREA.nonNegativeInteger(
                     "GracefulTakeoverWindowMilliseconds", 5_000)
             .between(100, 60_000)
             .from(Origin.QUORATE)
@@ -201,12 +203,12 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .doc("Which nodes must see the primary as dead: only the `leader`, as in orchestrator, or"
                     + " a `quorum`.");
-    public static final Key<Integer> FAILURE_AGREEMENT_TIMEOUT_SECONDS = AREA.count(
+    public static final Key<Integer> FAILURE_AGREEMENT_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "FailureAgreementTimeoutSeconds", 10)
             .atLeast(1)
             .from(Origin.QUORATE)
             .doc("An undecided vote is reported as a problem after this time.");
-    public static final Key<List<String>> FAILURE_AGREEMENT_CODES = AREA.texts("FailureAgreementCodes")
+    public static final Key<List<String>> FAILURE_AGREEMENT_CODES = AREA.textList("FailureAgreementCodes")
             .from(Origin.QUORATE)
             .doc("Analysis codes that need agreement; empty = all codes whose recovery replaces a server.");
 

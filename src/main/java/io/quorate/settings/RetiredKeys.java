@@ -13,32 +13,40 @@ final class RetiredKeys {
     static {
         AREA.flag("DatabaselessMode__experimental", false).noEffect(DROPPED).doc("Run without a database.");
         AREA.flag("BufferBinlogEvents", false).noEffect(DROPPED).doc("Buffer binary log reads.");
-        AREA.count("BinlogFileHistoryDays", 1).noEffect(DROPPED).doc("Retention of binary log history.");
+        AREA.nonNegativeInteger("BinlogFileHistoryDays", 1).noEffect(DROPPED).doc("Retention of binary log history.");
         AREA.text("MaintenanceOwner").noEffect(DROPPED).doc("Default owner of a maintenance.");
         AREA.flag("ReadLongRunningQueries", false).noEffect(DROPPED).doc("List long-running queries.");
-        AREA.count("DiscoveryPollSeconds", 1).noEffect(DROPPED).doc("Interval of the discovery scheduler.");
-        AREA.count("RecoveryPollSeconds", 10).noEffect(DROPPED).doc("Interval of the recovery scheduler.");
+        AREA.nonNegativeInteger("DiscoveryPollSeconds", 1)
+                .noEffect(DROPPED)
+                .doc("Interval of the discovery scheduler.");
+        AREA.nonNegativeInteger("RecoveryPollSeconds", 10).noEffect(DROPPED).doc("Interval of the recovery scheduler.");
         AREA.flag("RaftEnabledSingleNode", false)
                 .from(Origin.PERCONA)
                 .noEffect("A Raft cluster with one member always elects that member.")
                 .doc("Allow a Raft cluster of one node.");
-        AREA.count("ActiveNodeExpireSeconds", 5).noEffect(DROPPED).doc("Lease time of the active node.");
-        AREA.count("AuditPageSize", 20).noEffect(DROPPED).doc("Audit records on a page.");
-        AREA.count("SlaveStartPostWaitMilliseconds", 0).noEffect(DROPPED).doc("Pause after starting a replica.");
-        AREA.count("MySQLTopologyMaxPoolConnections", 3).noEffect(DROPPED).doc("Connections to each server.");
-        AREA.count("MaintenancePurgeDays", 7).noEffect(DROPPED).doc("Retention of maintenance records.");
-        AREA.count("MaintenanceExpireMinutes", 10).noEffect(DROPPED).doc("Maximum duration of maintenance.");
-        AREA.count("HttpTimeoutSeconds", 60).noEffect(DROPPED).doc("Timeout of agent requests.");
+        AREA.nonNegativeInteger("ActiveNodeExpireSeconds", 5).noEffect(DROPPED).doc("Lease time of the active node.");
+        AREA.nonNegativeInteger("AuditPageSize", 20).noEffect(DROPPED).doc("Audit records on a page.");
+        AREA.nonNegativeInteger("SlaveStartPostWaitMilliseconds", 0)
+                .noEffect(DROPPED)
+                .doc("Pause after starting a replica.");
+        AREA.nonNegativeInteger("MySQLTopologyMaxPoolConnections", 3)
+                .noEffect(DROPPED)
+                .doc("Connections to each server.");
+        AREA.nonNegativeInteger("MaintenancePurgeDays", 7).noEffect(DROPPED).doc("Retention of maintenance records.");
+        AREA.nonNegativeInteger("MaintenanceExpireMinutes", 10)
+                .noEffect(DROPPED)
+                .doc("Maximum duration of maintenance.");
+        AREA.nonNegativeInteger("HttpTimeoutSeconds", 60).noEffect(DROPPED).doc("Timeout of agent requests.");
         AREA.flag("AgentAutoDiscover", false).noEffect(DROPPED).doc("Probe the servers that agents report.");
-        AREA.count("PseudoGTIDCoordinatesHistoryHeuristicMinutes", 2)
+        AREA.nonNegativeInteger("PseudoGTIDCoordinatesHistoryHeuristicMinutes", 2)
                 .noEffect(DROPPED)
                 .doc("Length of the Pseudo-GTID coordinate history.");
         AREA.flag("PseudoGTIDPreferIndependentMultiMatch", false)
                 .noEffect(DROPPED)
                 .doc("Match each replica separately by Pseudo-GTID.");
-        AREA.count("MaxOutdatedKeysToShow", 0).noEffect(DROPPED).doc("Outdated entries listed on a page.");
+        AREA.nonNegativeInteger("MaxOutdatedKeysToShow", 0).noEffect(DROPPED).doc("Outdated entries listed on a page.");
         AREA.flag("StatusSimpleHealth", true).noEffect(DROPPED).doc("Return a short response from the status check.");
-        AREA.texts("EnableAdaptor", "testdb")
+        AREA.textList("EnableAdaptor", "testdb")
                 .from(Origin.HAM4DB)
                 .noEffect("Only MySQL and MariaDB are monitored.")
                 .doc("Database types to monitor.");
@@ -46,7 +54,7 @@ final class RetiredKeys {
                 .from(Origin.HAM4DB)
                 .noEffect("Quorate always discovers them; use the ignore filters to exclude servers.")
                 .doc("Discover the sources and replicas of a server.");
-        AREA.texts("MonitorType", "Graphite")
+        AREA.textList("MonitorType", "Graphite")
                 .from(Origin.HAM4DB)
                 .noEffect("Metrics are sent to Graphite if `GraphiteAddr` is set.")
                 .doc("Metrics destinations.");

@@ -27,7 +27,7 @@ public final class TopologyKeys {
             AREA.flag("MySQLTopologyUseMutualTLS", false).doc("Use TLS to every monitored server.");
     public static final Key<Boolean> MYSQL_TOPOLOGY_USE_MIXED_TLS = AREA.flag("MySQLTopologyUseMixedTLS", true)
             .doc("Connect without TLS first, and use TLS if the server requires it or refuses the" + " login.");
-    public static final Key<Integer> TLS_CACHE_TTL_FACTOR = AREA.count("TLSCacheTTLFactor", 100)
+    public static final Key<Integer> TLS_CACHE_TTL_FACTOR = AREA.nonNegativeInteger("TLSCacheTTLFactor", 100)
             .doc("How long a server's TLS requirement is cached, in multiples of"
                     + " `InstancePollSeconds`; 0 = no expiry.");
     public static final Key<String> MYSQL_TOPOLOGY_SSL_PRIVATE_KEY_FILE =
@@ -43,52 +43,56 @@ public final class TopologyKeys {
             .atLeast(-1)
             .from(Origin.PERCONA)
             .doc("Largest packet in bytes, raised to at least 1 MiB; -1 or 0 = the server's limit.");
-    public static final Key<Integer> MYSQL_DISCOVERY_READ_TIMEOUT_SECONDS = AREA.count(
+    public static final Key<Integer> MYSQL_DISCOVERY_READ_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "MySQLDiscoveryReadTimeoutSeconds", 10)
             .atLeast(1)
             .doc("Read timeout for each statement of a probe.");
-    public static final Key<Integer> MYSQL_TOPOLOGY_READ_TIMEOUT_SECONDS = AREA.count(
+    public static final Key<Integer> MYSQL_TOPOLOGY_READ_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "MySQLTopologyReadTimeoutSeconds", 600)
             .doc("Read timeout for other statements on a monitored server; 0 = the maximum, 20 days.");
-    public static final Key<Integer> DEFAULT_INSTANCE_PORT =
-            AREA.port("DefaultInstancePort", 3306).restart().doc("Port used when a server address has no port.");
+    public static final Key<Integer> DEFAULT_INSTANCE_PORT = AREA.port("DefaultInstancePort", 3306)
+            .requiresRestart()
+            .doc("Port used when a server address has no port.");
     public static final Key<Boolean> USE_SUPER_READ_ONLY =
             AREA.flag("UseSuperReadOnly", false).doc("Set and clear `super_read_only` together with `read_only`.");
     public static final Key<String> REPLICATION_CREDENTIALS_QUERY = AREA.text("ReplicationCredentialsQuery")
             .doc("Query that returns the replication user and password, then optionally the paths of"
                     + " the CA, certificate and key files on that server.");
-    public static final Key<Integer> MAX_CONCURRENT_REPLICA_OPERATIONS = AREA.count("MaxConcurrentReplicaOperations", 5)
+    public static final Key<Integer> MAX_CONCURRENT_REPLICA_OPERATIONS = AREA.nonNegativeInteger(
+                    "MaxConcurrentReplicaOperations", 5)
             .atLeast(1)
             .doc("How many replicas of one source are changed at the same time.");
-    public static final Key<Integer> INSTANCE_BULK_OPERATIONS_WAIT_TIMEOUT_SECONDS = AREA.count(
+    public static final Key<Integer> INSTANCE_BULK_OPERATIONS_WAIT_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "InstanceBulkOperationsWaitTimeoutSeconds", 10)
             .doc("Timeout per replica when several replicas are stopped together.");
     public static final Key<Boolean> SKIP_MAXSCALE_CHECK = AREA.flag("SkipMaxScaleCheck", true)
             .doc("Skip the check for MaxScale binlog servers, which saves one statement per probe.");
-    public static final Key<Integer> PROBE_TIMEOUT_SECONDS = AREA.count("ProbeTimeoutSeconds", 0)
+    public static final Key<Integer> PROBE_TIMEOUT_SECONDS = AREA.nonNegativeInteger("ProbeTimeoutSeconds", 0)
             .from(Origin.QUORATE)
             .doc("Timeout of a whole probe, after the login. 0 = `MySQLConnectTimeoutSeconds` +"
                     + " `MySQLDiscoveryReadTimeoutSeconds` + 2.");
-    public static final Key<Integer> PULSE_MILLISECONDS = AREA.count("PulseMilliseconds", 100)
+    public static final Key<Integer> PING_INTERVAL_MILLISECONDS = AREA.nonNegativeInteger("PulseMilliseconds", 100)
             .between(10, 60_000)
             .from(Origin.QUORATE)
             .doc("Ping interval for primaries, intermediate sources and fenced servers. A shorter"
                     + " interval detects failures sooner and sends more packets.");
-    public static final Key<Integer> PULSE_TIMEOUT_MILLISECONDS = AREA.count("PulseTimeoutMilliseconds", 400)
+    public static final Key<Integer> PING_TIMEOUT_MILLISECONDS = AREA.nonNegativeInteger(
+                    "PulseTimeoutMilliseconds", 400)
             .between(10, 60_000)
             .from(Origin.QUORATE)
             .doc("Ping [timeout](probing.md#timeouts), per reply. A missed ping triggers probes of the"
                     + " server and its replicas, and is not enough for a failover. Keep it above the"
                     + " round-trip time.");
-    public static final Key<Integer> MAX_PINGS_PER_SECOND = AREA.count("MaxPingsPerSecond", 300)
+    public static final Key<Integer> MAX_PINGS_PER_SECOND = AREA.nonNegativeInteger("MaxPingsPerSecond", 300)
             .from(Origin.QUORATE)
             .doc("Budget for pings of healthy sources; 0 = no limit. Above it, the interval grows to at most 2 s,"
                     + " and a closed connection triggers a ping at once. See [pings](probe-scheduling.md#pings).");
-    public static final Key<Integer> WRITE_PROBE_SECONDS = AREA.count("WriteProbeSeconds", 0)
+    public static final Key<Integer> WRITE_PROBE_SECONDS = AREA.nonNegativeInteger("WriteProbeSeconds", 0)
             .from(Origin.QUORATE)
             .doc("Interval at which the leader tests commits by writing one row on each writable"
                     + " primary that has replicas; 0 = off.");
-    public static final Key<Integer> WRITE_PROBE_TIMEOUT_SECONDS = AREA.count("WriteProbeTimeoutSeconds", 5)
+    public static final Key<Integer> WRITE_PROBE_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
+                    "WriteProbeTimeoutSeconds", 5)
             .between(1, 3600)
             .from(Origin.QUORATE)
             .doc("Commit timeout of the write probe. Set it above the longest backup lock.");

@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.InstanceKey;
 import java.time.Instant;
@@ -13,7 +14,12 @@ public sealed interface AuditChange extends Change {
      * An {@link AuditRecord} that has no ID yet. Overlong texts are truncated, and a key with an overlong host name is
      * dropped.
      */
-    record Entry(Instant at, String type, Optional<InstanceKey> key, String by, String message) {
+    record Entry(
+            Instant at,
+            String type,
+            Optional<InstanceKey> key,
+            @JsonProperty("by") String actor,
+            String message) {
 
         private static final int MAX_NAME_LENGTH = 200;
         private static final int MAX_MESSAGE_LENGTH = 600;
@@ -21,9 +27,9 @@ public sealed interface AuditChange extends Change {
 
         public Entry {
             type = truncate(type, MAX_NAME_LENGTH);
-            by = truncate(by, MAX_NAME_LENGTH);
+            actor = truncate(actor, MAX_NAME_LENGTH);
             message = truncate(message, MAX_MESSAGE_LENGTH);
-            key = key.filter(named -> named.host().length() <= MAX_HOST_LENGTH);
+            key = key.filter(serverKey -> serverKey.host().length() <= MAX_HOST_LENGTH);
         }
 
         private static String truncate(String text, int maxLength) {
@@ -36,7 +42,7 @@ public sealed interface AuditChange extends Change {
         }
 
         AuditRecord toRecord(long id) {
-            return new AuditRecord(id, at, type, key, by, message);
+            return new AuditRecord(id, at, type, key, actor, message);
         }
     }
 

@@ -22,22 +22,22 @@ public record AuditHistory(List<AuditRecord> records, long nextId) {
     }
 
     AuditHistory with(List<AuditChange.Entry> entries) {
-        PSequence<AuditRecord> all = PersistentCollections.list(records);
+        PSequence<AuditRecord> updatedRecords = PersistentCollections.list(records);
         long id = nextId;
         for (AuditChange.Entry entry : entries) {
-            all = all.plus(entry.toRecord(id));
+            updatedRecords = updatedRecords.plus(entry.toRecord(id));
             id++;
-            if (all.size() > MAX_RECORDS) {
-                all = all.minus(0);
+            if (updatedRecords.size() > MAX_RECORDS) {
+                updatedRecords = updatedRecords.minus(0);
             }
         }
-        return new AuditHistory(all, id);
+        return new AuditHistory(updatedRecords, id);
     }
 
     /** Removes the records before the cutoff. Returns this instance if there are none. */
-    AuditHistory withoutOlderThan(Instant oldest) {
-        List<AuditRecord> kept =
-                records.stream().filter(r -> !r.at().isBefore(oldest)).toList();
-        return kept.size() == records.size() ? this : new AuditHistory(kept, nextId);
+    AuditHistory withoutOlderThan(Instant cutoff) {
+        List<AuditRecord> retainedRecords =
+                records.stream().filter(r -> !r.at().isBefore(cutoff)).toList();
+        return retainedRecords.size() == records.size() ? this : new AuditHistory(retainedRecords, nextId);
     }
 }

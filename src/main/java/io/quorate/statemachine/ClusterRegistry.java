@@ -67,18 +67,18 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
         }
     }
 
-    private static final long ID_BITS = (1L << 40) - 1;
+    private static final long ID_MASK = (1L << 40) - 1;
 
     /** Formats a cluster ID, which contains no host or port and is short enough to read aloud. */
-    public static String id(long random) {
-        return "c-" + HexFormat.of().toHexDigits(random & ID_BITS, 10);
+    public static String formatId(long random) {
+        return "c-" + HexFormat.of().toHexDigits(random & ID_MASK, 10);
     }
 
     public ClusterRegistry {
         byName = IndexedMap.of(byName, Entry::members);
     }
 
-    public Optional<Entry> named(String name) {
+    public Optional<Entry> findByName(String name) {
         return Optional.ofNullable(byName.get(name));
     }
 
@@ -87,7 +87,7 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
      * covers a change of primary that is not recorded yet.
      */
     public Optional<Entry> of(String name) {
-        return named(name).or(() -> InstanceKey.parse(name).flatMap(this::byMember));
+        return findByName(name).or(() -> InstanceKey.parse(name).flatMap(this::findByMember));
     }
 
     /**
@@ -101,7 +101,7 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
         return InstanceKey.parse(topology.name())
                 .flatMap(primary -> topology.members().stream()
                         .map(member -> member.key().toString())
-                        .filter(name -> named(name)
+                        .filter(name -> findByName(name)
                                 .filter(entry -> entry.members().contains(primary))
                                 .isPresent())
                         .findFirst())
@@ -109,7 +109,7 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
     }
 
     /** The cluster that the server was last recorded in. */
-    public Optional<Entry> byMember(InstanceKey member) {
+    public Optional<Entry> findByMember(InstanceKey member) {
         return indexed().byServer(member).findFirst();
     }
 
@@ -127,14 +127,14 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
 
     /** The names of the clusters whose downtime differs from that in the earlier state. */
     public Set<String> downtimesChangedSince(ClusterRegistry before) {
-        Set<String> changed = new HashSet<>();
-        MapDifference.addTo(changed, before.byName, byName);
-        changed.removeIf(name -> downtimeOf(name).equals(before.downtimeOf(name)));
-        return changed;
+        Set<String> changedNames = new HashSet<>();
+        MapDifference.collectChangedKeys(changedNames, before.byName, byName);
+        changedNames.removeIf(name -> downtimeOf(name).equals(before.downtimeOf(name)));
+        return changedNames;
     }
 
     private Optional<ClusterDowntime> downtimeOf(String name) {
-        return named(name).flatMap(Entry::downtime);
+        return findByName(name).flatMap(Entry::downtime);
     }
 
     /** Removes expired downtimes. */
@@ -158,7 +158,7 @@ public record ClusterRegistry(SortedMap<String, Entry> byName) {
 
     /** Moves a cluster to a new name, replacing any entry that had that name. */
     ClusterRegistry renamed(String from, String to) {
-        return named(from)
+        return findByName(from)
                 .map(entry -> minus(from)
                         .plus(to, InstanceKey.parse(to).map(entry::with).orElse(entry)))
                 .orElse(this);

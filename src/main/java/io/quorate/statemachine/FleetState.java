@@ -43,9 +43,9 @@ public record FleetState(
 
     /** The records that were added or changed since the earlier state. */
     public List<LastKnownServer> recordedSince(FleetState before) {
-        Set<InstanceKey> changed = new HashSet<>();
-        MapDifference.addTo(changed, before.lastKnown, lastKnown);
-        return changed.stream()
+        Set<InstanceKey> changedKeys = new HashSet<>();
+        MapDifference.collectChangedKeys(changedKeys, before.lastKnown, lastKnown);
+        return changedKeys.stream()
                 .flatMap(key -> Stream.ofNullable(lastKnown.get(key)))
                 .toList();
     }
@@ -58,24 +58,24 @@ public record FleetState(
     }
 
     FleetState withForgotten(Collection<InstanceKey> keys, Instant until) {
-        TreePMap<InstanceKey, Instant> all = PersistentCollections.map(forgotten);
+        TreePMap<InstanceKey, Instant> updatedForgotten = PersistentCollections.map(forgotten);
         for (InstanceKey key : keys) {
-            all = all.plus(key, until);
+            updatedForgotten = updatedForgotten.plus(key, until);
         }
         return new FleetState(
                 PersistentCollections.set(known).minusAll(keys),
-                all,
+                updatedForgotten,
                 PersistentCollections.map(lastKnown).minusAll(keys));
     }
 
     FleetState withLastKnown(Collection<LastKnownServer> servers) {
-        TreePMap<InstanceKey, LastKnownServer> all = PersistentCollections.map(lastKnown);
+        TreePMap<InstanceKey, LastKnownServer> updatedLastKnown = PersistentCollections.map(lastKnown);
         for (LastKnownServer server : servers) {
             if (known.contains(server.key())) {
-                all = all.plus(server.key(), server);
+                updatedLastKnown = updatedLastKnown.plus(server.key(), server);
             }
         }
-        return new FleetState(known, forgotten, all);
+        return new FleetState(known, forgotten, updatedLastKnown);
     }
 
     FleetState withoutExpired(Instant now) {

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 public final class Footprint {
 
     /** The estimated size in bytes of a small object, or of a node of a collection. */
-    private static final int OBJECT = 32;
+    private static final int OBJECT_BYTES = 32;
 
     /** The tree node, entry and string headers of one key. */
-    private static final int KEY_OVERHEAD = 160;
+    private static final int KEY_OVERHEAD_BYTES = 160;
 
     private static final ClassValue<List<Method>> ACCESSORS = new ClassValue<>() {
         @Override
@@ -33,36 +33,36 @@ public final class Footprint {
 
     /** Returns the bytes that one key-value pair counts towards the store quota. */
     public static long ofPair(String key, String value) {
-        return KEY_OVERHEAD + ofText(key) + ofText(value);
+        return KEY_OVERHEAD_BYTES + ofText(key) + ofText(value);
     }
 
     /** Walks records and collections, so the cost grows with the size of the value. */
     public static long of(@Nullable Object value) {
         if (value instanceof String text) {
-            return OBJECT + ofText(text);
+            return OBJECT_BYTES + ofText(text);
         }
         if (value instanceof Optional<?> optional) {
             return of(optional.orElse(null));
         }
         if (value instanceof Collection<?> items) {
-            return items.stream().mapToLong(item -> OBJECT + of(item)).sum();
+            return items.stream().mapToLong(item -> OBJECT_BYTES + of(item)).sum();
         }
         if (value instanceof Map<?, ?> map) {
             return map.entrySet().stream()
-                    .mapToLong(entry -> OBJECT + of(entry.getKey()) + of(entry.getValue()))
+                    .mapToLong(entry -> OBJECT_BYTES + of(entry.getKey()) + of(entry.getValue()))
                     .sum();
         }
-        if (value instanceof Record composite) {
-            return ofRecord(composite);
+        if (value instanceof Record recordValue) {
+            return ofRecord(recordValue);
         }
-        return value == null || value instanceof Number || value instanceof Boolean ? Long.BYTES : OBJECT;
+        return value == null || value instanceof Number || value instanceof Boolean ? Long.BYTES : OBJECT_BYTES;
     }
 
-    private static long ofRecord(Record composite) {
-        long bytes = OBJECT;
-        for (Method accessor : ACCESSORS.get(composite.getClass())) {
+    private static long ofRecord(Record recordValue) {
+        long bytes = OBJECT_BYTES;
+        for (Method accessor : ACCESSORS.get(recordValue.getClass())) {
             try {
-                bytes += of(accessor.invoke(composite));
+                bytes += of(accessor.invoke(recordValue));
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("cannot read " + accessor, e);
             }
@@ -72,15 +72,15 @@ public final class Footprint {
 
     /** A single character beyond Latin-1 makes the JVM store two bytes for every character of a string. */
     private static long ofText(String text) {
-        long utf8 = text.length();
-        boolean isWide = false;
+        long utf8Bytes = text.length();
+        boolean hasNonLatin1 = false;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c >= 0x80) {
-                utf8 += c < 0x800 || Character.isSurrogate(c) ? 1 : 2;
-                isWide |= c > 0xFF;
+                utf8Bytes += c < 0x800 || Character.isSurrogate(c) ? 1 : 2;
+                hasNonLatin1 |= c > 0xFF;
             }
         }
-        return isWide ? Math.max(utf8, 2L * text.length()) : utf8;
+        return hasNonLatin1 ? Math.max(utf8Bytes, 2L * text.length()) : utf8Bytes;
     }
 }

@@ -20,7 +20,7 @@ public final class FormerAliasKeys {
      * @param primary the primary being replaced, as it was published
      * @param alias the cluster's current alias
      */
-    public static List<String> keys(ReplicatedState state, String prefix, String primary, String alias) {
+    public static List<String> find(ReplicatedState state, String prefix, String primary, String alias) {
         return state.keyValues().withPrefix(prefix).entrySet().stream()
                 .filter(entry -> entry.getValue().value().equals(primary))
                 .map(Map.Entry::getKey)

@@ -51,7 +51,7 @@ public enum History {
                                 items(state.recoveries().steps(), RecoveryStep::at))
                         .flatMap(Function.identity());
             case TOPOLOGIES -> items(state.topologies().snapshots(), TopologySnapshot::at);
-            case OPERATIONS -> items(state.operations().entries().values(), OperationRegistry.Entry::touchedAt);
+            case OPERATIONS -> items(state.operations().entries().values(), OperationRegistry.Entry::updatedAt);
         };
     }
 
@@ -63,21 +63,22 @@ public enum History {
      * Removes the records that are older than {@code cutoffTime}. Running operations are kept, as are recoveries that are
      * running, are within their block period, or still have a replica to repoint.
      */
-    ReplicatedState trimmed(ReplicatedState state, Instant before, Instant now) {
+    ReplicatedState trim(ReplicatedState state, Instant cutoffTime, Instant now) {
         return switch (this) {
-            case AUDITS -> state.with(state.audits().withoutOlderThan(before));
-            case RECOVERIES -> state.with(state.recoveries().withoutOlderThan(before, now));
+            case AUDITS -> state.with(state.audits().withoutOlderThan(cutoffTime));
+            case RECOVERIES -> state.with(state.recoveries().withoutOlderThan(cutoffTime, now));
             case TOPOLOGIES ->
                 state.with(new TopologyHistory(state.topologies().snapshots().stream()
-                        .filter(snapshot -> !snapshot.at().isBefore(before))
+                        .filter(snapshot -> !snapshot.at().isBefore(cutoffTime))
                         .toList()));
             case OPERATIONS -> {
-                SortedMap<String, OperationRegistry.Entry> kept =
+                SortedMap<String, OperationRegistry.Entry> retainedEntries =
                         new TreeMap<>(state.operations().entries());
-                kept.values()
+                retainedEntries
+                        .values()
                         .removeIf(entry ->
-                                entry.ending().isPresent() && entry.touchedAt().isBefore(before));
-                yield state.with(new OperationRegistry(kept));
+                                entry.result().isPresent() && entry.updatedAt().isBefore(cutoffTime));
+                yield state.with(new OperationRegistry(retainedEntries));
             }
         };
     }

@@ -15,15 +15,15 @@ public sealed interface HousekeepingChange extends Change {
      * @param candidatesRegisteredAfter older promotion rules expire ({@code CandidateInstanceExpireMinutes})
      * @param historyAfter older detections, recoveries, steps and audit records are removed ({@code AuditPurgeDays})
      */
-    record RemoveLapsed(Instant at, Instant candidatesRegisteredAfter, Instant historyAfter)
+    record RemoveExpired(Instant at, Instant candidatesRegisteredAfter, Instant historyAfter)
             implements HousekeepingChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
             return Transition.done(state.with(state.fleet().withoutExpired(at))
-                    .with(state.notes().withoutExpired(at, candidatesRegisteredAfter))
+                    .with(state.metadata().withoutExpired(at, candidatesRegisteredAfter))
                     .with(state.recoveries()
                             .withoutOlderThan(historyAfter, at)
-                            .withStatuses(all -> all.withoutOlderThan(
+                            .withStatuses(statuses -> statuses.withoutOlderThan(
                                     historyAfter, state.fleet().known())))
                     .with(state.registrations().withoutExpired(at, historyAfter))
                     .with(state.audits().withoutOlderThan(historyAfter))
@@ -36,7 +36,7 @@ public sealed interface HousekeepingChange extends Change {
     record TrimHistory(History history, Instant before, Instant at) implements HousekeepingChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            return Transition.done(history.trimmed(state, before, at));
+            return Transition.done(history.trim(state, before, at));
         }
 
         @Override

@@ -24,28 +24,28 @@ import org.pcollections.TreePSet;
 final class IndexedMap<K extends Comparable<? super K>, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
     private final TreePMap<K, V> entries;
     private final PMap<InstanceKey, TreePSet<K>> index;
-    private final Function<V, Collection<InstanceKey>> servers;
+    private final Function<V, Collection<InstanceKey>> serverExtractor;
 
     private IndexedMap(
             TreePMap<K, V> entries,
             PMap<InstanceKey, TreePSet<K>> index,
-            Function<V, Collection<InstanceKey>> servers) {
+            Function<V, Collection<InstanceKey>> serverExtractor) {
         this.entries = entries;
         this.index = index;
-        this.servers = servers;
+        this.serverExtractor = serverExtractor;
     }
 
     /** Returns the argument if it is indexed already. */
     static <K extends Comparable<? super K>, V> IndexedMap<K, V> of(
-            SortedMap<K, V> map, Function<V, Collection<InstanceKey>> servers) {
+            SortedMap<K, V> map, Function<V, Collection<InstanceKey>> serverExtractor) {
         if (map instanceof IndexedMap<K, V> indexed) {
             return indexed;
         }
-        IndexedMap<K, V> all = new IndexedMap<>(TreePMap.<K, V>empty(), HashTreePMap.empty(), servers);
+        IndexedMap<K, V> result = new IndexedMap<>(TreePMap.<K, V>empty(), HashTreePMap.empty(), serverExtractor);
         for (Map.Entry<K, V> entry : map.entrySet()) {
-            all = all.plus(entry.getKey(), entry.getValue());
+            result = result.plus(entry.getKey(), entry.getValue());
         }
-        return all;
+        return result;
     }
 
     /** The values that refer to the server, in key order. */
@@ -54,25 +54,28 @@ final class IndexedMap<K extends Comparable<? super K>, V> extends AbstractMap<K
     }
 
     IndexedMap<K, V> plus(K key, V value) {
-        PMap<InstanceKey, TreePSet<K>> next = indexWithout(key);
-        for (InstanceKey server : servers.apply(value)) {
-            next = next.plus(server, next.getOrDefault(server, TreePSet.empty()).plus(key));
+        PMap<InstanceKey, TreePSet<K>> updatedIndex = indexWithout(key);
+        for (InstanceKey server : serverExtractor.apply(value)) {
+            updatedIndex = updatedIndex.plus(
+                    server, updatedIndex.getOrDefault(server, TreePSet.empty()).plus(key));
         }
-        return new IndexedMap<>(entries.plus(key, value), next, servers);
+        return new IndexedMap<>(entries.plus(key, value), updatedIndex, serverExtractor);
     }
 
     IndexedMap<K, V> minus(K key) {
-        return containsKey(key) ? new IndexedMap<>(entries.minus(key), indexWithout(key), servers) : this;
+        return containsKey(key) ? new IndexedMap<>(entries.minus(key), indexWithout(key), serverExtractor) : this;
     }
 
     private PMap<InstanceKey, TreePSet<K>> indexWithout(K key) {
         V value = entries.get(key);
-        PMap<InstanceKey, TreePSet<K>> next = index;
-        for (InstanceKey server : value == null ? List.<InstanceKey>of() : servers.apply(value)) {
-            TreePSet<K> rest = next.getOrDefault(server, TreePSet.empty()).minus(key);
-            next = rest.isEmpty() ? next.minus(server) : next.plus(server, rest);
+        PMap<InstanceKey, TreePSet<K>> updatedIndex = index;
+        for (InstanceKey server : value == null ? List.<InstanceKey>of() : serverExtractor.apply(value)) {
+            TreePSet<K> remainingKeys =
+                    updatedIndex.getOrDefault(server, TreePSet.empty()).minus(key);
+            updatedIndex =
+                    remainingKeys.isEmpty() ? updatedIndex.minus(server) : updatedIndex.plus(server, remainingKeys);
         }
-        return next;
+        return updatedIndex;
     }
 
     @Override

@@ -24,12 +24,12 @@ public sealed interface KeyValueChange extends Change {
 
         @Override
         public Transition applyTo(ReplicatedState state) {
-            Optional<String> problem = KeyValueChange.problemWith(pairs);
+            Optional<String> problem = KeyValueChange.findValidationError(pairs);
             if (problem.isPresent()) {
                 return Transition.refused(state, problem.get());
             }
-            KeyValues written = state.keyValues().withWrites(pairs, List.of());
-            return Transition.done(state.with(written), written.revision());
+            KeyValues updatedStore = state.keyValues().withWrites(pairs, List.of());
+            return Transition.done(state.with(updatedStore), updatedStore.revision());
         }
     }
 
@@ -46,18 +46,18 @@ public sealed interface KeyValueChange extends Change {
 
         @Override
         public Transition applyTo(ReplicatedState state) {
-            KeyValues current = state.keyValues();
+            KeyValues store = state.keyValues();
             for (Condition condition : conditions) {
-                if (!condition.holdsIn(current)) {
-                    return Transition.refused(state, condition.describeMismatch(current));
+                if (!condition.holdsIn(store)) {
+                    return Transition.refused(state, condition.describeMismatch(store));
                 }
             }
-            Optional<String> problem = KeyValueChange.problemWith(puts);
+            Optional<String> problem = KeyValueChange.findValidationError(puts);
             if (problem.isPresent()) {
                 return Transition.refused(state, problem.get());
             }
-            KeyValues written = current.withWrites(puts, deletes);
-            return Transition.done(state.with(written), written.revision());
+            KeyValues updatedStore = store.withWrites(puts, deletes);
+            return Transition.done(state.with(updatedStore), updatedStore.revision());
         }
     }
 
@@ -77,16 +77,16 @@ public sealed interface KeyValueChange extends Change {
             return new Condition(key, Optional.of(version), Optional.empty());
         }
 
-        boolean holdsIn(KeyValues current) {
-            return version.map(expected -> expected == current.version(key)).orElse(true)
-                    && (value.isEmpty() || value.equals(current.get(key)));
+        boolean holdsIn(KeyValues store) {
+            return version.map(expected -> expected == store.version(key)).orElse(true)
+                    && (value.isEmpty() || value.equals(store.get(key)));
         }
 
-        String describeMismatch(KeyValues current) {
-            String found = current.entry(key)
+        String describeMismatch(KeyValues store) {
+            String actualState = store.entry(key)
                     .map(entry -> "has version " + entry.version())
                     .orElse("is absent");
-            return "key '" + key + "' " + found + ", expected " + expectation();
+            return "key '" + key + "' " + actualState + ", expected " + expectation();
         }
 
         private String expectation() {
@@ -95,9 +95,9 @@ public sealed interface KeyValueChange extends Change {
         }
     }
 
-    private static Optional<String> problemWith(SortedMap<String, String> pairs) {
+    private static Optional<String> findValidationError(SortedMap<String, String> pairs) {
         for (Map.Entry<String, String> pair : pairs.entrySet()) {
-            Optional<String> problem = KeyValues.problemWith(pair.getKey(), pair.getValue());
+            Optional<String> problem = KeyValues.findValidationError(pair.getKey(), pair.getValue());
             if (problem.isPresent()) {
                 return problem;
             }

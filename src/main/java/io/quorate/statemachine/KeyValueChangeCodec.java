@@ -39,16 +39,16 @@ final class KeyValueChangeCodec {
 
     static byte[] encode(KeyValueChange change) {
         if (change instanceof PutKeyValues put) {
-            Out out = new Out(PUT, put.pairs());
-            out.pairs(put.pairs());
-            return out.bytes();
+            Encoder out = new Encoder(PUT, put.pairs());
+            out.writePairs(put.pairs());
+            return out.toByteArray();
         }
         WriteKeyValues write = (WriteKeyValues) change;
-        Out out = new Out(WRITE, write.puts());
-        out.conditions(write.conditions());
-        out.pairs(write.puts());
-        out.texts(write.deletes());
-        return out.bytes();
+        Encoder out = new Encoder(WRITE, write.puts());
+        out.writeConditions(write.conditions());
+        out.writePairs(write.puts());
+        out.writeStrings(write.deletes());
+        return out.toByteArray();
     }
 
     /**
@@ -57,11 +57,11 @@ final class KeyValueChangeCodec {
      * @throws IllegalArgumentException if the bytes are truncated or followed by extra bytes
      */
     static KeyValueChange decode(byte[] bytes) {
-        In in = new In(bytes);
+        Decoder in = new Decoder(bytes);
         try {
             KeyValueChange change = bytes[0] == PUT
-                    ? new PutKeyValues(in.pairs())
-                    : new WriteKeyValues(in.conditions(), in.pairs(), new TreeSet<>(in.texts()));
+                    ? new PutKeyValues(in.readPairs())
+                    : new WriteKeyValues(in.readConditions(), in.readPairs(), new TreeSet<>(in.readStrings()));
             if (in.position == bytes.length) {
                 return change;
             }
@@ -74,11 +74,11 @@ final class KeyValueChangeCodec {
                 + " bytes as a key-value change: unexpected data after byte " + in.position);
     }
 
-    private static final class Out {
+    private static final class Encoder {
         private byte[] buffer;
         private int position = 1;
 
-        Out(byte kind, SortedMap<String, String> pairs) {
+        Encoder(byte kind, SortedMap<String, String> pairs) {
             int capacity = 64;
             for (Map.Entry<String, String> pair : pairs.entrySet()) {
                 capacity += pair.getKey().length() + pair.getValue().length() + 8;
@@ -87,50 +87,50 @@ final class KeyValueChangeCodec {
             buffer[0] = kind;
         }
 
-        byte[] bytes() {
+        byte[] toByteArray() {
             return Arrays.copyOf(buffer, position);
         }
 
-        void pairs(SortedMap<String, String> pairs) {
-            number(pairs.size());
+        void writePairs(SortedMap<String, String> pairs) {
+            writeVarint(pairs.size());
             for (Map.Entry<String, String> pair : pairs.entrySet()) {
-                text(pair.getKey());
-                text(pair.getValue());
+                writeString(pair.getKey());
+                writeString(pair.getValue());
             }
         }
 
-        void texts(Collection<String> texts) {
-            number(texts.size());
-            texts.forEach(this::text);
+        void writeStrings(Collection<String> texts) {
+            writeVarint(texts.size());
+            texts.forEach(this::writeString);
         }
 
-        void conditions(List<Condition> conditions) {
-            number(conditions.size());
+        void writeConditions(List<Condition> conditions) {
+            writeVarint(conditions.size());
             for (Condition condition : conditions) {
-                text(condition.key());
-                number((condition.version().isPresent() ? HAS_VERSION : 0)
+                writeString(condition.key());
+                writeVarint((condition.version().isPresent() ? HAS_VERSION : 0)
                         | (condition.value().isPresent() ? HAS_VALUE : 0));
-                condition.version().ifPresent(this::number);
-                condition.value().ifPresent(this::text);
+                condition.version().ifPresent(this::writeVarint);
+                condition.value().ifPresent(this::writeString);
             }
         }
 
-        private void text(String text) {
+        private void writeString(String text) {
             byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
-            number(encoded.length);
+            writeVarint(encoded.length);
             ensureCapacity(encoded.length);
             System.arraycopy(encoded, 0, buffer, position, encoded.length);
             position += encoded.length;
         }
 
-        private void number(long number) {
+        private void writeVarint(long number) {
             ensureCapacity(10);
-            long left = number;
-            while ((left & ~0x7FL) != 0) {
-                buffer[position++] = (byte) (left | 0x80);
-                left >>>= 7;
+            long remaining = number;
+            while ((remaining & ~0x7FL) != 0) {
+                buffer[position++] = (byte) (remaining | 0x80);
+                remaining >>>= 7;
             }
-            buffer[position++] = (byte) left;
+            buffer[position++] = (byte) remaining;
         }
 
         private void ensureCapacity(int extraBytes) {
@@ -140,45 +140,45 @@ final class KeyValueChangeCodec {
         }
     }
 
-    private static final class In {
+    private static final class Decoder {
         private final byte[] bytes;
         private int position = 1;
 
-        In(byte[] bytes) {
+        Decoder(byte[] bytes) {
             this.bytes = bytes;
         }
 
-        SortedMap<String, String> pairs() {
+        SortedMap<String, String> readPairs() {
             TreeMap<String, String> pairs = new TreeMap<>();
-            for (long left = number(); left > 0; left--) {
-                String key = text();
-                pairs.put(key, text());
+            for (long remaining = readVarint(); remaining > 0; remaining--) {
+                String key = readString();
+                pairs.put(key, readString());
             }
             return pairs;
         }
 
-        List<String> texts() {
+        List<String> readStrings() {
             List<String> texts = new ArrayList<>();
-            for (long left = number(); left > 0; left--) {
-                texts.add(text());
+            for (long remaining = readVarint(); remaining > 0; remaining--) {
+                texts.add(readString());
             }
             return texts;
         }
 
-        List<Condition> conditions() {
+        List<Condition> readConditions() {
             List<Condition> conditions = new ArrayList<>();
-            for (long left = number(); left > 0; left--) {
-                String key = text();
-                long flags = number();
-                Optional<Long> version = (flags & HAS_VERSION) == 0 ? Optional.empty() : Optional.of(number());
-                Optional<String> value = (flags & HAS_VALUE) == 0 ? Optional.empty() : Optional.of(text());
+            for (long remaining = readVarint(); remaining > 0; remaining--) {
+                String key = readString();
+                long flags = readVarint();
+                Optional<Long> version = (flags & HAS_VERSION) == 0 ? Optional.empty() : Optional.of(readVarint());
+                Optional<String> value = (flags & HAS_VALUE) == 0 ? Optional.empty() : Optional.of(readString());
                 conditions.add(new Condition(key, version, value));
             }
             return conditions;
         }
 
-        private String text() {
-            long length = number();
+        private String readString() {
+            long length = readVarint();
             if (length < 0 || length > bytes.length - position) {
                 throw new IndexOutOfBoundsException("invalid string length " + length + " at offset " + position);
             }
@@ -187,12 +187,12 @@ final class KeyValueChangeCodec {
             return text;
         }
 
-        private long number() {
+        private long readVarint() {
             long number = 0;
             for (int shift = 0; shift < 64; shift += 7) {
-                byte next = bytes[position++];
-                number |= (long) (next & 0x7F) << shift;
-                if (next >= 0) {
+                byte nextByte = bytes[position++];
+                number |= (long) (nextByte & 0x7F) << shift;
+                if (nextByte >= 0) {
                     break;
                 }
             }

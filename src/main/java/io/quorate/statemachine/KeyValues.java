@@ -39,11 +39,11 @@ public final class KeyValues {
     private final long bytes;
     private final RecentWrites recent;
 
-    private KeyValues(TreePMap<String, Entry> entries, long revision, long bytes, RecentWrites recent) {
+    private KeyValues(TreePMap<String, Entry> entries, long revision, long bytes, RecentWrites recentWrites) {
         this.entries = entries;
         this.revision = revision;
         this.bytes = bytes;
-        this.recent = recent;
+        this.recent = recentWrites;
     }
 
     /** Restores a store from its entries, without any recent writes. */
@@ -55,27 +55,27 @@ public final class KeyValues {
     }
 
     /** Why a key cannot be stored; empty when it can. */
-    public static Optional<String> problemWithKey(String key) {
+    public static Optional<String> findKeyError(String key) {
         if (key.isEmpty()) {
             return Optional.of("a key must not be empty");
         }
-        return isLonger(key, MAX_KEY_BYTES)
+        return exceedsByteLimit(key, MAX_KEY_BYTES)
                 ? Optional.of("key '" + key.substring(0, 40) + "…' is longer than " + MAX_KEY_BYTES + " bytes")
                 : Optional.empty();
     }
 
     /** Why a pair cannot be stored; empty when it can. */
-    public static Optional<String> problemWith(String key, String value) {
-        Optional<String> problem = problemWithKey(key);
-        return problem.isEmpty() && isLonger(value, MAX_VALUE_BYTES)
+    public static Optional<String> findValidationError(String key, String value) {
+        Optional<String> problem = findKeyError(key);
+        return problem.isEmpty() && exceedsByteLimit(value, MAX_VALUE_BYTES)
                 ? Optional.of("the value of key '" + key + "' is longer than " + MAX_VALUE_BYTES + " bytes")
                 : problem;
     }
 
-    private static boolean isLonger(String text, int bytes) {
+    private static boolean exceedsByteLimit(String text, int maxBytes) {
         // A char takes one to three bytes, so most strings need not be encoded to check the limit.
-        return text.length() > bytes
-                || (text.length() > bytes / 3 && text.getBytes(StandardCharsets.UTF_8).length > bytes);
+        return text.length() > maxBytes
+                || (text.length() > maxBytes / 3 && text.getBytes(StandardCharsets.UTF_8).length > maxBytes);
     }
 
     /** The revision of the latest write; 0 before the first. */
@@ -89,12 +89,13 @@ public final class KeyValues {
     }
 
     /** How much {@link #bytes()} would grow if these pairs were written; negative if it would shrink. */
-    public long growth(SortedMap<String, String> puts) {
-        long growth = 0;
+    public long byteGrowth(SortedMap<String, String> puts) {
+        long byteGrowth = 0;
         for (Map.Entry<String, String> put : puts.entrySet()) {
-            growth += Footprint.ofPair(put.getKey(), put.getValue()) - bytesOf(put.getKey(), entries.get(put.getKey()));
+            byteGrowth +=
+                    Footprint.ofPair(put.getKey(), put.getValue()) - bytesOf(put.getKey(), entries.get(put.getKey()));
         }
-        return growth;
+        return byteGrowth;
     }
 
     private static long bytesOf(String key, @Nullable Entry entry) {
@@ -129,9 +130,9 @@ public final class KeyValues {
         if (prefix.isEmpty()) {
             return entries;
         }
-        NavigableMap<String, Entry> from = entries.tailMap(prefix, true);
+        NavigableMap<String, Entry> tailEntries = entries.tailMap(prefix, true);
         String end = prefixEnd(prefix);
-        return end.isEmpty() ? from : from.headMap(end, false);
+        return end.isEmpty() ? tailEntries : tailEntries.headMap(end, false);
     }
 
     /** The lowest string above all strings with this prefix; empty if there is none. */
@@ -155,27 +156,27 @@ public final class KeyValues {
      *
      * @return empty if the revision is too old or in the future; the caller must then read all keys again
      */
-    public Optional<List<KeyWrite>> since(long seen) {
-        return seen > revision ? Optional.empty() : recent.since(seen);
+    public Optional<List<KeyWrite>> writesSince(long lastSeenRevision) {
+        return lastSeenRevision > revision ? Optional.empty() : recent.since(lastSeenRevision);
     }
 
     KeyValues withWrites(SortedMap<String, String> puts, Collection<String> deletes) {
-        long next = revision + 1;
-        TreePMap<String, Entry> changed = entries;
+        long nextRevision = revision + 1;
+        TreePMap<String, Entry> updatedEntries = entries;
         RecentWrites writes = recent;
-        long newBytes = bytes + growth(puts);
+        long newBytes = bytes + byteGrowth(puts);
         for (Map.Entry<String, String> put : puts.entrySet()) {
-            changed = changed.plus(put.getKey(), new Entry(put.getValue(), next));
-            writes = writes.plus(new KeyWrite(next, put.getKey(), Optional.of(put.getValue())));
+            updatedEntries = updatedEntries.plus(put.getKey(), new Entry(put.getValue(), nextRevision));
+            writes = writes.plus(new KeyWrite(nextRevision, put.getKey(), Optional.of(put.getValue())));
         }
         for (String key : deletes) {
-            if (changed.containsKey(key)) {
-                newBytes -= bytesOf(key, changed.get(key));
-                changed = changed.minus(key);
-                writes = writes.plus(new KeyWrite(next, key, Optional.empty()));
+            if (updatedEntries.containsKey(key)) {
+                newBytes -= bytesOf(key, updatedEntries.get(key));
+                updatedEntries = updatedEntries.minus(key);
+                writes = writes.plus(new KeyWrite(nextRevision, key, Optional.empty()));
             }
         }
-        return writes == recent ? this : new KeyValues(changed, next, newBytes, writes);
+        return writes == recent ? this : new KeyValues(updatedEntries, nextRevision, newBytes, writes);
     }
 
     @Override

@@ -14,41 +14,43 @@ public final class MapDifference {
 
     private MapDifference() {}
 
-    public static <K extends Comparable<? super K>, V> void addTo(
-            Set<K> changed, SortedMap<K, V> before, SortedMap<K, V> after) {
-        if (isSame(before, after)) {
+    public static <K extends Comparable<? super K>, V> void collectChangedKeys(
+            Set<K> changedKeys, SortedMap<K, V> before, SortedMap<K, V> after) {
+        if (isSameObject(before, after)) {
             return;
         }
-        Iterator<Map.Entry<K, V>> earlier = before.entrySet().iterator();
-        Map.Entry<K, V> old = next(earlier);
+        Iterator<Map.Entry<K, V>> oldEntries = before.entrySet().iterator();
+        Map.Entry<K, V> oldEntry = nextOrNull(oldEntries);
         for (Map.Entry<K, V> entry : after.entrySet()) {
-            if (old != null && isSame(old.getKey(), entry.getKey()) && isSame(old.getValue(), entry.getValue())) {
-                old = next(earlier);
+            if (oldEntry != null
+                    && isSameObject(oldEntry.getKey(), entry.getKey())
+                    && isSameObject(oldEntry.getValue(), entry.getValue())) {
+                oldEntry = nextOrNull(oldEntries);
                 continue;
             }
-            while (old != null && old.getKey().compareTo(entry.getKey()) < 0) {
-                changed.add(old.getKey());
-                old = next(earlier);
+            while (oldEntry != null && oldEntry.getKey().compareTo(entry.getKey()) < 0) {
+                changedKeys.add(oldEntry.getKey());
+                oldEntry = nextOrNull(oldEntries);
             }
-            if (old == null || old.getKey().compareTo(entry.getKey()) > 0) {
-                changed.add(entry.getKey());
+            if (oldEntry == null || oldEntry.getKey().compareTo(entry.getKey()) > 0) {
+                changedKeys.add(entry.getKey());
             } else {
-                if (!old.getValue().equals(entry.getValue())) {
-                    changed.add(entry.getKey());
+                if (!oldEntry.getValue().equals(entry.getValue())) {
+                    changedKeys.add(entry.getKey());
                 }
-                old = next(earlier);
+                oldEntry = nextOrNull(oldEntries);
             }
         }
-        for (; old != null; old = next(earlier)) {
-            changed.add(old.getKey());
+        for (; oldEntry != null; oldEntry = nextOrNull(oldEntries)) {
+            changedKeys.add(oldEntry.getKey());
         }
     }
 
-    private static boolean isSame(Object one, Object other) {
-        return one == other;
+    private static boolean isSameObject(Object first, Object second) {
+        return first == second;
     }
 
-    private static <E> @Nullable E next(Iterator<E> iterator) {
+    private static <E> @Nullable E nextOrNull(Iterator<E> iterator) {
         return iterator.hasNext() ? iterator.next() : null;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.Downtime;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Maintenance;
@@ -17,7 +18,7 @@ public sealed interface MetadataChange extends Change {
     record BeginDowntime(Downtime downtime) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
+            ServerMetadata metadata = state.metadata();
             return Transition.done(state.with(
                     metadata.withDowntimes(ServerMetadata.plus(metadata.downtimes(), downtime.key(), downtime))));
         }
@@ -27,27 +28,31 @@ public sealed interface MetadataChange extends Change {
     record EndDowntime(InstanceKey key) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
+            ServerMetadata metadata = state.metadata();
             return Transition.done(state.with(metadata.withDowntimes(ServerMetadata.minus(metadata.downtimes(), key))));
         }
     }
 
     /** Refused while the server has an active maintenance. {@link Outcome.Done} carries the new maintenance ID. */
-    record BeginMaintenance(InstanceKey key, String owner, String reason, Instant at, Optional<Instant> ends)
-            implements MetadataChange {
+    record BeginMaintenance(
+            InstanceKey key,
+            String owner,
+            String reason,
+            Instant at,
+            @JsonProperty("ends") Optional<Instant> endsAt) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
+            ServerMetadata metadata = state.metadata();
             Maintenance existing = metadata.maintenances().get(key);
             if (existing != null && existing.isActiveAt(at)) {
                 return Transition.refused(
                         state, key + " is already in maintenance by " + existing.owner() + ": " + existing.reason());
             }
             long id = metadata.nextMaintenanceId();
-            Maintenance started = new Maintenance(id, key, owner, reason, at, ends);
+            Maintenance maintenance = new Maintenance(id, key, owner, reason, at, endsAt);
             return Transition.done(
                     state.with(metadata.withMaintenances(
-                            ServerMetadata.plus(metadata.maintenances(), key, started), id + 1)),
+                            ServerMetadata.plus(metadata.maintenances(), key, maintenance), id + 1)),
                     id);
         }
     }
@@ -56,7 +61,7 @@ public sealed interface MetadataChange extends Change {
     record EndMaintenance(long id) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
+            ServerMetadata metadata = state.metadata();
             return metadata.maintenances().values().stream()
                     .filter(m -> m.id() == id)
                     .findFirst()
@@ -73,8 +78,12 @@ public sealed interface MetadataChange extends Change {
      * Locks several servers for one operation, all or none. Refused while any of them is in maintenance.
      * {@link Outcome.Done} carries the first maintenance ID; the other IDs follow in key order.
      */
-    record LockServers(SortedSet<InstanceKey> keys, String owner, String reason, Instant at, Instant ends)
-            implements MetadataChange {
+    record LockServers(
+            SortedSet<InstanceKey> keys,
+            String owner,
+            String reason,
+            Instant at,
+            @JsonProperty("ends") Instant endsAt) implements MetadataChange {
 
         public LockServers {
             keys = PersistentCollections.set(keys);
@@ -82,24 +91,29 @@ public sealed interface MetadataChange extends Change {
 
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
-            SortedMap<InstanceKey, Maintenance> all = metadata.maintenances();
+            ServerMetadata metadata = state.metadata();
+            SortedMap<InstanceKey, Maintenance> maintenances = metadata.maintenances();
             long id = metadata.nextMaintenanceId();
             for (InstanceKey key : keys) {
-                Maintenance existing = all.get(key);
+                Maintenance existing = maintenances.get(key);
                 if (existing != null && existing.isActiveAt(at)) {
                     return Transition.refused(
                             state,
                             key + " is already in maintenance by " + existing.owner() + ": " + existing.reason());
                 }
-                all = ServerMetadata.plus(all, key, new Maintenance(id++, key, owner, reason, at, Optional.of(ends)));
+                maintenances = ServerMetadata.plus(
+                        maintenances, key, new Maintenance(id++, key, owner, reason, at, Optional.of(endsAt)));
             }
-            return Transition.done(state.with(metadata.withMaintenances(all, id)), metadata.nextMaintenanceId());
+            return Transition.done(
+                    state.with(metadata.withMaintenances(maintenances, id)), metadata.nextMaintenanceId());
         }
     }
 
     /** Extends the locks of a running operation. Refused if any of them has expired or was released. */
-    record RenewLocks(SortedSet<Long> ids, Instant at, Instant ends) implements MetadataChange {
+    record RenewLocks(
+            SortedSet<Long> ids,
+            Instant at,
+            @JsonProperty("ends") Instant endsAt) implements MetadataChange {
 
         public RenewLocks {
             ids = PersistentCollections.set(ids);
@@ -107,13 +121,13 @@ public sealed interface MetadataChange extends Change {
 
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
-            SortedMap<InstanceKey, Maintenance> all = metadata.maintenances();
-            int renewed = 0;
+            ServerMetadata metadata = state.metadata();
+            SortedMap<InstanceKey, Maintenance> maintenances = metadata.maintenances();
+            int renewedCount = 0;
             for (Maintenance lock : metadata.maintenances().values()) {
                 if (ids.contains(lock.id()) && lock.isActiveAt(at)) {
-                    all = ServerMetadata.plus(
-                            all,
+                    maintenances = ServerMetadata.plus(
+                            maintenances,
                             lock.key(),
                             new Maintenance(
                                     lock.id(),
@@ -121,12 +135,12 @@ public sealed interface MetadataChange extends Change {
                                     lock.owner(),
                                     lock.reason(),
                                     lock.begins(),
-                                    Optional.of(ends)));
-                    renewed++;
+                                    Optional.of(endsAt)));
+                    renewedCount++;
                 }
             }
-            return renewed == ids.size()
-                    ? Transition.done(state.with(metadata.withMaintenances(all, metadata.nextMaintenanceId())))
+            return renewedCount == ids.size()
+                    ? Transition.done(state.with(metadata.withMaintenances(maintenances, metadata.nextMaintenanceId())))
                     : Transition.refused(state, "a lock of this operation was released or has expired");
         }
     }
@@ -140,7 +154,7 @@ public sealed interface MetadataChange extends Change {
 
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
+            ServerMetadata metadata = state.metadata();
             SortedMap<InstanceKey, Maintenance> remaining = metadata.maintenances();
             for (Maintenance lock : metadata.maintenances().values()) {
                 if (ids.contains(lock.id())) {
@@ -155,7 +169,7 @@ public sealed interface MetadataChange extends Change {
     record RegisterCandidate(InstanceKey key, PromotionRule rule, Instant at) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
+            ServerMetadata metadata = state.metadata();
             return Transition.done(state.with(metadata.withCandidates(
                     ServerMetadata.plus(metadata.candidates(), key, new ServerMetadata.Candidate(rule, at)))));
         }
@@ -165,7 +179,7 @@ public sealed interface MetadataChange extends Change {
     record WithdrawCandidate(InstanceKey key) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
+            ServerMetadata metadata = state.metadata();
             return Transition.done(
                     state.with(metadata.withCandidates(ServerMetadata.minus(metadata.candidates(), key))));
         }
@@ -175,7 +189,7 @@ public sealed interface MetadataChange extends Change {
     record PutTag(InstanceKey key, String name, String value) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
+            ServerMetadata metadata = state.metadata();
             SortedMap<String, String> tags = metadata.tags().getOrDefault(key, TreePMap.empty());
             return Transition.done(state.with(metadata.withTags(
                     ServerMetadata.plus(metadata.tags(), key, ServerMetadata.plus(tags, name, value)))));
@@ -186,7 +200,7 @@ public sealed interface MetadataChange extends Change {
     record DeleteTag(InstanceKey key, String name) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
+            ServerMetadata metadata = state.metadata();
             SortedMap<String, String> remaining =
                     ServerMetadata.minus(metadata.tags().getOrDefault(key, TreePMap.empty()), name);
             return Transition.done(state.with(metadata.withTags(
@@ -197,14 +211,14 @@ public sealed interface MetadataChange extends Change {
     }
 
     /** Sets the host name that replicas use for this server. An empty name removes the override. */
-    record SetUnresolvedName(InstanceKey key, String name) implements MetadataChange {
+    record SetHostnameOverride(InstanceKey key, String name) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
-            return Transition.done(state.with(metadata.withUnresolved(
+            ServerMetadata metadata = state.metadata();
+            return Transition.done(state.with(metadata.withHostnameOverrides(
                     name.isEmpty()
-                            ? ServerMetadata.minus(metadata.unresolved(), key)
-                            : ServerMetadata.plus(metadata.unresolved(), key, name))));
+                            ? ServerMetadata.minus(metadata.hostnameOverrides(), key)
+                            : ServerMetadata.plus(metadata.hostnameOverrides(), key, name))));
         }
     }
 
@@ -215,7 +229,7 @@ public sealed interface MetadataChange extends Change {
     record SetAliasOverride(String clusterName, String alias) implements MetadataChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            ServerMetadata metadata = state.notes();
+            ServerMetadata metadata = state.metadata();
             return Transition.done(state.with(metadata.withAliasOverrides(
                     alias.isEmpty()
                             ? ServerMetadata.minus(metadata.aliasOverrides(), clusterName)

@@ -1,7 +1,8 @@
 package io.quorate.statemachine;
 
-import io.quorate.statemachine.OperationRegistry.Ending;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.statemachine.OperationRegistry.Entry;
+import io.quorate.statemachine.OperationRegistry.OperationResult;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -12,7 +13,8 @@ public sealed interface OperationChange extends Change {
      * Registers an operation before it changes any server. Refused if the request ID is in use; the registry then shows
      * the earlier request.
      */
-    record BeginOperation(String requestId, String what, String digest, String node, Instant at)
+    record BeginOperation(
+            String requestId, @JsonProperty("what") String description, String digest, String node, Instant at)
             implements OperationChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
@@ -20,19 +22,20 @@ public sealed interface OperationChange extends Change {
             return registry.find(requestId)
                     .map(existing -> Transition.refused(
                             state, "request " + requestId + " was already started by " + existing.node()))
-                    .orElseGet(() -> Transition.done(
-                            state.with(registry.with(requestId, new Entry(what, digest, node, at, Optional.empty())))));
+                    .orElseGet(() -> Transition.done(state.with(
+                            registry.with(requestId, new Entry(description, digest, node, at, Optional.empty())))));
         }
     }
 
     /** Records the result of an operation. Has no effect if its entry has expired or already has a result. */
-    record EndOperation(String requestId, Ending ending, Instant at) implements OperationChange {
+    record EndOperation(
+            String requestId, @JsonProperty("ending") OperationResult result, Instant at) implements OperationChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
             OperationRegistry registry = state.operations();
             return Transition.done(registry.find(requestId)
-                    .filter(entry -> entry.ending().isEmpty())
-                    .map(entry -> state.with(registry.with(requestId, entry.ended(ending, at))))
+                    .filter(entry -> entry.result().isEmpty())
+                    .map(entry -> state.with(registry.with(requestId, entry.withResult(result, at))))
                     .orElse(state));
         }
     }
@@ -43,7 +46,7 @@ public sealed interface OperationChange extends Change {
         public Transition applyTo(ReplicatedState state) {
             OperationRegistry registry = state.operations();
             return Transition.done(registry.find(requestId)
-                    .filter(entry -> entry.ending().isEmpty() && entry.node().equals(node))
+                    .filter(entry -> entry.result().isEmpty() && entry.node().equals(node))
                     .map(entry -> state.with(registry.without(requestId)))
                     .orElse(state));
         }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.InstanceKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,21 +35,26 @@ public record OperationRegistry(SortedMap<String, Entry> entries) {
     /**
      * A started operation.
      *
-     * @param what a description, such as "relocate db2:3306 below db3:3306"
+     * @param description a description, such as "relocate db2:3306 below db3:3306"
      * @param digest a digest of the request, which reveals a different request with the same ID
      * @param node the node that runs the operation
-     * @param ending empty while the operation runs, and permanently if its node died
-     * @param touchedAt when the operation started or, once finished, when it ended
+     * @param result empty while the operation runs, and permanently if its node died
+     * @param updatedAt when the operation started or, once finished, when it ended
      */
-    public record Entry(String what, String digest, String node, Instant touchedAt, Optional<Ending> ending) {
+    public record Entry(
+            @JsonProperty("what") String description,
+            String digest,
+            String node,
+            @JsonProperty("touchedAt") Instant updatedAt,
+            @JsonProperty("ending") Optional<OperationResult> result) {
 
-        Entry ended(Ending outcome, Instant at) {
-            return new Entry(what, digest, node, at, Optional.of(outcome));
+        Entry withResult(OperationResult outcome, Instant at) {
+            return new Entry(description, digest, node, at, Optional.of(outcome));
         }
 
         private boolean isRetainedAt(Instant now) {
-            Duration retention = ending.isPresent() ? RETENTION : UNFINISHED_RETENTION;
-            return now.isBefore(touchedAt.plus(retention));
+            Duration retention = result.isPresent() ? RETENTION : UNFINISHED_RETENTION;
+            return now.isBefore(updatedAt.plus(retention));
         }
     }
 
@@ -56,50 +62,50 @@ public record OperationRegistry(SortedMap<String, Entry> entries) {
      * The result of an operation.
      *
      * @param moved the servers that now replicate from the intended source
-     * @param left the servers that were skipped, with the reasons
+     * @param skipped the servers that were skipped, with the reasons
      * @param failed the servers whose steps did not all succeed, with their resulting state
-     * @param chosen the server that the planner selected, if it had to select one
-     * @param broken an internal error, if one occurred
-     * @param recovery the UID of the requested recovery or takeover, whose record has the details; empty for other
+     * @param selectedServer the server that the planner selected, if it had to select one
+     * @param internalError an internal error, if one occurred
+     * @param recoveryUid the UID of the requested recovery or takeover, whose record has the details; empty for other
      *     operations and in states stored by older versions
      */
-    public record Ending(
+    public record OperationResult(
             List<InstanceKey> moved,
-            SortedMap<InstanceKey, String> left,
+            @JsonProperty("left") SortedMap<InstanceKey, String> skipped,
             SortedMap<InstanceKey, String> failed,
-            Optional<InstanceKey> chosen,
-            Optional<String> broken,
-            Optional<String> recovery) {
+            @JsonProperty("chosen") Optional<InstanceKey> selectedServer,
+            @JsonProperty("broken") Optional<String> internalError,
+            @JsonProperty("recovery") Optional<String> recoveryUid) {
 
         /** The result of an operation other than a recovery or takeover. */
-        public Ending(
+        public OperationResult(
                 List<InstanceKey> moved,
-                SortedMap<InstanceKey, String> left,
+                SortedMap<InstanceKey, String> skipped,
                 SortedMap<InstanceKey, String> failed,
-                Optional<InstanceKey> chosen,
-                Optional<String> broken) {
-            this(moved, left, failed, chosen, broken, Optional.empty());
+                Optional<InstanceKey> selectedServer,
+                Optional<String> internalError) {
+            this(moved, skipped, failed, selectedServer, internalError, Optional.empty());
         }
 
         /** The result of a recovery or takeover, which only refers to its record. */
-        public static Ending recorded(String uid) {
-            return new Ending(
+        public static OperationResult ofRecovery(String uid) {
+            return new OperationResult(
                     List.of(), new TreeMap<>(), new TreeMap<>(), Optional.empty(), Optional.empty(), Optional.of(uid));
         }
 
         private static final int MAX_MESSAGE_LENGTH = 600;
 
-        public Ending {
+        public OperationResult {
             moved = List.copyOf(moved);
-            left = truncate(left);
+            skipped = truncate(skipped);
             failed = truncate(failed);
         }
 
         private static SortedMap<InstanceKey, String> truncate(SortedMap<InstanceKey, String> messages) {
-            SortedMap<InstanceKey, String> all = new TreeMap<>(messages);
-            all.replaceAll((key, text) ->
+            SortedMap<InstanceKey, String> truncatedMessages = new TreeMap<>(messages);
+            truncatedMessages.replaceAll((key, text) ->
                     text.length() <= MAX_MESSAGE_LENGTH ? text : text.substring(0, MAX_MESSAGE_LENGTH - 1) + "…");
-            return PersistentCollections.map(all);
+            return PersistentCollections.map(truncatedMessages);
         }
     }
 
@@ -112,20 +118,20 @@ public record OperationRegistry(SortedMap<String, Entry> entries) {
     }
 
     OperationRegistry with(String requestId, Entry entry) {
-        return new OperationRegistry(ServerMetadata.plus(entries, requestId, entry)).bounded();
+        return new OperationRegistry(ServerMetadata.plus(entries, requestId, entry)).withinSizeLimit();
     }
 
     OperationRegistry without(String requestId) {
         return new OperationRegistry(ServerMetadata.minus(entries, requestId));
     }
 
-    private OperationRegistry bounded() {
+    private OperationRegistry withinSizeLimit() {
         return entries.size() <= MAX_ENTRIES
                 ? this
                 : entries.entrySet().stream()
                         .min(Comparator.comparing((Map.Entry<String, Entry> e) ->
-                                        e.getValue().ending().isEmpty())
-                                .thenComparing(e -> e.getValue().touchedAt())
+                                        e.getValue().result().isEmpty())
+                                .thenComparing(e -> e.getValue().updatedAt())
                                 .thenComparing(Map.Entry::getKey))
                         .map(oldest -> without(oldest.getKey()))
                         .orElse(this);
@@ -133,12 +139,12 @@ public record OperationRegistry(SortedMap<String, Entry> entries) {
 
     /** Returns this instance if no entry has expired. */
     OperationRegistry withoutExpired(Instant now) {
-        Predicate<Entry> isKept = entry -> entry.isRetainedAt(now);
-        if (entries.values().stream().allMatch(isKept)) {
+        Predicate<Entry> isRetained = entry -> entry.isRetainedAt(now);
+        if (entries.values().stream().allMatch(isRetained)) {
             return this;
         }
         TreeMap<String, Entry> remaining = new TreeMap<>(entries);
-        remaining.values().removeIf(isKept.negate());
+        remaining.values().removeIf(isRetained.negate());
         return new OperationRegistry(remaining);
     }
 }

@@ -26,8 +26,8 @@ public sealed interface Outcome {
         return new Refused(reason);
     }
 
-    default <T> T fold(LongFunction<T> done, Function<String, T> refused) {
-        return this instanceof Done d ? done.apply(d.id()) : refused.apply(((Refused) this).reason());
+    default <T> T fold(LongFunction<T> onDone, Function<String, T> onRefused) {
+        return this instanceof Done d ? onDone.apply(d.id()) : onRefused.apply(((Refused) this).reason());
     }
 
     default boolean isDone() {

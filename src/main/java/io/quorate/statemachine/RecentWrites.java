@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,18 +17,22 @@ final class RecentWrites {
 
     private static final int MAX_CHARS = 4 * 1024 * 1024;
 
-    private record Link(KeyWrite write, @Nullable Link older) {}
+    private record Link(
+            KeyWrite write, @JsonProperty("older") @Nullable Link previous) {}
 
-    private record Chain(@Nullable Link newest, int writes, long chars) {
+    private record Chain(
+            @Nullable Link newest,
+            @JsonProperty("writes") int writeCount,
+            @JsonProperty("chars") long charCount) {
         private static final Chain EMPTY = new Chain(null, 0, 0);
 
         Chain plus(KeyWrite write) {
             int size = write.key().length() + write.value().map(String::length).orElse(0);
-            return new Chain(new Link(write, newest), writes + 1, chars + size);
+            return new Chain(new Link(write, newest), writeCount + 1, charCount + size);
         }
 
         boolean isFull() {
-            return writes >= MAX_WRITES || chars >= MAX_CHARS;
+            return writeCount >= MAX_WRITES || charCount >= MAX_CHARS;
         }
     }
 
@@ -37,9 +42,9 @@ final class RecentWrites {
     /** All writes after this revision are retained. */
     private final long completeAfter;
 
-    private RecentWrites(Chain younger, Chain older, long completeAfter) {
-        this.younger = younger;
-        this.older = older;
+    private RecentWrites(Chain newerChain, Chain olderChain, long completeAfter) {
+        this.younger = newerChain;
+        this.older = olderChain;
         this.completeAfter = completeAfter;
     }
 
@@ -52,25 +57,25 @@ final class RecentWrites {
             return new RecentWrites(younger.plus(write), older, completeAfter);
         }
         Link newestDropped = older.newest();
-        long complete =
+        long newCompleteAfter =
                 newestDropped == null ? completeAfter : newestDropped.write().revision();
-        return new RecentWrites(Chain.EMPTY.plus(write), younger, complete);
+        return new RecentWrites(Chain.EMPTY.plus(write), younger, newCompleteAfter);
     }
 
     Optional<List<KeyWrite>> since(long revision) {
         if (revision < completeAfter) {
             return Optional.empty();
         }
-        List<KeyWrite> found = new ArrayList<>();
-        collect(younger, revision, found);
-        collect(older, revision, found);
-        Collections.reverse(found);
-        return Optional.of(found);
+        List<KeyWrite> writes = new ArrayList<>();
+        collect(younger, revision, writes);
+        collect(older, revision, writes);
+        Collections.reverse(writes);
+        return Optional.of(writes);
     }
 
-    private static void collect(Chain chain, long revision, List<KeyWrite> found) {
-        for (Link link = chain.newest(); link != null && link.write().revision() > revision; link = link.older()) {
-            found.add(link.write());
+    private static void collect(Chain chain, long revision, List<KeyWrite> writes) {
+        for (Link link = chain.newest(); link != null && link.write().revision() > revision; link = link.previous()) {
+            writes.add(link.write());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
@@ -73,7 +74,7 @@ public sealed interface RecoveryChange extends Change {
                             .findFirst()
                     : history.blockerOf(kind, failure.key(), failure.clusterName(), at);
             if (blocker.isPresent()) {
-                return Transition.refused(state, reason(blocker.get()));
+                return Transition.refused(state, describeBlocker(blocker.get()));
             }
             long id = history.nextId();
             RecoveryRecord recovery = new RecoveryRecord(
@@ -91,24 +92,25 @@ public sealed interface RecoveryChange extends Change {
                     Optional.empty(),
                     Optional.empty(),
                     false);
-            RecoveryHistory cleared = isForced ? acknowledgeEnded(history) : history;
+            RecoveryHistory acknowledgedHistory = isForced ? acknowledgeEnded(history) : history;
             return Transition.done(
-                    state.with(cleared.withDetections(d -> d.id() == detectionId, d -> d.followedBy(uid))
+                    state.with(acknowledgedHistory
+                            .withDetections(d -> d.id() == detectionId, d -> d.withRecoveryUid(uid))
                             .withRecovery(recovery)),
                     id);
         }
 
         private RecoveryHistory acknowledgeEnded(RecoveryHistory history) {
-            RecoveryRecord.Acknowledgement implied =
+            RecoveryRecord.Acknowledgement acknowledgement =
                     new RecoveryRecord.Acknowledgement("quorate", "implied by a forced recovery", at);
             return history.withRecoveries(
                     r -> !r.isRunning()
                             && r.acknowledgement().isEmpty()
                             && r.failure().key().equals(failure.key()),
-                    r -> r.acknowledged(implied));
+                    r -> r.acknowledged(acknowledgement));
         }
 
-        private String reason(RecoveryRecord blocker) {
+        private String describeBlocker(RecoveryRecord blocker) {
             return "recovery " + blocker.id() + " of " + blocker.failure().key() + " ("
                     + blocker.failure().analysis() + ") "
                     + (blocker.isRunning()
@@ -122,20 +124,23 @@ public sealed interface RecoveryChange extends Change {
      * Records what a recovery is about to change, so that the next leader can resume it. Refused unless the recovery is
      * running in this epoch, so a deposed leader finds out before it changes any server.
      */
-    record RecordIntent(String uid, long epoch, RecoveryRecord.RecoveryIntent undertaking) implements RecoveryChange {
+    record RecordIntent(
+            String uid,
+            long epoch,
+            @JsonProperty("undertaking") RecoveryRecord.RecoveryIntent intent) implements RecoveryChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
             RecoveryHistory history = state.recoveries();
-            Predicate<RecoveryRecord> own = r -> r.uid().equals(uid) && r.isRunning() && r.epoch() == epoch;
-            if (history.recoveries().stream().noneMatch(own)) {
+            Predicate<RecoveryRecord> isRunningInEpoch =
+                    r -> r.uid().equals(uid) && r.isRunning() && r.epoch() == epoch;
+            if (history.recoveries().stream().noneMatch(isRunningInEpoch)) {
                 return Transition.refused(state, "recovery " + uid + " is not running in epoch " + epoch);
             }
             RecoveryRecord recovery = history.recovery(uid).orElseThrow();
-            return Transition.done(state.with(history.withRecoveries(own, r -> r.withIntent(undertaking))
-                    .withStatuses(all -> undertaking
-                            .successor()
-                            .map(candidate -> all.promoting(recovery, candidate))
-                            .orElse(all))));
+            return Transition.done(state.with(history.withRecoveries(isRunningInEpoch, r -> r.withIntent(intent))
+                    .withStatuses(statuses -> intent.successor()
+                            .map(candidate -> statuses.withPromotionStarted(recovery, candidate))
+                            .orElse(statuses))));
         }
     }
 
@@ -153,7 +158,8 @@ public sealed interface RecoveryChange extends Change {
             return history.recoveries().stream()
                     .filter(r -> r.uid().equals(uid) && r.isRunning())
                     .findFirst()
-                    .map(running -> state.with(history.withStatuses(all -> all.published(running))))
+                    .map(running ->
+                            state.with(history.withStatuses(statuses -> statuses.withSuccessorPublished(running))))
                     .map(new KeyValueChange.WriteKeyValues(List.of(), puts, deletes)::applyTo)
                     .orElseGet(() -> Transition.refused(
                             state, "recovery " + uid + " is not running, so its successor was not published"));
@@ -192,13 +198,14 @@ public sealed interface RecoveryChange extends Change {
             if (recovery.isEmpty() || !recovery.get().isRunning()) {
                 return Transition.refused(state, "recovery " + uid + " is not running");
             }
-            InstanceKey failed = recovery.get().failure().key();
+            InstanceKey failedServer = recovery.get().failure().key();
             return Transition.done(
-                    state.with(history.withRecoveries(r -> r.uid().equals(uid), r -> r.resolved(result, at))
-                            .withStatuses(all -> all.resolved(recovery.get().resolved(result, at)))
+                    state.with(history.withRecoveries(r -> r.uid().equals(uid), r -> r.withResult(result, at))
+                            .withStatuses(statuses ->
+                                    statuses.withRecoveryEnded(recovery.get().withResult(result, at)))
                             .withDetections(
                                     d -> result.isSuccessful()
-                                            && d.failure().key().equals(failed),
+                                            && d.failure().key().equals(failedServer),
                                     d -> d.endedAt(at))),
                     recovery.get().id());
         }
@@ -216,11 +223,11 @@ public sealed interface RecoveryChange extends Change {
             if (history.recoveries().stream().noneMatch(running)) {
                 return Transition.refused(state, "recovery " + uid + " is not running");
             }
-            RecoveryRecord.Acknowledgement by = new RecoveryRecord.Acknowledgement("quorate", reason, at);
+            RecoveryRecord.Acknowledgement acknowledgement = new RecoveryRecord.Acknowledgement("quorate", reason, at);
             return Transition.done(state.with(history.withRecoveries(
                     running,
-                    r -> r.resolved(RecoveryRecord.Result.failed(List.of(reason)), at)
-                            .acknowledged(by)
+                    r -> r.withResult(RecoveryRecord.Result.failed(List.of(reason)), at)
+                            .acknowledged(acknowledgement)
                             .withPendingHooks(false))));
         }
     }
@@ -259,7 +266,7 @@ public sealed interface RecoveryChange extends Change {
             return updateRecovery(
                     state,
                     uid,
-                    r -> r.uid().equals(uid) && r.owesHooks(),
+                    r -> r.uid().equals(uid) && r.hasPendingHooks(),
                     r -> r.withFailure(failures).withPendingHooks(false));
         }
     }
@@ -278,14 +285,16 @@ public sealed interface RecoveryChange extends Change {
      * Atomically abandons another node's interrupted recovery and registers its replacement, so that half-changed
      * servers are never left without a running recovery. Refused if either part is refused.
      */
-    record ReplaceRecovery(AbandonRecovery broken, RegisterRecovery next) implements RecoveryChange {
+    record ReplaceRecovery(
+            @JsonProperty("broken") AbandonRecovery abandonment,
+            @JsonProperty("next") RegisterRecovery replacement) implements RecoveryChange {
         @Override
         public Transition applyTo(ReplicatedState state) {
-            Transition abandoned = broken.applyTo(state);
+            Transition abandoned = abandonment.applyTo(state);
             if (!abandoned.outcome().isDone()) {
                 return abandoned;
             }
-            Transition registered = next.applyTo(abandoned.state());
+            Transition registered = replacement.applyTo(abandoned.state());
             return registered.outcome().isDone() ? registered : new Transition(state, registered.outcome());
         }
     }
@@ -333,15 +342,17 @@ public sealed interface RecoveryChange extends Change {
         @Override
         public Transition applyTo(ReplicatedState state) {
             RecoveryHistory history = state.recoveries();
-            Predicate<RecoveryRecord> open =
+            Predicate<RecoveryRecord> needsAcknowledgement =
                     r -> r.acknowledgement().isEmpty() && !r.isRunning() && scope.covers(r.id(), r.uid(), r.failure());
-            long count = history.recoveries().stream().filter(open).count();
-            RecoveryHistory changed = history.withRecoveries(
-                    open, r -> r.acknowledged(new RecoveryRecord.Acknowledgement(owner, comment, at)));
+            long count =
+                    history.recoveries().stream().filter(needsAcknowledgement).count();
+            RecoveryHistory updatedHistory = history.withRecoveries(
+                    needsAcknowledgement, r -> r.acknowledged(new RecoveryRecord.Acknowledgement(owner, comment, at)));
             if (scope.endsDetections()) {
-                changed = changed.withDetections(d -> scope.covers(d.id(), "", d.failure()), d -> d.endedAt(at));
+                updatedHistory =
+                        updatedHistory.withDetections(d -> scope.covers(d.id(), "", d.failure()), d -> d.endedAt(at));
             }
-            return Transition.done(state.with(changed), count);
+            return Transition.done(state.with(updatedHistory), count);
         }
     }
 
@@ -356,11 +367,11 @@ public sealed interface RecoveryChange extends Change {
         @Override
         public Transition applyTo(ReplicatedState state) {
             RecoveryHistory history = state.recoveries();
-            return history.servers()
+            return history.serverStatuses()
                     .withEvent(uid, history.recovery(uid), key, event, at)
                     .map(history::with)
-                    .map(next ->
-                            Transition.done(state.with(message.isEmpty() ? next : next.withStep(uid, at, message))))
+                    .map(updatedHistory -> Transition.done(
+                            state.with(message.isEmpty() ? updatedHistory : updatedHistory.withStep(uid, at, message))))
                     .orElseGet(() -> Transition.refused(
                             state, "the status of " + key + " has changed since recovery " + uid + " set it"));
         }
@@ -379,7 +390,7 @@ public sealed interface RecoveryChange extends Change {
         @Override
         public Transition applyTo(ReplicatedState state) {
             return Transition.done(
-                    state.with(state.recoveries().with(state.recoveries().servers())));
+                    state.with(state.recoveries().with(state.recoveries().serverStatuses())));
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.quorate.statemachine;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryKind;
@@ -21,16 +22,16 @@ import org.pcollections.PSequence;
  * The failure detections, recoveries and recovery steps, oldest first, limited by the configured retention and by
  * count.
  *
- * @param areDisabled whether automatic recoveries are disabled globally
+ * @param areRecoveriesDisabled whether automatic recoveries are disabled globally
  * @param nextId the ID of the next detection, recovery or step; all three share one sequence
  * @param statuses the stored server statuses; empty until the state has been migrated from log format 1. Read
- *     {@link #servers()} instead, which works in both cases.
+ *     {@link #serverStatuses()} instead, which works in both cases.
  */
 public record RecoveryHistory(
         List<DetectionRecord> detections,
         List<RecoveryRecord> recoveries,
         List<RecoveryStep> steps,
-        boolean areDisabled,
+        @JsonProperty("areDisabled") boolean areRecoveriesDisabled,
         long nextId,
         @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ServerStatuses> statuses) {
 
@@ -52,37 +53,38 @@ public record RecoveryHistory(
     }
 
     private static List<?> recoveryKeys(RecoveryRecord recovery) {
-        InstanceKey failed = recovery.failure().key();
-        InstanceKey successor = recovery.successor().orElse(failed);
-        return successor.equals(failed)
-                ? List.of(recovery.uid(), recovery.isRunning(), failed)
-                : List.of(recovery.uid(), recovery.isRunning(), failed, successor);
+        InstanceKey failedServer = recovery.failure().key();
+        InstanceKey successor = recovery.successor().orElse(failedServer);
+        return successor.equals(failedServer)
+                ? List.of(recovery.uid(), recovery.isRunning(), failedServer)
+                : List.of(recovery.uid(), recovery.isRunning(), failedServer, successor);
     }
 
-    private List<RecoveryRecord> find(Object key) {
+    private List<RecoveryRecord> findRecoveries(Object key) {
         return IndexedList.of(recoveries, RecoveryHistory::recoveryKeys).find(key);
     }
 
     /** The recoveries that have not ended, oldest first. */
     public List<RecoveryRecord> running() {
-        return find(true);
+        return findRecoveries(true);
     }
 
     /** The recoveries in which the server failed or was the successor, oldest first. */
     public List<RecoveryRecord> involving(InstanceKey server) {
-        return find(server);
+        return findRecoveries(server);
     }
 
     /**
      * The status of each server. Until the statuses have been migrated from log format 1, this derives them by scanning
      * the history, so do not call it for every probe.
      */
-    public ServerStatuses servers() {
+    public ServerStatuses serverStatuses() {
         return statuses.orElseGet(() -> StatusMigration.derive(recoveries, steps));
     }
 
-    RecoveryHistory with(ServerStatuses next) {
-        return new RecoveryHistory(detections, recoveries, steps, areDisabled, nextId, Optional.of(next));
+    RecoveryHistory with(ServerStatuses newStatuses) {
+        return new RecoveryHistory(
+                detections, recoveries, steps, areRecoveriesDisabled, nextId, Optional.of(newStatuses));
     }
 
     /**
@@ -93,13 +95,14 @@ public record RecoveryHistory(
         return statuses.map(change).map(this::with).orElse(this);
     }
 
-    private boolean isNeeded(RecoveryRecord recovery) {
+    private boolean mustRetain(RecoveryRecord recovery) {
         return recovery.isRunning()
-                || statuses.filter(all -> all.hasPendingReplica(recovery.uid())).isPresent();
+                || statuses.filter(storedStatuses -> storedStatuses.hasPendingReplica(recovery.uid()))
+                        .isPresent();
     }
 
     public Optional<RecoveryRecord> recovery(String uid) {
-        return find(uid).stream().findFirst();
+        return findRecoveries(uid).stream().findFirst();
     }
 
     /**
@@ -107,13 +110,13 @@ public record RecoveryHistory(
      * replacement commits its own intent only after its registration, and may be interrupted in between.
      */
     public RecoveryRecord withInheritedIntent(RecoveryRecord recovery) {
-        if (recovery.undertaking().isPresent()) {
+        if (recovery.intent().isPresent()) {
             return recovery;
         }
         return involving(recovery.failure().key()).stream()
                 .filter(earlier -> isReplacedBy(earlier, recovery))
                 .findFirst()
-                .flatMap(replaced -> withInheritedIntent(replaced).undertaking())
+                .flatMap(replaced -> withInheritedIntent(replaced).intent())
                 .map(recovery::withIntent)
                 .orElse(recovery);
     }
@@ -131,7 +134,7 @@ public record RecoveryHistory(
      */
     public Optional<Instant> failoverStart(ServerStatus status) {
         return recovery(status.recoveryUid())
-                .filter(recovery -> recovery.kind() != RecoveryKind.TAKEOVER && status.isOpen())
+                .filter(recovery -> recovery.kind() != RecoveryKind.TAKEOVER && status.isUnresolved())
                 .map(RecoveryRecord::startedAt);
     }
 
@@ -153,69 +156,76 @@ public record RecoveryHistory(
     /**
      * The recovery that currently blocks an automatic recovery of this kind for this server; empty if there is none.
      */
-    public Optional<RecoveryRecord> blockerOf(RecoveryKind kind, InstanceKey failed, String clusterName, Instant now) {
+    public Optional<RecoveryRecord> blockerOf(
+            RecoveryKind kind, InstanceKey failedServer, String clusterName, Instant now) {
         return recoveries.stream()
-                .filter(r -> r.mayBlockAt(now) && r.blocks(kind, failed, clusterName))
+                .filter(r -> r.mayBlockAt(now) && r.blocks(kind, failedServer, clusterName))
                 .findFirst();
     }
 
     /** Returns the server's active detection whose {@code isActionable} flag equals {@code actionable}. */
-    public Optional<DetectionRecord> activeDetection(InstanceKey failed, boolean actionable, Instant now) {
-        return IndexedList.of(detections, RecoveryHistory::detectionKeys).find(failed).stream()
+    public Optional<DetectionRecord> activeDetection(InstanceKey failedServer, boolean actionable, Instant now) {
+        return IndexedList.of(detections, RecoveryHistory::detectionKeys).find(failedServer).stream()
                 .filter(d -> d.isActiveAt(now) && d.isActionable() == actionable)
                 .findFirst();
     }
 
     RecoveryHistory withDetection(DetectionRecord added) {
-        List<DetectionRecord> all = new ArrayList<>(detections);
-        all.add(added);
-        if (all.size() > MAX_DETECTIONS) {
-            all.remove(0);
+        List<DetectionRecord> updatedDetections = new ArrayList<>(detections);
+        updatedDetections.add(added);
+        if (updatedDetections.size() > MAX_DETECTIONS) {
+            updatedDetections.remove(0);
         }
-        return new RecoveryHistory(all, recoveries, steps, areDisabled, nextId + 1, statuses);
+        return new RecoveryHistory(updatedDetections, recoveries, steps, areRecoveriesDisabled, nextId + 1, statuses);
     }
 
     RecoveryHistory withRecovery(RecoveryRecord added) {
-        return new RecoveryHistory(detections, plusBounded(added), steps, areDisabled, nextId + 1, statuses);
+        return new RecoveryHistory(
+                detections, appendRecovery(added), steps, areRecoveriesDisabled, nextId + 1, statuses);
     }
 
     /**
      * Appends a recovery. If the list is then over its limit, drops the oldest recovery that has ended and has no
      * replica left to repoint.
      */
-    private List<RecoveryRecord> plusBounded(RecoveryRecord added) {
-        List<RecoveryRecord> all = new ArrayList<>(recoveries);
-        all.add(added);
-        if (all.size() <= MAX_RECOVERIES) {
-            return all;
+    private List<RecoveryRecord> appendRecovery(RecoveryRecord added) {
+        List<RecoveryRecord> updatedRecoveries = new ArrayList<>(recoveries);
+        updatedRecoveries.add(added);
+        if (updatedRecoveries.size() <= MAX_RECOVERIES) {
+            return updatedRecoveries;
         }
-        for (int i = 0; i < all.size(); i++) {
-            if (!isNeeded(all.get(i))) {
-                all.remove(i);
+        for (int i = 0; i < updatedRecoveries.size(); i++) {
+            if (!mustRetain(updatedRecoveries.get(i))) {
+                updatedRecoveries.remove(i);
                 break;
             }
         }
-        return all;
+        return updatedRecoveries;
     }
 
     RecoveryHistory withStep(String uid, Instant at, String message) {
         RecoveryStep step = new RecoveryStep(nextId, uid, at, message);
         return new RecoveryHistory(
-                detections, recoveries, plus(steps, step, MAX_STEPS), areDisabled, nextId + 1, statuses);
+                detections,
+                recoveries,
+                appendBounded(steps, step, MAX_STEPS),
+                areRecoveriesDisabled,
+                nextId + 1,
+                statuses);
     }
 
     RecoveryHistory withRecoveries(Predicate<RecoveryRecord> filter, UnaryOperator<RecoveryRecord> change) {
         List<RecoveryRecord> changed = recoveries.stream()
                 .map(r -> filter.test(r) ? change.apply(r) : r)
                 .toList();
-        return new RecoveryHistory(detections, changed, steps, areDisabled, nextId, statuses);
+        return new RecoveryHistory(detections, changed, steps, areRecoveriesDisabled, nextId, statuses);
     }
 
     RecoveryHistory withDetections(Predicate<DetectionRecord> filter, UnaryOperator<DetectionRecord> change) {
         List<DetectionRecord> changed = detections.stream()
                 .map(d -> filter.test(d) ? change.apply(d) : d)
                 .toList();
-        return new RecoveryHistory(changed, recoveries, steps, areDisabled, nextId, statuses);
+        return new RecoveryHistory(changed, recoveries, steps, areRecoveriesDisabled, nextId, statuses);
     }
 
     RecoveryHistory withDisabled(boolean disabled) {
@@ -226,23 +236,23 @@ public record RecoveryHistory(
      * Removes the records before {@code cutoff}. Running and active records are kept, as are recoveries that still have
      * a replica to repoint.
      */
-    RecoveryHistory withoutOlderThan(Instant oldest, Instant now) {
+    RecoveryHistory withoutOlderThan(Instant cutoff, Instant now) {
         List<RecoveryRecord> keptRecoveries = recoveries.stream()
-                .filter(r -> !r.startedAt().isBefore(oldest) || r.isActiveAt(now) || isNeeded(r))
+                .filter(r -> !r.startedAt().isBefore(cutoff) || r.isActiveAt(now) || mustRetain(r))
                 .toList();
         List<DetectionRecord> keptDetections = detections.stream()
-                .filter(d -> d.isActiveAt(now) || !d.startedAt().isBefore(oldest))
+                .filter(d -> d.isActiveAt(now) || !d.startedAt().isBefore(cutoff))
                 .toList();
         Set<String> keptUids = keptRecoveries.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
         List<RecoveryStep> keptSteps = steps.stream()
-                .filter(s -> !s.at().isBefore(oldest) || keptUids.contains(s.recoveryUid()))
+                .filter(s -> !s.at().isBefore(cutoff) || keptUids.contains(s.recoveryUid()))
                 .toList();
-        return new RecoveryHistory(keptDetections, keptRecoveries, keptSteps, areDisabled, nextId, statuses);
+        return new RecoveryHistory(keptDetections, keptRecoveries, keptSteps, areRecoveriesDisabled, nextId, statuses);
     }
 
     /** If the list is full, drops the oldest element regardless of the retention, to keep snapshots small. */
-    private static <T> List<T> plus(List<T> list, T added, int maxSize) {
-        PSequence<T> all = PersistentCollections.list(list).plus(added);
-        return all.size() > maxSize ? all.minus(0) : all;
+    private static <T> List<T> appendBounded(List<T> list, T added, int maxSize) {
+        PSequence<T> updatedList = PersistentCollections.list(list).plus(added);
+        return updatedList.size() > maxSize ? updatedList.minus(0) : updatedList;
     }
 }

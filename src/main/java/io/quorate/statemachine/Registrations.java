@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.InstanceKey;
 import java.time.Instant;
 import java.util.Comparator;
@@ -15,13 +16,13 @@ import org.pcollections.TreePMap;
  *
  * @param pools by name
  * @param hostAttributes by host, then by attribute name; {@link #NO_HOST} holds the attributes that belong to no host
- * @param injectedMarkers the time of the last Pseudo-GTID injection, by cluster name
+ * @param pseudoGtidInjections the time of the last Pseudo-GTID injection, by cluster name
  * @param accessTokens by public token
  */
 public record Registrations(
         SortedMap<String, Pool> pools,
         SortedMap<String, SortedMap<String, HostAttribute>> hostAttributes,
-        SortedMap<String, Instant> injectedMarkers,
+        @JsonProperty("injectedMarkers") SortedMap<String, Instant> pseudoGtidInjections,
         SortedMap<String, AccessToken> accessTokens) {
 
     /** Beyond this count the oldest access token is dropped. */
@@ -72,54 +73,54 @@ public record Registrations(
         }
 
         AccessToken withSecret(String digest) {
-            SortedSet<String> all = PersistentCollections.set(secretDigests).plus(digest);
-            return new AccessToken(owner, generatedAt, usableUntil, expiresAt, isReentrant, all);
+            SortedSet<String> digests = PersistentCollections.set(secretDigests).plus(digest);
+            return new AccessToken(owner, generatedAt, usableUntil, expiresAt, isReentrant, digests);
         }
     }
 
     public Registrations {
         pools = PersistentCollections.map(pools);
         hostAttributes = PersistentCollections.map(hostAttributes);
-        injectedMarkers = PersistentCollections.map(injectedMarkers);
+        pseudoGtidInjections = PersistentCollections.map(pseudoGtidInjections);
         accessTokens = PersistentCollections.map(accessTokens);
     }
 
     Registrations withPool(String name, Pool pool) {
-        SortedMap<String, Pool> changed =
+        SortedMap<String, Pool> updatedPools =
                 pool.members().isEmpty() ? ServerMetadata.minus(pools, name) : ServerMetadata.plus(pools, name, pool);
-        return new Registrations(changed, hostAttributes, injectedMarkers, accessTokens);
+        return new Registrations(updatedPools, hostAttributes, pseudoGtidInjections, accessTokens);
     }
 
     Registrations withHostAttribute(String host, String name, HostAttribute attribute) {
-        SortedMap<String, HostAttribute> attributes = ServerMetadata.plus(ofHost(host), name, attribute);
+        SortedMap<String, HostAttribute> attributes = ServerMetadata.plus(attributesOf(host), name, attribute);
         return new Registrations(
-                pools, ServerMetadata.plus(hostAttributes, host, attributes), injectedMarkers, accessTokens);
+                pools, ServerMetadata.plus(hostAttributes, host, attributes), pseudoGtidInjections, accessTokens);
     }
 
-    private SortedMap<String, HostAttribute> ofHost(String host) {
+    private SortedMap<String, HostAttribute> attributesOf(String host) {
         return hostAttributes.getOrDefault(host, TreePMap.empty());
     }
 
     Registrations withInjectedPseudoGtid(String clusterName, Instant at) {
         return new Registrations(
-                pools, hostAttributes, ServerMetadata.plus(injectedMarkers, clusterName, at), accessTokens);
+                pools, hostAttributes, ServerMetadata.plus(pseudoGtidInjections, clusterName, at), accessTokens);
     }
 
     Registrations withAccessToken(String publicToken, AccessToken token) {
-        SortedMap<String, AccessToken> all = ServerMetadata.plus(accessTokens, publicToken, token);
-        return new Registrations(pools, hostAttributes, injectedMarkers, bounded(all));
+        SortedMap<String, AccessToken> tokens = ServerMetadata.plus(accessTokens, publicToken, token);
+        return new Registrations(pools, hostAttributes, pseudoGtidInjections, withinTokenLimit(tokens));
     }
 
-    private static SortedMap<String, AccessToken> bounded(SortedMap<String, AccessToken> all) {
-        if (all.size() <= MAX_ACCESS_TOKENS) {
-            return all;
+    private static SortedMap<String, AccessToken> withinTokenLimit(SortedMap<String, AccessToken> tokens) {
+        if (tokens.size() <= MAX_ACCESS_TOKENS) {
+            return tokens;
         }
-        return all.entrySet().stream()
+        return tokens.entrySet().stream()
                 .min(Comparator.comparing((Map.Entry<String, AccessToken> e) ->
                                 e.getValue().generatedAt())
                         .thenComparing(Map.Entry::getKey))
-                .map(oldest -> ServerMetadata.minus(all, oldest.getKey()))
-                .orElse(all);
+                .map(oldest -> ServerMetadata.minus(tokens, oldest.getKey()))
+                .orElse(tokens);
     }
 
     /** Removes expired pools and access tokens, and old Pseudo-GTID injection times. */
@@ -127,16 +128,16 @@ public record Registrations(
         return new Registrations(
                 filtered(pools, pool -> now.isBefore(pool.expiresAt())),
                 hostAttributes,
-                filtered(injectedMarkers, at -> at.isAfter(injectedAfter)),
+                filtered(pseudoGtidInjections, at -> at.isAfter(injectedAfter)),
                 filtered(accessTokens, token -> token.isReentrant() || now.isBefore(token.expiresAt())));
     }
 
-    private static <V> SortedMap<String, V> filtered(SortedMap<String, V> map, Predicate<V> keep) {
-        if (map.values().stream().allMatch(keep)) {
+    private static <V> SortedMap<String, V> filtered(SortedMap<String, V> map, Predicate<V> shouldKeep) {
+        if (map.values().stream().allMatch(shouldKeep)) {
             return map;
         }
         TreeMap<String, V> remaining = new TreeMap<>(map);
-        remaining.values().removeIf(keep.negate());
+        remaining.values().removeIf(shouldKeep.negate());
         return remaining;
     }
 }

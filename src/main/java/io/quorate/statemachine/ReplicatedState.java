@@ -1,6 +1,7 @@
 package io.quorate.statemachine;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.InstanceKey;
@@ -13,7 +14,7 @@ import java.util.function.Function;
  * versions may lack {@code registrations} and the components after it, which then default to empty.
  *
  * @param fleet the monitored servers
- * @param notes downtimes, maintenance locks, promotion rules, tags and name overrides
+ * @param metadata downtimes, maintenance locks, promotion rules, tags and name overrides
  * @param recoveries failure detections and recoveries
  * @param keyValues the key-value store
  * @param registrations pools, host attributes, Pseudo-GTID injections and access tokens
@@ -25,7 +26,7 @@ import java.util.function.Function;
  */
 public record ReplicatedState(
         FleetState fleet,
-        ServerMetadata notes,
+        @JsonProperty("notes") ServerMetadata metadata,
         RecoveryHistory recoveries,
         KeyValues keyValues,
         Registrations registrations,
@@ -66,7 +67,7 @@ public record ReplicatedState(
                 ? this
                 : new ReplicatedState(
                         fleet,
-                        notes,
+                        metadata,
                         recoveries,
                         keyValues,
                         registrations,
@@ -80,13 +81,13 @@ public record ReplicatedState(
     /** Returns a lookup for the annotations of each server in a cluster, including the cluster's downtime. */
     public Function<InstanceKey, Annotations> annotationsIn(String clusterName) {
         Optional<ClusterDowntime> clusterDowntime = clusters.of(clusterName).flatMap(ClusterRegistry.Entry::downtime);
-        return key -> notes.annotationsOf(key, clusterDowntime);
+        return key -> metadata.annotationsOf(key, clusterDowntime);
     }
 
     ReplicatedState with(FleetState newFleet) {
         return new ReplicatedState(
                 newFleet,
-                notes,
+                metadata,
                 recoveries,
                 keyValues,
                 registrations,
@@ -114,7 +115,7 @@ public record ReplicatedState(
     ReplicatedState with(RecoveryHistory newRecoveries) {
         return new ReplicatedState(
                 fleet,
-                notes,
+                metadata,
                 newRecoveries,
                 keyValues,
                 registrations,
@@ -128,7 +129,7 @@ public record ReplicatedState(
     ReplicatedState with(KeyValues newKeyValues) {
         return new ReplicatedState(
                 fleet,
-                notes,
+                metadata,
                 recoveries,
                 newKeyValues,
                 registrations,
@@ -142,7 +143,7 @@ public record ReplicatedState(
     ReplicatedState with(Registrations newRegistrations) {
         return new ReplicatedState(
                 fleet,
-                notes,
+                metadata,
                 recoveries,
                 keyValues,
                 newRegistrations,
@@ -156,7 +157,7 @@ public record ReplicatedState(
     ReplicatedState with(AuditHistory newAudits) {
         return new ReplicatedState(
                 fleet,
-                notes,
+                metadata,
                 recoveries,
                 keyValues,
                 registrations,
@@ -170,7 +171,7 @@ public record ReplicatedState(
     ReplicatedState with(TopologyHistory newTopologies) {
         return new ReplicatedState(
                 fleet,
-                notes,
+                metadata,
                 recoveries,
                 keyValues,
                 registrations,
@@ -184,7 +185,7 @@ public record ReplicatedState(
     ReplicatedState with(OperationRegistry newOperations) {
         return new ReplicatedState(
                 fleet,
-                notes,
+                metadata,
                 recoveries,
                 keyValues,
                 registrations,
@@ -198,7 +199,7 @@ public record ReplicatedState(
     ReplicatedState with(ClusterRegistry newClusters) {
         return new ReplicatedState(
                 fleet,
-                notes,
+                metadata,
                 recoveries,
                 keyValues,
                 registrations,

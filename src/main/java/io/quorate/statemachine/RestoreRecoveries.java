@@ -45,19 +45,19 @@ public record RestoreRecoveries(
 
     /** The records and fences that the history lacks. Records that would exceed its size limits are left out. */
     public RestoreRecoveries missingFrom(RecoveryHistory history) {
-        ServerStatuses statuses = history.servers();
+        ServerStatuses statuses = history.serverStatuses();
         return new RestoreRecoveries(
-                missing(
+                missingRecords(
                         detections,
                         history.detections(),
                         d -> List.of(d.failure().key(), d.startedAt(), d.isActionable()),
                         RecoveryHistory.MAX_DETECTIONS),
-                missing(
+                missingRecords(
                         recoveries.stream().filter(r -> !r.isRunning()).toList(),
                         history.recoveries(),
                         RecoveryRecord::uid,
                         RecoveryHistory.MAX_RECOVERIES),
-                missing(
+                missingRecords(
                         steps,
                         history.steps(),
                         s -> List.of(s.recoveryUid(), s.at(), s.message()),
@@ -67,13 +67,14 @@ public record RestoreRecoveries(
                         .toList());
     }
 
-    private static <T> List<T> missing(List<T> restored, List<T> existing, Function<T, Object> identity, int maxSize) {
-        Set<Object> known = existing.stream().map(identity).collect(Collectors.toSet());
-        List<T> absent = restored.stream()
-                .filter(item -> !known.contains(identity.apply(item)))
+    private static <T> List<T> missingRecords(
+            List<T> restored, List<T> existing, Function<T, Object> identity, int maxSize) {
+        Set<Object> existingIdentities = existing.stream().map(identity).collect(Collectors.toSet());
+        List<T> absentRecords = restored.stream()
+                .filter(item -> !existingIdentities.contains(identity.apply(item)))
                 .toList();
-        int room = Math.max(0, maxSize - existing.size());
-        return absent.subList(Math.max(0, absent.size() - room), absent.size());
+        int freeSlots = Math.max(0, maxSize - existing.size());
+        return absentRecords.subList(Math.max(0, absentRecords.size() - freeSlots), absentRecords.size());
     }
 
     @Override
@@ -89,11 +90,11 @@ public record RestoreRecoveries(
                 .flatMap(Function.identity())
                 .mapToLong(Long::longValue)
                 .summaryStatistics();
-        long shift = ids.getCount() == 0 ? 0 : Math.max(0, history.nextId() - ids.getMin());
-        List<DetectionRecord> allDetections = merged(
+        long idOffset = ids.getCount() == 0 ? 0 : Math.max(0, history.nextId() - ids.getMin());
+        List<DetectionRecord> allDetections = mergeByTime(
                 detections.stream()
                         .map(d -> new DetectionRecord(
-                                d.id() + shift,
+                                d.id() + idOffset,
                                 d.failure(),
                                 d.isActionable(),
                                 d.node(),
@@ -104,33 +105,33 @@ public record RestoreRecoveries(
                 DetectionRecord::startedAt);
         Map<String, Long> detectionIds = new HashMap<>();
         allDetections.forEach(d -> d.recoveryUid().ifPresent(uid -> detectionIds.put(uid, d.id())));
-        ServerStatuses statuses = history.servers();
+        ServerStatuses statuses = history.serverStatuses();
         for (ServerStatus fence : fences) {
             statuses = statuses.plus(fence);
         }
         return new RecoveryHistory(
                 allDetections,
-                merged(
+                mergeByTime(
                         recoveries.stream()
                                 .map(r -> withIds(
                                         r,
-                                        r.id() + shift,
-                                        detectionIds.getOrDefault(r.uid(), shift == 0 ? r.detectionId() : 0))),
+                                        r.id() + idOffset,
+                                        detectionIds.getOrDefault(r.uid(), idOffset == 0 ? r.detectionId() : 0))),
                         history.recoveries(),
                         RecoveryRecord::startedAt),
                 Stream.concat(
                                 history.steps().stream(),
                                 steps.stream()
-                                        .map(s ->
-                                                new RecoveryStep(s.id() + shift, s.recoveryUid(), s.at(), s.message())))
+                                        .map(s -> new RecoveryStep(
+                                                s.id() + idOffset, s.recoveryUid(), s.at(), s.message())))
                         .toList(),
-                history.areDisabled(),
-                Math.max(history.nextId(), ids.getMax() + shift + 1),
+                history.areRecoveriesDisabled(),
+                Math.max(history.nextId(), ids.getMax() + idOffset + 1),
                 // Always store the statuses. Otherwise StatusMigration would derive fences from the restored timelines.
                 Optional.of(statuses));
     }
 
-    private static <T> List<T> merged(Stream<T> added, List<T> existing, Function<T, Instant> time) {
+    private static <T> List<T> mergeByTime(Stream<T> added, List<T> existing, Function<T, Instant> time) {
         return Stream.concat(existing.stream(), added)
                 .sorted(Comparator.comparing(time))
                 .toList();
@@ -150,7 +151,7 @@ public record RestoreRecoveries(
                 r.ended(),
                 r.result(),
                 r.acknowledgement(),
-                r.undertaking(),
+                r.intent(),
                 false);
     }
 }

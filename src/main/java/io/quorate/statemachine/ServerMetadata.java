@@ -1,5 +1,6 @@
 package io.quorate.statemachine;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.Annotations;
 import io.quorate.model.ClusterDowntime;
 import io.quorate.model.Downtime;
@@ -20,7 +21,7 @@ import org.pcollections.TreePMap;
  * stay until housekeeping removes them, so readers must check the time.
  *
  * @param nextMaintenanceId the ID of the next maintenance
- * @param unresolved the host name that replicas use for a server instead of its own name
+ * @param hostnameOverrides the host name that replicas use for a server instead of its own name
  * @param aliasOverrides manual aliases by cluster name
  */
 public record ServerMetadata(
@@ -28,7 +29,7 @@ public record ServerMetadata(
         SortedMap<InstanceKey, Maintenance> maintenances,
         SortedMap<InstanceKey, Candidate> candidates,
         SortedMap<InstanceKey, SortedMap<String, String>> tags,
-        SortedMap<InstanceKey, String> unresolved,
+        @JsonProperty("unresolved") SortedMap<InstanceKey, String> hostnameOverrides,
         SortedMap<String, String> aliasOverrides,
         long nextMaintenanceId) {
 
@@ -49,7 +50,7 @@ public record ServerMetadata(
         maintenances = PersistentCollections.map(maintenances);
         candidates = PersistentCollections.map(candidates);
         tags = PersistentCollections.map(tags);
-        unresolved = PersistentCollections.map(unresolved);
+        hostnameOverrides = PersistentCollections.map(hostnameOverrides);
         aliasOverrides = PersistentCollections.map(aliasOverrides);
     }
 
@@ -69,46 +70,48 @@ public record ServerMetadata(
                 Optional.ofNullable(maintenances.get(key)),
                 Optional.ofNullable(candidates.get(key)).map(Candidate::rule),
                 tags.getOrDefault(key, TreePMap.empty()),
-                unresolved.getOrDefault(key, ""));
+                hostnameOverrides.getOrDefault(key, ""));
     }
 
     /** The servers whose metadata differs from that in the earlier state. */
     public Set<InstanceKey> changedSince(ServerMetadata before) {
-        Set<InstanceKey> changed = new HashSet<>();
-        MapDifference.addTo(changed, before.downtimes, downtimes);
-        MapDifference.addTo(changed, before.maintenances, maintenances);
-        MapDifference.addTo(changed, before.candidates, candidates);
-        MapDifference.addTo(changed, before.tags, tags);
-        MapDifference.addTo(changed, before.unresolved, unresolved);
-        return changed;
+        Set<InstanceKey> changedServers = new HashSet<>();
+        MapDifference.collectChangedKeys(changedServers, before.downtimes, downtimes);
+        MapDifference.collectChangedKeys(changedServers, before.maintenances, maintenances);
+        MapDifference.collectChangedKeys(changedServers, before.candidates, candidates);
+        MapDifference.collectChangedKeys(changedServers, before.tags, tags);
+        MapDifference.collectChangedKeys(changedServers, before.hostnameOverrides, hostnameOverrides);
+        return changedServers;
     }
 
-    ServerMetadata withDowntimes(SortedMap<InstanceKey, Downtime> changed) {
+    ServerMetadata withDowntimes(SortedMap<InstanceKey, Downtime> newDowntimes) {
         return new ServerMetadata(
-                changed, maintenances, candidates, tags, unresolved, aliasOverrides, nextMaintenanceId);
+                newDowntimes, maintenances, candidates, tags, hostnameOverrides, aliasOverrides, nextMaintenanceId);
     }
 
-    ServerMetadata withMaintenances(SortedMap<InstanceKey, Maintenance> changed, long nextId) {
-        return new ServerMetadata(downtimes, changed, candidates, tags, unresolved, aliasOverrides, nextId);
-    }
-
-    ServerMetadata withCandidates(SortedMap<InstanceKey, Candidate> changed) {
+    ServerMetadata withMaintenances(SortedMap<InstanceKey, Maintenance> newMaintenances, long nextId) {
         return new ServerMetadata(
-                downtimes, maintenances, changed, tags, unresolved, aliasOverrides, nextMaintenanceId);
+                downtimes, newMaintenances, candidates, tags, hostnameOverrides, aliasOverrides, nextId);
     }
 
-    ServerMetadata withTags(SortedMap<InstanceKey, SortedMap<String, String>> changed) {
+    ServerMetadata withCandidates(SortedMap<InstanceKey, Candidate> newCandidates) {
         return new ServerMetadata(
-                downtimes, maintenances, candidates, changed, unresolved, aliasOverrides, nextMaintenanceId);
+                downtimes, maintenances, newCandidates, tags, hostnameOverrides, aliasOverrides, nextMaintenanceId);
     }
 
-    ServerMetadata withUnresolved(SortedMap<InstanceKey, String> changed) {
+    ServerMetadata withTags(SortedMap<InstanceKey, SortedMap<String, String>> newTags) {
         return new ServerMetadata(
-                downtimes, maintenances, candidates, tags, changed, aliasOverrides, nextMaintenanceId);
+                downtimes, maintenances, candidates, newTags, hostnameOverrides, aliasOverrides, nextMaintenanceId);
     }
 
-    ServerMetadata withAliasOverrides(SortedMap<String, String> changed) {
-        return new ServerMetadata(downtimes, maintenances, candidates, tags, unresolved, changed, nextMaintenanceId);
+    ServerMetadata withHostnameOverrides(SortedMap<InstanceKey, String> newOverrides) {
+        return new ServerMetadata(
+                downtimes, maintenances, candidates, tags, newOverrides, aliasOverrides, nextMaintenanceId);
+    }
+
+    ServerMetadata withAliasOverrides(SortedMap<String, String> newOverrides) {
+        return new ServerMetadata(
+                downtimes, maintenances, candidates, tags, hostnameOverrides, newOverrides, nextMaintenanceId);
     }
 
     /** Removes expired downtimes, maintenance locks and promotion rules. */
@@ -118,15 +121,15 @@ public record ServerMetadata(
                 filtered(maintenances, m -> m.isActiveAt(now)),
                 filtered(candidates, c -> c.registeredAt().isAfter(candidatesRegisteredAfter)),
                 tags,
-                unresolved,
+                hostnameOverrides,
                 aliasOverrides,
                 nextMaintenanceId);
     }
 
-    private static <K, V> SortedMap<K, V> filtered(SortedMap<K, V> map, java.util.function.Predicate<V> keep) {
+    private static <K, V> SortedMap<K, V> filtered(SortedMap<K, V> map, java.util.function.Predicate<V> shouldKeep) {
         TreeMap<K, V> remaining = new TreeMap<>();
         for (Map.Entry<K, V> entry : map.entrySet()) {
-            if (keep.test(entry.getValue())) {
+            if (shouldKeep.test(entry.getValue())) {
                 remaining.put(entry.getKey(), entry.getValue());
             }
         }

@@ -5,7 +5,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
-import io.quorate.model.ServerStatus.Mark;
+import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
 import java.time.Instant;
 import java.util.Collection;
@@ -34,7 +34,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
     }
 
     /** The statuses whose {@link ServerStatus#primary()} is this server. */
-    public Stream<ServerStatus> withPrimary(InstanceKey primary) {
+    public Stream<ServerStatus> findByPrimary(InstanceKey primary) {
         return indexed(byKey).byServer(primary);
     }
 
@@ -59,20 +59,20 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
      * Updates the statuses when a recovery is about to promote the candidate. The candidate's status is removed, so
      * that it is not fenced, and a failed primary becomes {@code REPLACING}.
      */
-    ServerStatuses promoting(RecoveryRecord recovery, InstanceKey candidate) {
+    ServerStatuses withPromotionStarted(RecoveryRecord recovery, InstanceKey candidate) {
         if (!recovery.kind().replacesPrimary()) {
             return this;
         }
         return fencesOldPrimary(recovery) && !isFenced(recovery.failure().key())
-                ? minus(candidate).plus(ofFailed(recovery, candidate, State.REPLACING))
+                ? minus(candidate).plus(statusOfFailedPrimary(recovery, candidate, State.REPLACING))
                 : minus(candidate);
     }
 
     /** Updates the statuses when a recovery has published its candidate as the primary. */
-    ServerStatuses published(RecoveryRecord recovery) {
+    ServerStatuses withSuccessorPublished(RecoveryRecord recovery) {
         return of(recovery.failure().key())
                 .filter(status -> fencesOldPrimary(recovery) && hasCandidate(status))
-                .map(status -> promoted(recovery, status.primary()))
+                .map(status -> withPromotionCompleted(recovery, status.primary()))
                 .orElse(this);
     }
 
@@ -80,38 +80,40 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
      * Updates the statuses when a recovery has ended. After a rollback, the old primary stays in
      * {@link State#REPLACING} until the leader has probed both it and the candidate.
      */
-    ServerStatuses resolved(RecoveryRecord recovery) {
+    ServerStatuses withRecoveryEnded(RecoveryRecord recovery) {
         Optional<InstanceKey> successor = recovery.successor();
         if (!recovery.kind().replacesPrimary() || successor.isEmpty()) {
             return this;
         }
-        ServerStatuses next = promoted(recovery, successor.get());
-        for (InstanceKey lost : recovery.result().orElseThrow().lostReplicas()) {
-            if (!next.isFenced(lost) && next.setBy(recovery.uid(), lost).isEmpty()) {
-                next = next.plus(ServerStatus.initial(recovery, lost, successor.get(), State.LOST, timeOf(recovery)));
+        ServerStatuses updatedStatuses = withPromotionCompleted(recovery, successor.get());
+        for (InstanceKey lostReplica : recovery.result().orElseThrow().lostReplicas()) {
+            if (!updatedStatuses.isFenced(lostReplica)
+                    && updatedStatuses.statusSetBy(recovery.uid(), lostReplica).isEmpty()) {
+                updatedStatuses = updatedStatuses.plus(
+                        ServerStatus.initial(recovery, lostReplica, successor.get(), State.LOST, timeOf(recovery)));
             }
         }
-        return next;
+        return updatedStatuses;
     }
 
-    private ServerStatuses promoted(RecoveryRecord recovery, InstanceKey successor) {
-        InstanceKey failed = recovery.failure().key();
-        boolean isRecorded = setBy(recovery.uid(), failed)
+    private ServerStatuses withPromotionCompleted(RecoveryRecord recovery, InstanceKey successor) {
+        InstanceKey failedServer = recovery.failure().key();
+        boolean isRecorded = statusSetBy(recovery.uid(), failedServer)
                 .filter(status -> status.state() != State.REPLACING)
                 .isPresent();
         State state = fencesOldPrimary(recovery) ? State.FENCE_PENDING : State.LOST;
-        return (isRecorded ? this : plus(ofFailed(recovery, successor, state)))
+        return (isRecorded ? this : plus(statusOfFailedPrimary(recovery, successor, state)))
                 .minus(successor)
-                .withPrimaryMoved(failed, successor);
+                .withPrimaryMoved(failedServer, successor);
     }
 
-    private ServerStatus ofFailed(RecoveryRecord recovery, InstanceKey primary, State state) {
-        InstanceKey failed = recovery.failure().key();
-        boolean isOffline = of(failed)
-                .filter(status -> status.isOpen() && status.has(Mark.OFFLINE_MODE))
+    private ServerStatus statusOfFailedPrimary(RecoveryRecord recovery, InstanceKey primary, State state) {
+        InstanceKey failedServer = recovery.failure().key();
+        boolean isOffline = of(failedServer)
+                .filter(status -> status.isUnresolved() && status.has(Flag.OFFLINE_MODE))
                 .isPresent();
-        return ServerStatus.initial(recovery, failed, primary, state, timeOf(recovery))
-                .with(Mark.OFFLINE_MODE, isOffline);
+        return ServerStatus.initial(recovery, failedServer, primary, state, timeOf(recovery))
+                .with(Flag.OFFLINE_MODE, isOffline);
     }
 
     /**
@@ -120,15 +122,15 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
      * replaced is fenced.
      */
     ServerStatuses withPrimaryMoved(InstanceKey from, InstanceKey to) {
-        ServerStatuses next = this;
+        ServerStatuses updatedStatuses = this;
         for (ServerStatus status : all()) {
             if (status.primary().equals(from) && !isFenced(to)) {
                 boolean wasReplaced = hasCandidate(status) && !status.key().equals(to);
-                next = next.plus(status.withPrimary(to)
+                updatedStatuses = updatedStatuses.plus(status.withPrimary(to)
                         .with(wasReplaced ? State.FENCE_PENDING : status.state(), status.since()));
             }
         }
-        return next;
+        return updatedStatuses;
     }
 
     /**
@@ -139,11 +141,11 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
      */
     Optional<ServerStatuses> withEvent(
             String uid, Optional<RecoveryRecord> recovery, InstanceKey key, Event event, Instant at) {
-        return setBy(uid, key)
-                .or(() -> recovery.flatMap(known -> initialStatus(known, key, event, at)))
-                .filter(ServerStatus::isOpen)
+        return statusSetBy(uid, key)
+                .or(() -> recovery.flatMap(existingRecovery -> initialStatus(existingRecovery, key, event, at)))
+                .filter(ServerStatus::isUnresolved)
                 .filter(status -> !status.isFenced() || (event != Event.LOST && event != Event.REPOINT_PENDING))
-                .map(status -> plus(changed(status, event, at).with(Mark.MIGRATED, false)));
+                .map(status -> plus(applyEvent(status, event, at).with(Flag.MIGRATED, false)));
     }
 
     private Optional<ServerStatus> initialStatus(RecoveryRecord recovery, InstanceKey key, Event event, Instant at) {
@@ -151,11 +153,11 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
                 .isPresent()) {
             return Optional.empty();
         }
-        InstanceKey failed = recovery.failure().key();
-        InstanceKey primary = setBy(recovery.uid(), failed)
+        InstanceKey failedServer = recovery.failure().key();
+        InstanceKey primary = statusSetBy(recovery.uid(), failedServer)
                 .filter(status -> status.state() != State.REPLACING)
                 .map(ServerStatus::primary)
-                .orElse(failed);
+                .orElse(failedServer);
         return switch (event) {
             case FENCE ->
                 Optional.of(ServerStatus.initial(recovery, key, primary, State.FENCE_PENDING, at))
@@ -174,15 +176,15 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
         };
     }
 
-    private static ServerStatus changed(ServerStatus status, Event event, Instant at) {
+    private static ServerStatus applyEvent(ServerStatus status, Event event, Instant at) {
         return switch (event) {
             case FENCE -> status.with(State.FENCE_PENDING, at);
             case FENCED -> status.with(State.FENCED, at);
-            case OFFLINE_MODE -> status.with(Mark.OFFLINE_MODE, true);
+            case OFFLINE_MODE -> status.with(Flag.OFFLINE_MODE, true);
             case REPOINT_PENDING -> status.with(State.REPOINT_PENDING, at);
             case LOST -> status.with(State.LOST, at);
-            case REJOIN_REFUSED -> status.with(Mark.REJOIN_REFUSED, true);
-            case REJOINED -> status.with(State.REJOINED, at).with(Mark.OFFLINE_MODE, false);
+            case REJOIN_REFUSED -> status.with(Flag.REJOIN_REFUSED, true);
+            case REJOINED -> status.with(State.REJOINED, at).with(Flag.OFFLINE_MODE, false);
             case RELEASED -> status.with(State.RELEASED, at);
         };
     }
@@ -191,14 +193,15 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
      * Drops the statuses that last changed before {@code cutoff}. A status is kept if its server is still monitored and
      * has neither rejoined nor been released.
      */
-    ServerStatuses withoutOlderThan(Instant oldest, Set<InstanceKey> known) {
-        ServerStatuses next = this;
+    ServerStatuses withoutOlderThan(Instant cutoff, Set<InstanceKey> monitoredServers) {
+        ServerStatuses updatedStatuses = this;
         for (ServerStatus status : all()) {
-            if (status.since().isBefore(oldest) && !(status.isOpen() && known.contains(status.key()))) {
-                next = next.minus(status.key());
+            if (status.since().isBefore(cutoff)
+                    && !(status.isUnresolved() && monitoredServers.contains(status.key()))) {
+                updatedStatuses = updatedStatuses.minus(status.key());
             }
         }
-        return next;
+        return updatedStatuses;
     }
 
     /** Whether the recovery still has a replica to repoint. Its record must be kept until that is done. */
@@ -208,7 +211,7 @@ public record ServerStatuses(SortedMap<InstanceKey, ServerStatus> byKey) {
                         && status.recoveryUid().equals(uid));
     }
 
-    Optional<ServerStatus> setBy(String uid, InstanceKey key) {
+    Optional<ServerStatus> statusSetBy(String uid, InstanceKey key) {
         return of(key).filter(status -> status.recoveryUid().equals(uid));
     }
 

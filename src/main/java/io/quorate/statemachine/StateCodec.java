@@ -75,7 +75,7 @@ public final class StateCodec {
         names.put("withdraw-candidate", MetadataChange.WithdrawCandidate.class);
         names.put("put-instance-tag", MetadataChange.PutTag.class);
         names.put("delete-instance-tag", MetadataChange.DeleteTag.class);
-        names.put("register-hostname-unresolve", MetadataChange.SetUnresolvedName.class);
+        names.put("register-hostname-unresolve", MetadataChange.SetHostnameOverride.class);
         names.put("set-cluster-alias-manual-override", MetadataChange.SetAliasOverride.class);
         names.put("register-failure-detection", RecoveryChange.RegisterDetection.class);
         names.put("write-recovery", RecoveryChange.RegisterRecovery.class);
@@ -92,7 +92,7 @@ public final class StateCodec {
         names.put("ack-recovery", RecoveryChange.Acknowledge.class);
         names.put("set-recoveries-disabled", RecoveryChange.SetRecoveriesDisabled.class);
         names.put("restore-recoveries", RestoreRecoveries.class);
-        names.put("remove-lapsed", HousekeepingChange.RemoveLapsed.class);
+        names.put("remove-lapsed", HousekeepingChange.RemoveExpired.class);
         names.put("trim-history", HousekeepingChange.TrimHistory.class);
         names.put("activate-format", HousekeepingChange.ActivateFormat.class);
         names.put("put-key-values", KeyValueChange.PutKeyValues.class);
@@ -107,17 +107,17 @@ public final class StateCodec {
         names.put("begin-operation", OperationChange.BeginOperation.class);
         names.put("end-operation", OperationChange.EndOperation.class);
         names.put("withdraw-operation", OperationChange.WithdrawOperation.class);
-        names.put("identify-cluster", ClusterChange.Identify.class);
-        names.put("review-cluster", ClusterChange.Review.class);
-        names.put("follow-cluster", ClusterChange.Follow.class);
-        names.put("retire-cluster", ClusterChange.Retire.class);
+        names.put("identify-cluster", ClusterChange.RegisterCluster.class);
+        names.put("review-cluster", ClusterChange.UpdateCluster.class);
+        names.put("follow-cluster", ClusterChange.RenameCluster.class);
+        names.put("retire-cluster", ClusterChange.RemoveCluster.class);
         names.put("set-cluster-policy", ClusterChange.SetPolicy.class);
         names.put("set-cluster-downtime", ClusterChange.SetDowntime.class);
         return Collections.unmodifiableMap(names);
     }
 
     private static ObjectMapper mapper() {
-        SimpleModule keys = new SimpleModule("instance keys as map keys")
+        SimpleModule module = new SimpleModule("instance keys as map keys")
                 .addKeySerializer(InstanceKey.class, new KeyWriter())
                 .addKeyDeserializer(InstanceKey.class, new KeyReader())
                 .addSerializer(KeyValues.class, new KeyValuesCodec.Writer())
@@ -137,8 +137,8 @@ public final class StateCodec {
                 .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
                 .build();
         CBORMapper mapper = CBORMapper.builder(factory)
-                .addModules(new Jdk8Module(), new JavaTimeModule(), keys)
-                .addMixIn(Change.class, Named.class)
+                .addModules(new Jdk8Module(), new JavaTimeModule(), module)
+                .addMixIn(Change.class, ChangeTypeMixin.class)
                 .visibility(PropertyAccessor.ALL, JsonAutoDetect.Visibility.NONE)
                 .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
                 .visibility(PropertyAccessor.CREATOR, JsonAutoDetect.Visibility.ANY)
@@ -201,7 +201,7 @@ public final class StateCodec {
      * Returns the length in UTF-8 bytes of the longest field name or map key in a CBOR document. Host name values are
      * measured too, with room for a port, because a later change may use any server as a map key.
      */
-    public static int longestName(byte[] encoded) {
+    public static int maxNameLength(byte[] encoded) {
         int longest = 0;
         try (JsonParser in = MAPPER.createParser(encoded)) {
             for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
@@ -233,8 +233,7 @@ public final class StateCodec {
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     e instanceof InvalidTypeIdException unknown && unknown.getTypeId() != null
-                            ? "cannot decode a change of unknown kind '" + unknown.getTypeId()
-                                    + "': upgrade this node"
+                            ? "cannot decode a change of unknown kind '" + unknown.getTypeId() + "': upgrade this node"
                             : "cannot decode " + bytes.length + " bytes as a " + type.getSimpleName() + ": "
                                     + e.getMessage(),
                     e);
@@ -242,7 +241,7 @@ public final class StateCodec {
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "op")
-    private interface Named {}
+    private interface ChangeTypeMixin {}
 
     private static final class KeyWriter extends JsonSerializer<InstanceKey> {
         @Override

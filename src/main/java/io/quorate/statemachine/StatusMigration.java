@@ -5,7 +5,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.RecoveryStep;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
-import io.quorate.model.ServerStatus.Mark;
+import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.statemachine.RecoveryChange.RecordSteps;
 import io.quorate.statemachine.RecoveryChange.SetServerStatus;
@@ -33,13 +33,14 @@ public final class StatusMigration {
             " fell silent while it was being promoted, and may take writes: it is fenced, too";
     /** Stored text: {@code offline_mode} was enabled on the server. */
     private static final String OFFLINE_MODE = ": turn away all clients but administrators";
-    private static final String CAME_BACK = " came back";
+
+    private static final String SERVER_RETURNED = " came back";
     private static final String REJOINED = " rejoined";
     /** Stored text: the automatic rejoin of the server was refused. */
     private static final String REJOIN_REFUSED = " does not rejoin by itself";
 
     /** Marks a status event that an upgraded node wrote as a timeline step. The name of the event follows. */
-    private static final String EVENT = " status: ";
+    private static final String EVENT_MARKER = " status: ";
 
     private ServerStatuses statuses = ServerStatuses.EMPTY;
 
@@ -51,18 +52,18 @@ public final class StatusMigration {
      */
     public static RecordSteps asSteps(SetServerStatus change) {
         boolean hasNoMessage = change.message().isEmpty();
-        String forFirstRelease = switch (change.event()) {
+        String legacyMessage = switch (change.event()) {
             case OFFLINE_MODE -> OFFLINE_MODE;
             case FENCE -> hasNoMessage ? "" : CANDIDATE_FENCED;
-            case REJOINED, RELEASED -> hasNoMessage ? "" : CAME_BACK;
+            case REJOINED, RELEASED -> hasNoMessage ? "" : SERVER_RETURNED;
             case REJOIN_REFUSED -> hasNoMessage ? "" : REJOIN_REFUSED;
             case FENCED, REPOINT_PENDING, LOST -> "";
         };
         return new RecordSteps(
                 change.uid(),
                 Stream.of(
-                                change.key() + EVENT + change.event().name(),
-                                forFirstRelease.isEmpty() ? "" : change.key() + forFirstRelease,
+                                change.key() + EVENT_MARKER + change.event().name(),
+                                legacyMessage.isEmpty() ? "" : change.key() + legacyMessage,
                                 change.message())
                         .filter(message -> !message.isEmpty())
                         .map(message -> new RecordSteps.Step(change.at(), message))
@@ -71,55 +72,55 @@ public final class StatusMigration {
 
     /** Derives the server statuses by replaying the recoveries and their timelines, oldest first. */
     static ServerStatuses derive(List<RecoveryRecord> recoveries, List<RecoveryStep> steps) {
-        Map<String, List<RecoveryStep>> byUid =
+        Map<String, List<RecoveryStep>> stepsByUid =
                 steps.stream().collect(Collectors.groupingBy(RecoveryStep::recoveryUid));
         StatusMigration migration = new StatusMigration();
-        recoveries.forEach(recovery -> migration.replay(recovery, byUid.getOrDefault(recovery.uid(), List.of())));
+        recoveries.forEach(recovery -> migration.replay(recovery, stepsByUid.getOrDefault(recovery.uid(), List.of())));
         return migration.statuses;
     }
 
     private void replay(RecoveryRecord recovery, List<RecoveryStep> steps) {
         if (recovery.isRunning()) {
-            recovery.undertaking()
+            recovery.intent()
                     .flatMap(RecoveryRecord.RecoveryIntent::successor)
-                    .ifPresent(candidate -> statuses = statuses.promoting(recovery, candidate));
+                    .ifPresent(candidate -> statuses = statuses.withPromotionStarted(recovery, candidate));
         }
-        statuses = statuses.resolved(recovery);
-        update(recovery, recovery.failure().key(), status -> status.with(Mark.MIGRATED, true));
-        String offline = recovery.failure().key() + OFFLINE_MODE;
+        statuses = statuses.withRecoveryEnded(recovery);
+        update(recovery, recovery.failure().key(), status -> status.with(Flag.MIGRATED, true));
+        String offlineModeMessage = recovery.failure().key() + OFFLINE_MODE;
         for (RecoveryStep step : steps) {
             String message = step.message();
             int space = message.indexOf(' ');
-            if (message.startsWith(offline)) {
+            if (message.startsWith(offlineModeMessage)) {
                 apply(recovery, recovery.failure().key(), Event.OFFLINE_MODE, step.at());
-                update(recovery, recovery.failure().key(), status -> status.with(Mark.MIGRATED, true));
+                update(recovery, recovery.failure().key(), status -> status.with(Flag.MIGRATED, true));
             } else if (space > 0) {
                 InstanceKey.parse(message.substring(0, space))
-                        .ifPresent(key -> read(recovery, key, message.substring(space), step.at()));
+                        .ifPresent(key -> replayMessage(recovery, key, message.substring(space), step.at()));
             }
         }
     }
 
-    private void read(RecoveryRecord recovery, InstanceKey key, String text, Instant at) {
+    private void replayMessage(RecoveryRecord recovery, InstanceKey key, String text, Instant at) {
         if (text.equals(CANDIDATE_FENCED)) {
             fenceCandidate(recovery, key, at, true);
-        } else if (text.startsWith(CAME_BACK)) {
+        } else if (text.startsWith(SERVER_RETURNED)) {
             update(
                     recovery,
                     key,
-                    status -> status.isFenced() && status.has(Mark.MIGRATED)
+                    status -> status.isFenced() && status.has(Flag.MIGRATED)
                             ? status.with(State.UNVERIFIED, at)
                             : status);
         } else if (text.startsWith(REJOINED)) {
             apply(recovery, key, Event.REJOINED, at);
         } else if (text.startsWith(REJOIN_REFUSED)) {
-            update(recovery, key, status -> status.with(Mark.REJOIN_REFUSED, true));
-        } else if (text.equals(EVENT + Event.FENCE.name())) {
+            update(recovery, key, status -> status.with(Flag.REJOIN_REFUSED, true));
+        } else if (text.equals(EVENT_MARKER + Event.FENCE.name())) {
             fenceCandidate(recovery, key, at, false);
             apply(recovery, key, Event.FENCE, at);
-        } else if (text.startsWith(EVENT)) {
+        } else if (text.startsWith(EVENT_MARKER)) {
             Stream.of(Event.values())
-                    .filter(event -> text.equals(EVENT + event.name()))
+                    .filter(event -> text.equals(EVENT_MARKER + event.name()))
                     .forEach(event -> apply(recovery, key, event, at));
         }
     }
@@ -128,17 +129,16 @@ public final class StatusMigration {
      * Fences a candidate that became unreachable during its promotion. A message of the first release is ignored if its
      * recovery ended without a successor, because that release then stopped tracking the candidate.
      */
-    private void fenceCandidate(RecoveryRecord recovery, InstanceKey key, Instant at, boolean isOfFirstRelease) {
+    private void fenceCandidate(RecoveryRecord recovery, InstanceKey key, Instant at, boolean isLegacyMessage) {
         InstanceKey primary = recovery.successor().orElse(recovery.failure().key());
-        boolean isTracked = !isOfFirstRelease
-                || recovery.isRunning()
-                || recovery.successor().isPresent();
-        boolean isNew = statuses.setBy(recovery.uid(), key)
+        boolean isTracked =
+                !isLegacyMessage || recovery.isRunning() || recovery.successor().isPresent();
+        boolean isNew = statuses.statusSetBy(recovery.uid(), key)
                 .filter(status -> status.state() != State.LOST)
                 .isEmpty();
         if (isTracked && isNew && !key.equals(primary)) {
             statuses = statuses.plus(ServerStatus.initial(recovery, key, primary, State.FENCE_PENDING, at)
-                    .with(Mark.MIGRATED, isOfFirstRelease));
+                    .with(Flag.MIGRATED, isLegacyMessage));
         }
     }
 
@@ -148,7 +148,7 @@ public final class StatusMigration {
     }
 
     private void update(RecoveryRecord recovery, InstanceKey key, UnaryOperator<ServerStatus> change) {
-        statuses = statuses.setBy(recovery.uid(), key)
+        statuses = statuses.statusSetBy(recovery.uid(), key)
                 .map(change)
                 .map(statuses::plus)
                 .orElse(statuses);

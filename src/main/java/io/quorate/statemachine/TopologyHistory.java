@@ -36,24 +36,25 @@ public record TopologyHistory(List<TopologySnapshot> snapshots) {
 
     /** Adds a snapshot, or merges it into the newest snapshot if both have the same time. */
     TopologyHistory with(TopologySnapshot added) {
-        PSequence<TopologySnapshot> all = PersistentCollections.list(snapshots);
-        int last = all.size() - 1;
-        if (last >= 0 && all.get(last).at().equals(added.at())) {
-            List<TopologySnapshot.Placement> joined =
-                    new ArrayList<>(all.get(last).servers());
-            joined.addAll(added.servers());
-            all = all.with(last, new TopologySnapshot(added.at(), joined));
+        PSequence<TopologySnapshot> updatedSnapshots = PersistentCollections.list(snapshots);
+        int lastIndex = updatedSnapshots.size() - 1;
+        if (lastIndex >= 0 && updatedSnapshots.get(lastIndex).at().equals(added.at())) {
+            List<TopologySnapshot.Placement> mergedServers =
+                    new ArrayList<>(updatedSnapshots.get(lastIndex).servers());
+            mergedServers.addAll(added.servers());
+            updatedSnapshots = updatedSnapshots.with(lastIndex, new TopologySnapshot(added.at(), mergedServers));
         } else {
-            all = all.plus(added);
+            updatedSnapshots = updatedSnapshots.plus(added);
         }
-        return new TopologyHistory(bounded(all));
+        return new TopologyHistory(withinLimits(updatedSnapshots));
     }
 
-    private static PSequence<TopologySnapshot> bounded(PSequence<TopologySnapshot> all) {
-        PSequence<TopologySnapshot> remaining = all;
-        int servers = all.stream().mapToInt(s -> s.servers().size()).sum();
-        while (remaining.size() > 1 && (servers > MAX_SERVERS || remaining.size() > MAX_SNAPSHOTS)) {
-            servers -= remaining.get(0).servers().size();
+    private static PSequence<TopologySnapshot> withinLimits(PSequence<TopologySnapshot> allSnapshots) {
+        PSequence<TopologySnapshot> remaining = allSnapshots;
+        int serverCount =
+                allSnapshots.stream().mapToInt(s -> s.servers().size()).sum();
+        while (remaining.size() > 1 && (serverCount > MAX_SERVERS || remaining.size() > MAX_SNAPSHOTS)) {
+            serverCount -= remaining.get(0).servers().size();
             remaining = remaining.minus(0);
         }
         return remaining;

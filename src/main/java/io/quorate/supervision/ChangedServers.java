@@ -21,7 +21,7 @@ final class ChangedServers {
     /** The servers to probe because of the changes between two states of the same replicated log. */
     static Set<InstanceKey> between(ReplicatedState before, ReplicatedState after) {
         Set<InstanceKey> keys = new TreeSet<>();
-        addUnlocked(keys, before.notes().maintenances(), after.notes().maintenances());
+        addUnlocked(keys, before.metadata().maintenances(), after.metadata().maintenances());
         addRecovered(keys, before.recoveries().recoveries(), after);
         addNewPrimaries(keys, before.clusters(), after.clusters());
         return keys;
@@ -42,24 +42,24 @@ final class ChangedServers {
                     .filter(RecoveryRecord::isRunning)
                     .flatMap(running -> after.recoveries().recovery(running.uid()).stream())
                     .filter(recovery -> !recovery.isRunning())
-                    .forEach(ended -> addServersOf(ended, keys));
+                    .forEach(endedRecovery -> addServersOf(endedRecovery, keys));
         }
     }
 
     private static void addNewPrimaries(Set<InstanceKey> keys, ClusterRegistry before, ClusterRegistry after) {
         if (hasChanged(before.byName(), after.byName())) {
             after.byName().keySet().stream()
-                    .filter(name -> before.named(name).isEmpty())
+                    .filter(name -> before.findByName(name).isEmpty())
                     .flatMap(name -> InstanceKey.parse(name).stream())
                     .forEach(keys::add);
         }
     }
 
-    private static void addServersOf(RecoveryRecord ended, Set<InstanceKey> keys) {
-        keys.add(ended.failure().key());
-        keys.addAll(ended.failure().replicas());
-        ended.successor().ifPresent(keys::add);
-        ended.result().ifPresent(result -> keys.addAll(result.participants()));
+    private static void addServersOf(RecoveryRecord endedRecovery, Set<InstanceKey> keys) {
+        keys.add(endedRecovery.failure().key());
+        keys.addAll(endedRecovery.failure().replicas());
+        endedRecovery.successor().ifPresent(keys::add);
+        endedRecovery.result().ifPresent(result -> keys.addAll(result.participants()));
     }
 
     /** Compared by identity: states share their unchanged parts, and most changes concern other parts. */

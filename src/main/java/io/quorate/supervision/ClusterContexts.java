@@ -18,18 +18,18 @@ final class ClusterContexts {
 
     private ClusterContexts() {}
 
-    /** @param members finds a server in any topology */
+    /** @param findMember finds a server in any topology */
     static ClusterContext of(
-            Topology topology, ReplicatedState state, Function<InstanceKey, Optional<Member>> members) {
-        List<Member> elsewhere = Stream.concat(
-                        recorded(topology, state.clusters()),
-                        replaced(topology, state.recoveries().servers()))
+            Topology topology, ReplicatedState state, Function<InstanceKey, Optional<Member>> findMember) {
+        List<Member> membersInOtherTopologies = Stream.concat(
+                        recordedMembersOutside(topology, state.clusters()),
+                        serversLinkedByFence(topology, state.recoveries().serverStatuses()))
                 .distinct()
                 .filter(key -> topology.member(key).isEmpty())
-                .flatMap(key -> members.apply(key).stream())
+                .flatMap(key -> findMember.apply(key).stream())
                 .toList();
         return new ClusterContext(
-                elsewhere,
+                membersInOtherTopologies,
                 key -> Optional.ofNullable(state.fleet().lastKnown().get(key)).map(LastKnownServer::identity));
     }
 
@@ -37,12 +37,12 @@ final class ClusterContexts {
      * The recorded members of the cluster that are not in this topology. Leaves out servers that have become the
      * primary of a cluster with another ID.
      */
-    private static Stream<InstanceKey> recorded(Topology topology, ClusterRegistry clusters) {
+    private static Stream<InstanceKey> recordedMembersOutside(Topology topology, ClusterRegistry clusters) {
         return clusters.of(topology.name()).stream()
                 .flatMap(cluster -> cluster.members().stream()
                         .filter(key -> topology.member(key).isEmpty())
-                        .filter(key -> clusters.named(key.toString())
-                                .map(own -> own.id().equals(cluster.id()))
+                        .filter(key -> clusters.findByName(key.toString())
+                                .map(ownCluster -> ownCluster.id().equals(cluster.id()))
                                 .orElse(true)));
     }
 
@@ -50,10 +50,10 @@ final class ClusterContexts {
      * The servers linked to this topology by a fence: fenced servers and the primaries that replaced them. A fenced
      * server counts as part of its successor's cluster for as long as the fence lasts.
      */
-    private static Stream<InstanceKey> replaced(Topology topology, ServerStatuses statuses) {
+    private static Stream<InstanceKey> serversLinkedByFence(Topology topology, ServerStatuses statuses) {
         return topology.members().stream()
-                .flatMap(
-                        member -> Stream.concat(statuses.of(member.key()).stream(), statuses.withPrimary(member.key())))
+                .flatMap(member ->
+                        Stream.concat(statuses.of(member.key()).stream(), statuses.findByPrimary(member.key())))
                 .filter(status -> statuses.isFenced(status.key()))
                 .flatMap(status -> Stream.of(status.key(), status.primary()));
     }

@@ -23,8 +23,8 @@ import java.util.TreeSet;
  */
 final class ClusterMap {
 
-    private final Map<InstanceKey, InstanceKey> above = new HashMap<>();
-    private final Map<InstanceKey, Set<InstanceKey>> below = new HashMap<>();
+    private final Map<InstanceKey, InstanceKey> sourceByReplica = new HashMap<>();
+    private final Map<InstanceKey, Set<InstanceKey>> replicasBySource = new HashMap<>();
     private final Map<InstanceKey, String> clusterOf = new HashMap<>();
 
     /**
@@ -40,16 +40,16 @@ final class ClusterMap {
      *
      * @return the servers whose cluster has changed, including this server if it is new
      */
-    Set<InstanceKey> place(InstanceKey key, Optional<InstanceKey> source) {
+    Set<InstanceKey> setSource(InstanceKey key, Optional<InstanceKey> source) {
         boolean isNew = !clusterOf.containsKey(key);
-        if (!isNew && Optional.ofNullable(above.get(key)).equals(source)) {
+        if (!isNew && Optional.ofNullable(sourceByReplica.get(key)).equals(source)) {
             return Set.of();
         }
         unlink(key);
         source.ifPresent(s -> link(key, s));
-        Set<InstanceKey> changed = rename(key);
-        source.filter(s -> !clusterOf.containsKey(s)).ifPresent(s -> changed.addAll(rename(s)));
-        return changed;
+        Set<InstanceKey> changedServers = updateClusterNames(key);
+        source.filter(s -> !clusterOf.containsKey(s)).ifPresent(s -> changedServers.addAll(updateClusterNames(s)));
+        return changedServers;
     }
 
     /**
@@ -61,21 +61,21 @@ final class ClusterMap {
         if (otherSourcesOf(key).equals(sources)) {
             return Set.of();
         }
-        for (InstanceKey former : otherSourcesOf(key)) {
-            otherReplicas.computeIfPresent(former, (source, replicas) -> {
+        for (InstanceKey formerSource : otherSourcesOf(key)) {
+            otherReplicas.computeIfPresent(formerSource, (source, replicas) -> {
                 replicas.remove(key);
                 return replicas.isEmpty() ? null : replicas;
             });
         }
         otherSources.compute(key, (k, formerSources) -> sources.isEmpty() ? null : sources);
-        Set<InstanceKey> added = new HashSet<>();
+        Set<InstanceKey> newSources = new HashSet<>();
         for (InstanceKey source : sources) {
             otherReplicas.computeIfAbsent(source, s -> new HashSet<>()).add(key);
             if (clusterOf.putIfAbsent(source, source.toString()) == null) {
-                added.add(source);
+                newSources.add(source);
             }
         }
-        return added;
+        return newSources;
     }
 
     Set<InstanceKey> otherSourcesOf(InstanceKey key) {
@@ -83,23 +83,25 @@ final class ClusterMap {
     }
 
     /** The servers of this server's cluster, except multi-source replicas and the servers below them. */
-    Set<InstanceKey> withoutMultiSource(InstanceKey member) {
+    Set<InstanceKey> membersExceptMultiSource(InstanceKey member) {
         Set<InstanceKey> path = new HashSet<>();
         InstanceKey root = member;
-        for (InstanceKey at = member; at != null && path.add(at); at = above.get(at)) {
-            root = at;
+        for (InstanceKey current = member;
+                current != null && path.add(current);
+                current = sourceByReplica.get(current)) {
+            root = current;
         }
-        Set<InstanceKey> found = new HashSet<>();
-        Deque<InstanceKey> left = new ArrayDeque<>(List.of(root));
-        while (!left.isEmpty()) {
-            InstanceKey key = left.pop();
-            if (found.add(key)) {
-                below.getOrDefault(key, Set.of()).stream()
+        Set<InstanceKey> members = new HashSet<>();
+        Deque<InstanceKey> queue = new ArrayDeque<>(List.of(root));
+        while (!queue.isEmpty()) {
+            InstanceKey key = queue.pop();
+            if (members.add(key)) {
+                replicasBySource.getOrDefault(key, Set.of()).stream()
                         .filter(replica -> !otherSources.containsKey(replica))
-                        .forEach(left::add);
+                        .forEach(queue::add);
             }
         }
-        return found;
+        return members;
     }
 
     /**
@@ -111,7 +113,7 @@ final class ClusterMap {
         unlink(key);
         setOtherSources(key, Set.of());
         if (isSource(key)) {
-            return rename(key);
+            return updateClusterNames(key);
         }
         clusterOf.remove(key);
         return Set.of();
@@ -124,58 +126,58 @@ final class ClusterMap {
 
     /** Empty if the server has no known source. */
     Optional<InstanceKey> sourceOf(InstanceKey key) {
-        return Optional.ofNullable(above.get(key));
+        return Optional.ofNullable(sourceByReplica.get(key));
     }
 
     boolean isSource(InstanceKey key) {
-        return below.containsKey(key) || otherReplicas.containsKey(key);
+        return replicasBySource.containsKey(key) || otherReplicas.containsKey(key);
     }
 
     private void link(InstanceKey key, InstanceKey source) {
-        above.put(key, source);
-        below.computeIfAbsent(source, s -> new LinkedHashSet<>()).add(key);
+        sourceByReplica.put(key, source);
+        replicasBySource.computeIfAbsent(source, s -> new LinkedHashSet<>()).add(key);
     }
 
     private void unlink(InstanceKey key) {
-        InstanceKey former = above.remove(key);
-        if (former == null) {
+        InstanceKey formerSource = sourceByReplica.remove(key);
+        if (formerSource == null) {
             return;
         }
-        Set<InstanceKey> siblings = below.getOrDefault(former, new HashSet<>());
+        Set<InstanceKey> siblings = replicasBySource.getOrDefault(formerSource, new HashSet<>());
         siblings.remove(key);
         if (siblings.isEmpty()) {
-            below.remove(former);
+            replicasBySource.remove(formerSource);
         }
     }
 
-    private Set<InstanceKey> rename(InstanceKey top) {
-        String name = nameFor(top);
-        Set<InstanceKey> changed = new HashSet<>();
-        Set<InstanceKey> walked = new HashSet<>();
-        Deque<InstanceKey> left = new ArrayDeque<>(List.of(top));
-        while (!left.isEmpty()) {
-            InstanceKey key = left.pop();
-            if (walked.add(key)) {
+    private Set<InstanceKey> updateClusterNames(InstanceKey subtreeRoot) {
+        String name = clusterNameFor(subtreeRoot);
+        Set<InstanceKey> changedServers = new HashSet<>();
+        Set<InstanceKey> visited = new HashSet<>();
+        Deque<InstanceKey> queue = new ArrayDeque<>(List.of(subtreeRoot));
+        while (!queue.isEmpty()) {
+            InstanceKey key = queue.pop();
+            if (visited.add(key)) {
                 if (!name.equals(clusterOf.put(key, name))) {
-                    changed.add(key);
-                    changed.addAll(otherReplicas.getOrDefault(key, Set.of()));
+                    changedServers.add(key);
+                    changedServers.addAll(otherReplicas.getOrDefault(key, Set.of()));
                 }
-                left.addAll(below.getOrDefault(key, Set.of()));
+                queue.addAll(replicasBySource.getOrDefault(key, Set.of()));
             }
         }
-        return changed;
+        return changedServers;
     }
 
-    private String nameFor(InstanceKey key) {
+    private String clusterNameFor(InstanceKey key) {
         List<InstanceKey> path = new ArrayList<>();
-        InstanceKey at = key;
-        while (at != null && !path.contains(at)) {
-            path.add(at);
-            at = above.get(at);
+        InstanceKey current = key;
+        while (current != null && !path.contains(current)) {
+            path.add(current);
+            current = sourceByReplica.get(current);
         }
-        return at == null
+        return current == null
                 ? path.get(path.size() - 1).toString()
-                : nameOfRing(path.subList(path.indexOf(at), path.size()));
+                : nameOfRing(path.subList(path.indexOf(current), path.size()));
     }
 
     private String nameOfRing(List<InstanceKey> ring) {

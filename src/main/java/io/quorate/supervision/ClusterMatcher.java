@@ -2,10 +2,10 @@ package io.quorate.supervision;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.statemachine.ClusterChange;
-import io.quorate.statemachine.ClusterChange.Follow;
-import io.quorate.statemachine.ClusterChange.Identify;
-import io.quorate.statemachine.ClusterChange.Retire;
-import io.quorate.statemachine.ClusterChange.Review;
+import io.quorate.statemachine.ClusterChange.RegisterCluster;
+import io.quorate.statemachine.ClusterChange.RemoveCluster;
+import io.quorate.statemachine.ClusterChange.RenameCluster;
+import io.quorate.statemachine.ClusterChange.UpdateCluster;
 import io.quorate.statemachine.ClusterRegistry;
 import io.quorate.statemachine.ClusterRegistry.Entry;
 import java.time.Duration;
@@ -70,7 +70,7 @@ public final class ClusterMatcher {
      * @param wasReplaced whether a failover replaced the top server, and that server has not rejoined since
      * @param multiSourceReplicas the multi-source replicas, which are in several clusters and so do not identify this cluster
      */
-    public record Observed(
+    public record ObservedTopology(
             String name,
             String alias,
             String claimedAlias,
@@ -81,7 +81,7 @@ public final class ClusterMatcher {
             Set<InstanceKey> multiSourceReplicas) {
 
         /** Creates a topology that has no multi-source replicas. */
-        public Observed(
+        public ObservedTopology(
                 String name,
                 String alias,
                 String claimedAlias,
@@ -98,10 +98,10 @@ public final class ClusterMatcher {
     }
 
     /** A value, and the time since which it has been unchanged. */
-    private record Since<T>(T value, Instant at) {
+    private record TimedValue<T>(T value, Instant at) {
 
-        static <T> Since<T> of(@Nullable Since<T> before, T value, Instant now) {
-            return before != null && before.value().equals(value) ? before : new Since<>(value, now);
+        static <T> TimedValue<T> of(@Nullable TimedValue<T> before, T value, Instant now) {
+            return before != null && before.value().equals(value) ? before : new TimedValue<>(value, now);
         }
 
         boolean hasLasted(Duration time, Instant now) {
@@ -113,162 +113,177 @@ public final class ClusterMatcher {
      * A recorded cluster, and the observed topology that appears to be that cluster. {@code sharedServerCount} is the
      * number of servers that the two have in common.
      */
-    private record Claim(String name, Entry entry, Observed home, long shared) {
+    private record Match(String name, Entry entry, ObservedTopology topology, long sharedServerCount) {
 
-        boolean isAtHome() {
-            return name.equals(home.name());
+        boolean hasSameName() {
+            return name.equals(topology.name());
         }
 
-        static final Comparator<Claim> GREATEST_FIRST = Comparator.comparingLong(Claim::shared)
+        static final Comparator<Match> BEST_FIRST = Comparator.comparingLong(Match::sharedServerCount)
                 .reversed()
-                .thenComparing(claim -> !claim.isAtHome())
-                .thenComparing(claim -> claim.entry().id());
+                .thenComparing(match -> !match.hasSameName())
+                .thenComparing(match -> match.entry().id());
     }
 
-    private final Supplier<String> ids;
-    private Map<String, Since<Set<InstanceKey>>> memberships = Map.of();
+    private final Supplier<String> idGenerator;
+    private Map<String, TimedValue<Set<InstanceKey>>> memberships = Map.of();
     /** By cluster ID, the name of the other topology that the cluster appears to have moved to. */
-    private Map<String, Since<String>> homes = Map.of();
+    private Map<String, TimedValue<String>> pendingRenames = Map.of();
 
     /**
      * Topologies that split off from a cluster and were writable while the cluster's own primary was writable too, each
      * with its servers at that time.
      */
-    private final Map<String, Set<InstanceKey>> splitOff = new HashMap<>();
+    private final Map<String, Set<InstanceKey>> splitOffTopologies = new HashMap<>();
 
     /** Names that a cluster has moved away from, while a separate topology still has that name. */
     private final Set<String> formerNames = new HashSet<>();
 
-    /** @param ids returns a new cluster ID on each call */
-    public ClusterMatcher(Supplier<String> ids) {
-        this.ids = ids;
+    /** @param idGenerator returns a new cluster ID on each call */
+    public ClusterMatcher(Supplier<String> idGenerator) {
+        this.idGenerator = idGenerator;
     }
 
     /**
      * The changes to propose, in order.
      *
-     * @param watched all known servers
-     * @param busy primaries that a running recovery is replacing; that recovery records the cluster's new primary
+     * @param knownServers all known servers
+     * @param primariesInRecovery primaries that a running recovery is replacing; that recovery records the cluster's new primary
      *     itself
      */
     public List<ClusterChange> changes(
-            Collection<Observed> clusters,
+            Collection<ObservedTopology> clusters,
             ClusterRegistry registry,
-            Set<InstanceKey> watched,
-            Set<InstanceKey> busy,
+            Set<InstanceKey> knownServers,
+            Set<InstanceKey> primariesInRecovery,
             Instant now) {
-        Map<String, Observed> seen = new TreeMap<>();
-        clusters.forEach(cluster -> seen.put(cluster.name(), cluster));
-        remember(seen, now);
-        List<Claim> claims = claims(seen, registry, busy, now);
-        Map<String, Claim> owners = new TreeMap<>();
-        claims.stream()
-                .sorted(Claim.GREATEST_FIRST)
-                .forEach(claim -> owners.putIfAbsent(claim.home().name(), claim));
+        Map<String, ObservedTopology> topologiesByName = new TreeMap<>();
+        clusters.forEach(cluster -> topologiesByName.put(cluster.name(), cluster));
+        trackMemberships(topologiesByName, now);
+        List<Match> matches = findMatches(topologiesByName, registry, primariesInRecovery, now);
+        Map<String, Match> bestMatches = new TreeMap<>();
+        matches.stream()
+                .sorted(Match.BEST_FIRST)
+                .forEach(match -> bestMatches.putIfAbsent(match.topology().name(), match));
 
-        RecordedMembers recorded = new RecordedMembers(registry);
-        Set<InstanceKey> fenced = seen.values().stream()
+        RecordedMembers recordedMembers = new RecordedMembers(registry);
+        Set<InstanceKey> fencedMembers = topologiesByName.values().stream()
                 .filter(cluster -> cluster.primaryState() == PrimaryState.FENCED)
                 .flatMap(cluster -> cluster.members().stream())
                 .collect(Collectors.toSet());
-        owners.values().stream().filter(claim -> !claim.isAtHome()).forEach(claim -> formerNames.add(claim.name()));
+        bestMatches.values().stream()
+                .filter(match -> !match.hasSameName())
+                .forEach(match -> formerNames.add(match.name()));
         List<ClusterChange> changes = new ArrayList<>();
-        claims.stream()
-                .filter(claim -> !seen.containsKey(claim.name()))
-                .filter(claim -> !claim.equals(owners.get(claim.home().name())))
-                .filter(claim -> isStable(claim.home(), now))
-                .forEach(claim -> changes.add(new Retire(claim.name())));
+        matches.stream()
+                .filter(match -> !topologiesByName.containsKey(match.name()))
+                .filter(match -> !match.equals(bestMatches.get(match.topology().name())))
+                .filter(match -> isStable(match.topology(), now))
+                .forEach(match -> changes.add(new RemoveCluster(match.name())));
         registry.byName().forEach((name, entry) -> {
-            if (!seen.containsKey(name) && entry.members().stream().noneMatch(watched::contains)) {
-                changes.add(new Retire(name));
+            if (!topologiesByName.containsKey(name) && entry.members().stream().noneMatch(knownServers::contains)) {
+                changes.add(new RemoveCluster(name));
             }
         });
-        owners.values().stream()
-                .flatMap(claim ->
-                        claim.isAtHome() ? review(claim, recorded, fenced, now).stream() : Stream.of(follow(claim)))
+        bestMatches.values().stream()
+                .flatMap(match -> match.hasSameName()
+                        ? updateChange(match, recordedMembers, fencedMembers, now).stream()
+                        : Stream.of(renameChange(match)))
                 .forEach(changes::add);
-        seen.values().stream()
-                .filter(cluster -> registry.named(cluster.name()).isEmpty() && !owners.containsKey(cluster.name()))
+        topologiesByName.values().stream()
+                .filter(cluster ->
+                        registry.findByName(cluster.name()).isEmpty() && !bestMatches.containsKey(cluster.name()))
                 .filter(cluster -> !cluster.reachable().isEmpty() && cluster.primaryState() != PrimaryState.FENCED)
-                .filter(cluster -> isStable(cluster, now) || recorded.isDisjointFrom(cluster.members(), cluster))
-                .map(cluster ->
-                        new Identify(cluster.name(), ids.get(), cluster.alias(), new TreeSet<>(cluster.members())))
+                .filter(cluster -> isStable(cluster, now) || recordedMembers.isDisjointFrom(cluster.members(), cluster))
+                .map(cluster -> new RegisterCluster(
+                        cluster.name(), idGenerator.get(), cluster.alias(), new TreeSet<>(cluster.members())))
                 .forEach(changes::add);
         return changes;
     }
 
-    private void remember(Map<String, Observed> seen, Instant now) {
-        Map<String, Since<Set<InstanceKey>>> next = new HashMap<>();
-        seen.forEach((name, cluster) -> next.put(name, Since.of(memberships.get(name), cluster.members(), now)));
-        memberships = next;
-        splitOff.keySet().retainAll(seen.keySet());
-        formerNames.retainAll(seen.keySet());
+    private void trackMemberships(Map<String, ObservedTopology> topologiesByName, Instant now) {
+        Map<String, TimedValue<Set<InstanceKey>>> updatedMemberships = new HashMap<>();
+        topologiesByName.forEach((name, cluster) ->
+                updatedMemberships.put(name, TimedValue.of(memberships.get(name), cluster.members(), now)));
+        memberships = updatedMemberships;
+        splitOffTopologies.keySet().retainAll(topologiesByName.keySet());
+        formerNames.retainAll(topologiesByName.keySet());
     }
 
-    private boolean isStable(Observed cluster, Instant now) {
-        Since<Set<InstanceKey>> membership = memberships.get(cluster.name());
+    private boolean isStable(ObservedTopology cluster, Instant now) {
+        TimedValue<Set<InstanceKey>> membership = memberships.get(cluster.name());
         return membership != null && membership.hasLasted(STABLE_AFTER, now);
     }
 
     // ---- locating the recorded clusters
 
     /** The topology of each reachable server. */
-    private static Map<InstanceKey, String> locations(Map<String, Observed> seen) {
-        Map<InstanceKey, String> locations = new HashMap<>();
-        seen.values()
+    private static Map<InstanceKey, String> topologyNameByServer(Map<String, ObservedTopology> topologiesByName) {
+        Map<InstanceKey, String> topologyNameByServer = new HashMap<>();
+        topologiesByName
+                .values()
                 .forEach(cluster -> cluster.reachable().stream()
                         .filter(key -> !cluster.multiSourceReplicas().contains(key)
                                 || key.toString().equals(cluster.name()))
-                        .forEach(key -> locations.put(key, cluster.name())));
-        return locations;
+                        .forEach(key -> topologyNameByServer.put(key, cluster.name())));
+        return topologyNameByServer;
     }
 
-    private List<Claim> claims(
-            Map<String, Observed> seen, ClusterRegistry registry, Set<InstanceKey> busy, Instant now) {
-        Map<InstanceKey, String> locations = locations(seen);
-        Map<String, Since<String>> next = new HashMap<>();
-        List<Claim> claims = new ArrayList<>();
+    private List<Match> findMatches(
+            Map<String, ObservedTopology> topologiesByName,
+            ClusterRegistry registry,
+            Set<InstanceKey> primariesInRecovery,
+            Instant now) {
+        Map<InstanceKey, String> topologyNameByServer = topologyNameByServer(topologiesByName);
+        Map<String, TimedValue<String>> updatedRenames = new HashMap<>();
+        List<Match> matches = new ArrayList<>();
         registry.byName().forEach((name, entry) -> {
-            Optional<Observed> own = Optional.ofNullable(seen.get(name));
-            Map<String, Long> shares = new TreeMap<>();
+            Optional<ObservedTopology> recordedTopology = Optional.ofNullable(topologiesByName.get(name));
+            Map<String, Long> sharedCounts = new TreeMap<>();
             entry.members().stream()
-                    .flatMap(key -> Stream.ofNullable(locations.get(key)))
-                    .forEach(location -> shares.merge(location, 1L, Long::sum));
-            own.ifPresent(home -> rememberSplits(home, shares.keySet(), seen));
-            long stayed = own.filter(home -> home.primaryState() == PrimaryState.FENCED)
+                    .flatMap(key -> Stream.ofNullable(topologyNameByServer.get(key)))
+                    .forEach(topologyName -> sharedCounts.merge(topologyName, 1L, Long::sum));
+            recordedTopology.ifPresent(
+                    ownTopology -> trackSplits(ownTopology, sharedCounts.keySet(), topologiesByName));
+            long remainingCount = recordedTopology
+                            .filter(ownTopology -> ownTopology.primaryState() == PrimaryState.FENCED)
                             .isPresent()
                     ? 0
-                    : shares.getOrDefault(name, 0L);
-            Optional<Claim> elsewhere = shares.entrySet().stream()
-                    .filter(share -> share.getValue() > stayed)
-                    .flatMap(share -> Stream.ofNullable(seen.get(share.getKey()))
-                            .filter(other -> mayFollow(own, other))
-                            .map(other -> new Claim(name, entry, other, share.getValue())))
-                    .min(Claim.GREATEST_FIRST);
-            if (elsewhere.isPresent()) {
-                Since<String> since =
-                        Since.of(homes.get(entry.id()), elsewhere.get().home().name(), now);
-                next.put(entry.id(), since);
-                elsewhere
-                        .filter(claim -> since.hasLasted(CONFIRMED_AFTER, now))
-                        .filter(claim -> entry.members().stream().noneMatch(busy::contains))
-                        .ifPresent(claims::add);
+                    : sharedCounts.getOrDefault(name, 0L);
+            Optional<Match> betterMatch = sharedCounts.entrySet().stream()
+                    .filter(sharedCount -> sharedCount.getValue() > remainingCount)
+                    .flatMap(sharedCount -> Stream.ofNullable(topologiesByName.get(sharedCount.getKey()))
+                            .filter(other -> mayMoveTo(recordedTopology, other))
+                            .map(other -> new Match(name, entry, other, sharedCount.getValue())))
+                    .min(Match.BEST_FIRST);
+            if (betterMatch.isPresent()) {
+                TimedValue<String> pendingRename = TimedValue.of(
+                        pendingRenames.get(entry.id()),
+                        betterMatch.get().topology().name(),
+                        now);
+                updatedRenames.put(entry.id(), pendingRename);
+                betterMatch
+                        .filter(match -> pendingRename.hasLasted(CONFIRMED_AFTER, now))
+                        .filter(match -> entry.members().stream().noneMatch(primariesInRecovery::contains))
+                        .ifPresent(matches::add);
             } else {
-                own.ifPresent(home -> claims.add(new Claim(name, entry, home, stayed)));
+                recordedTopology.ifPresent(
+                        ownTopology -> matches.add(new Match(name, entry, ownTopology, remainingCount)));
             }
         });
-        homes = next;
-        return claims;
+        pendingRenames = updatedRenames;
+        return matches;
     }
 
-    private void rememberSplits(Observed home, Set<String> parts, Map<String, Observed> seen) {
-        if (home.primaryState() == PrimaryState.WRITABLE) {
-            parts.stream()
-                    .flatMap(name -> Stream.ofNullable(seen.get(name)))
-                    .filter(part -> part.primaryState() == PrimaryState.WRITABLE)
-                    .forEach(part -> splitOff.put(part.name(), part.members()));
+    private void trackSplits(
+            ObservedTopology ownTopology, Set<String> topologyNames, Map<String, ObservedTopology> topologiesByName) {
+        if (ownTopology.primaryState() == PrimaryState.WRITABLE) {
+            topologyNames.stream()
+                    .flatMap(name -> Stream.ofNullable(topologiesByName.get(name)))
+                    .filter(otherTopology -> otherTopology.primaryState() == PrimaryState.WRITABLE)
+                    .forEach(otherTopology -> splitOffTopologies.put(otherTopology.name(), otherTopology.members()));
         }
-        splitOff.remove(home.name());
+        splitOffTopologies.remove(ownTopology.name());
     }
 
     /**
@@ -276,12 +291,13 @@ public final class ClusterMatcher {
      * must not move there. A server that split off earlier must not take over the cluster when the primary becomes
      * unreachable, and a former primary must not take it back by returning.
      */
-    private boolean isStale(Observed own, Observed other) {
-        boolean isUnchanged = splitOff.getOrDefault(other.name(), Set.of()).containsAll(other.members());
-        boolean isFormer = other.wasReplaced() || formerNames.contains(other.name());
-        return (own.primaryState() == PrimaryState.UNREACHABLE && isUnchanged)
-                || (isFormer
-                        && (own.primaryState() == PrimaryState.WRITABLE
+    private boolean isStale(ObservedTopology recordedTopology, ObservedTopology other) {
+        boolean isUnchanged =
+                splitOffTopologies.getOrDefault(other.name(), Set.of()).containsAll(other.members());
+        boolean isFormerPrimary = other.wasReplaced() || formerNames.contains(other.name());
+        return (recordedTopology.primaryState() == PrimaryState.UNREACHABLE && isUnchanged)
+                || (isFormerPrimary
+                        && (recordedTopology.primaryState() == PrimaryState.WRITABLE
                                 || other.primaryState() != PrimaryState.WRITABLE));
     }
 
@@ -289,12 +305,14 @@ public final class ClusterMatcher {
      * Whether the recorded cluster may move from its own topology to the other topology. It never moves to an
      * unreachable primary, nor to a read-only primary while its own primary is writable.
      */
-    private boolean mayFollow(Optional<Observed> own, Observed other) {
-        if (own.filter(home -> home.isWritableWithReplica() || isStale(home, other))
+    private boolean mayMoveTo(Optional<ObservedTopology> recordedTopology, ObservedTopology other) {
+        if (recordedTopology
+                .filter(topology -> topology.isWritableWithReplica() || isStale(topology, other))
                 .isPresent()) {
             return false;
         }
-        boolean isWritable = own.filter(cluster -> cluster.primaryState() == PrimaryState.WRITABLE)
+        boolean isWritable = recordedTopology
+                .filter(cluster -> cluster.primaryState() == PrimaryState.WRITABLE)
                 .isPresent();
         return other.primaryState() == PrimaryState.WRITABLE
                 || (!isWritable && other.primaryState() == PrimaryState.READ_ONLY);
@@ -302,44 +320,46 @@ public final class ClusterMatcher {
 
     // ---- changes to the records
 
-    private static Follow follow(Claim claim) {
-        String alias = claim.entry().alias();
+    private static RenameCluster renameChange(Match match) {
+        String alias = match.entry().alias();
         boolean isDetectable =
-                alias.equals(claim.name()) || alias.equals(claim.home().claimedAlias());
-        return new Follow(claim.name(), claim.home().name(), isDetectable ? "" : alias);
+                alias.equals(match.name()) || alias.equals(match.topology().claimedAlias());
+        return new RenameCluster(match.name(), match.topology().name(), isDetectable ? "" : alias);
     }
 
     /**
      * The update of the cluster's recorded members and alias, if any. New members are recorded at once. Members are
      * removed only once the topology is stable, because a disconnected server often returns.
      */
-    private Optional<ClusterChange> review(
-            Claim claim, RecordedMembers recorded, Set<InstanceKey> fenced, Instant now) {
-        Entry entry = claim.entry();
-        Observed home = claim.home();
-        if (home.reachable().isEmpty() || home.primaryState() == PrimaryState.FENCED) {
+    private Optional<ClusterChange> updateChange(
+            Match match, RecordedMembers recordedMembers, Set<InstanceKey> fencedMembers, Instant now) {
+        Entry entry = match.entry();
+        ObservedTopology topology = match.topology();
+        if (topology.reachable().isEmpty() || topology.primaryState() == PrimaryState.FENCED) {
             // Keep the record as it is. If this node restarted after the servers became unreachable, it knows only
             // their names and cannot detect the alias.
             return Optional.empty();
         }
-        TreeSet<InstanceKey> members = new TreeSet<>(home.members());
-        entry.members().stream().filter(fenced::contains).forEach(members::add);
+        TreeSet<InstanceKey> members = new TreeSet<>(topology.members());
+        entry.members().stream().filter(fencedMembers::contains).forEach(members::add);
         boolean hasChanged = !members.equals(entry.members());
-        boolean isSettled = hasChanged && (isStable(home, now) || hasOnlyGrown(entry, members, home, recorded));
-        if (!isSettled && entry.alias().equals(home.alias())) {
+        boolean shouldUpdateMembers =
+                hasChanged && (isStable(topology, now) || hasOnlyGrown(entry, members, topology, recordedMembers));
+        if (!shouldUpdateMembers && entry.alias().equals(topology.alias())) {
             return Optional.empty();
         }
-        return Optional.of(new Review(home.name(), home.alias(), isSettled ? members : entry.members()));
+        return Optional.of(
+                new UpdateCluster(topology.name(), topology.alias(), shouldUpdateMembers ? members : entry.members()));
     }
 
     private static boolean hasOnlyGrown(
-            Entry entry, Set<InstanceKey> members, Observed home, RecordedMembers recorded) {
+            Entry entry, Set<InstanceKey> members, ObservedTopology topology, RecordedMembers recordedMembers) {
         return members.containsAll(entry.members())
-                && recorded.isDisjointFrom(
+                && recordedMembers.isDisjointFrom(
                         members.stream()
                                 .filter(key -> !entry.members().contains(key))
                                 .toList(),
-                        home);
+                        topology);
     }
 
     /** The members of all recorded clusters. Collected on first use, because most rounds do not need them. */
@@ -356,20 +376,20 @@ public final class ClusterMatcher {
          * Whether none of the given servers belongs to a recorded cluster. Multi-source replicas are ignored, because
          * they may be in any number of clusters, unless they are the observed or recorded primary of a cluster.
          */
-        boolean isDisjointFrom(Collection<InstanceKey> others, Observed cluster) {
-            Set<InstanceKey> all = keys;
-            if (all == null) {
-                all = new HashSet<>();
+        boolean isDisjointFrom(Collection<InstanceKey> servers, ObservedTopology cluster) {
+            Set<InstanceKey> recordedKeys = keys;
+            if (recordedKeys == null) {
+                recordedKeys = new HashSet<>();
                 for (Entry entry : registry.byName().values()) {
-                    all.addAll(entry.members());
+                    recordedKeys.addAll(entry.members());
                 }
-                keys = all;
+                keys = recordedKeys;
             }
-            return others.stream()
-                    .filter(all::contains)
+            return servers.stream()
+                    .filter(recordedKeys::contains)
                     .allMatch(key -> cluster.multiSourceReplicas().contains(key)
                             && !key.toString().equals(cluster.name())
-                            && registry.named(key.toString()).isEmpty());
+                            && registry.findByName(key.toString()).isEmpty());
         }
     }
 }

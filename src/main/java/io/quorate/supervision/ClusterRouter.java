@@ -20,7 +20,7 @@ import java.util.function.Function;
  */
 final class ClusterRouter {
 
-    private final Function<String, SupervisedCluster> factory;
+    private final Function<String, SupervisedCluster> supervisorFactory;
     private final Probers probers;
     private final MultiSourceViews views;
     private final ClusterMap clusters = new ClusterMap();
@@ -31,21 +31,21 @@ final class ClusterRouter {
      * Empty clusters whose supervisor has been asked whether it is idle, and has received no work since. Only these
      * supervisors may be stopped.
      */
-    private final Set<String> retiring = new HashSet<>();
+    private final Set<String> retiringClusters = new HashSet<>();
 
     /** For each server, the clusters whose supervisors receive its observations. */
-    private final Map<InstanceKey, List<String>> routedTo = new HashMap<>();
+    private final Map<InstanceKey, List<String>> clustersByServer = new HashMap<>();
 
     /**
      * The multi-source replicas. Each of their clusters receives its own view of a probe instead of the whole probe.
      */
     private final Set<InstanceKey> multiSourceReplicas = new HashSet<>();
 
-    private final Set<InstanceKey> pinged = new HashSet<>();
+    private final Set<InstanceKey> pingedSources = new HashSet<>();
 
-    /** @param factory starts the supervisor of the named cluster */
-    ClusterRouter(Function<String, SupervisedCluster> factory, Probers probers, MultiSourceViews views) {
-        this.factory = factory;
+    /** @param supervisorFactory starts the supervisor of the named cluster */
+    ClusterRouter(Function<String, SupervisedCluster> supervisorFactory, Probers probers, MultiSourceViews views) {
+        this.supervisorFactory = supervisorFactory;
         this.probers = probers;
         this.views = views;
     }
@@ -84,7 +84,7 @@ final class ClusterRouter {
 
     void serverMetadataChanged(Set<InstanceKey> keys) {
         keys.stream()
-                .flatMap(key -> routedTo.getOrDefault(key, List.of()).stream())
+                .flatMap(key -> clustersByServer.getOrDefault(key, List.of()).stream())
                 .distinct()
                 .forEach(name -> supervisorOf(name).metadataChanged());
     }
@@ -101,20 +101,20 @@ final class ClusterRouter {
         observations.put(key, observation);
         Optional<InstanceKey> formerSource = clusters.sourceOf(key);
         Set<InstanceKey> formerOtherSources = clusters.otherSourcesOf(key);
-        MultiSourceViews.Links links = views.links(observation);
-        if (links.isShared()) {
+        MultiSourceViews.Sources links = views.sourcesOf(observation);
+        if (links.hasViewPerCluster()) {
             multiSourceReplicas.add(key);
         } else {
             multiSourceReplicas.remove(key);
         }
-        Set<InstanceKey> moved = clusters.place(key, links.above());
-        clusters.setOtherSources(key, links.others()).forEach(this::send);
-        moved.stream().filter(other -> !other.equals(key)).forEach(this::send);
-        send(key, onPublished);
-        formerSource.ifPresent(this::release);
-        formerOtherSources.forEach(this::release);
-        links.above().ifPresent(this::updatePinging);
-        links.others().forEach(this::updatePinging);
+        Set<InstanceKey> reassignedServers = clusters.setSource(key, links.homeSource());
+        clusters.setOtherSources(key, links.otherSources()).forEach(this::sendToSupervisors);
+        reassignedServers.stream().filter(other -> !other.equals(key)).forEach(this::sendToSupervisors);
+        sendToSupervisors(key, onPublished);
+        formerSource.ifPresent(this::onReplicaLeft);
+        formerOtherSources.forEach(this::onReplicaLeft);
+        links.homeSource().ifPresent(this::updatePinging);
+        links.otherSources().forEach(this::updatePinging);
     }
 
     /** The server is no longer monitored. It stays in its cluster while other servers replicate from it. */
@@ -123,24 +123,24 @@ final class ClusterRouter {
         multiSourceReplicas.remove(key);
         Set<InstanceKey> formerOtherSources = clusters.otherSourcesOf(key);
         Optional<InstanceKey> formerSource = clusters.sourceOf(key);
-        Set<InstanceKey> moved = clusters.remove(key);
+        Set<InstanceKey> reassignedServers = clusters.remove(key);
         if (clusters.clusterOf(key).isPresent()) {
-            send(key);
+            sendToSupervisors(key);
         } else {
-            leaveAllExcept(key, Set.of());
+            removeFromClustersExcept(key, Set.of());
         }
-        moved.forEach(this::send);
-        formerSource.ifPresent(this::release);
-        formerOtherSources.forEach(this::release);
+        reassignedServers.forEach(this::sendToSupervisors);
+        formerSource.ifPresent(this::onReplicaLeft);
+        formerOtherSources.forEach(this::onReplicaLeft);
     }
 
     /** @param onIdle called on any thread for each empty cluster that has no work left; must lead to {@link #retire} */
     void findIdle(Consumer<String> onIdle) {
-        Set<String> occupied = new HashSet<>();
-        routedTo.values().forEach(occupied::addAll);
+        Set<String> nonEmptyClusters = new HashSet<>();
+        clustersByServer.values().forEach(nonEmptyClusters::addAll);
         supervisors.forEach((name, supervisor) -> {
-            if (!occupied.contains(name)) {
-                retiring.add(name);
+            if (!nonEmptyClusters.contains(name)) {
+                retiringClusters.add(name);
                 supervisor.ifIdle(() -> onIdle.accept(name));
             }
         });
@@ -148,7 +148,7 @@ final class ClusterRouter {
 
     /** Stops the supervisor, unless it has received a server in the meantime. */
     void retire(String name) {
-        if (retiring.remove(name)) {
+        if (retiringClusters.remove(name)) {
             Optional.ofNullable(supervisors.remove(name)).ifPresent(SupervisedCluster::stop);
         }
     }
@@ -157,47 +157,48 @@ final class ClusterRouter {
      * Called when a replica may have left this source. A source that was never probed is removed from its cluster once
      * it has no replicas.
      */
-    private void release(InstanceKey source) {
+    private void onReplicaLeft(InstanceKey source) {
         if (!observations.containsKey(source) && !clusters.isSource(source)) {
             clusters.remove(source);
-            leaveAllExcept(source, Set.of());
+            removeFromClustersExcept(source, Set.of());
         }
         updatePinging(source);
     }
 
-    private void send(InstanceKey key) {
-        send(key, Optional.empty());
+    private void sendToSupervisors(InstanceKey key) {
+        sendToSupervisors(key, Optional.empty());
     }
 
-    private void send(InstanceKey key, Optional<Consumer<Observation>> onPublished) {
-        String home = clusters.clusterOf(key).orElseThrow();
+    private void sendToSupervisors(InstanceKey key, Optional<Consumer<Observation>> onPublished) {
+        String homeCluster = clusters.clusterOf(key).orElseThrow();
         Observation latest = observations.getOrDefault(key, Observation.unprobed(key));
-        Map<String, Observation> byCluster =
-                multiSourceReplicas.contains(key) ? views.views(latest, clusters, observations) : Map.of(home, latest);
-        leaveAllExcept(key, byCluster.keySet());
+        Map<String, Observation> byCluster = multiSourceReplicas.contains(key)
+                ? views.views(latest, clusters, observations)
+                : Map.of(homeCluster, latest);
+        removeFromClustersExcept(key, byCluster.keySet());
         byCluster.forEach((cluster, view) ->
-                supervisorOf(cluster).observe(view, cluster.equals(home) ? onPublished : Optional.empty()));
+                supervisorOf(cluster).observe(view, cluster.equals(homeCluster) ? onPublished : Optional.empty()));
     }
 
-    private void leaveAllExcept(InstanceKey key, Set<String> next) {
-        List<String> former = routedTo.getOrDefault(key, List.of());
-        if (former.size() == next.size() && next.containsAll(former)) {
+    private void removeFromClustersExcept(InstanceKey key, Set<String> currentClusters) {
+        List<String> formerClusters = clustersByServer.getOrDefault(key, List.of());
+        if (formerClusters.size() == currentClusters.size() && currentClusters.containsAll(formerClusters)) {
             return;
         }
-        routedTo.compute(key, (k, names) -> next.isEmpty() ? null : List.copyOf(next));
-        former.stream()
-                .filter(name -> !next.contains(name))
+        clustersByServer.compute(key, (k, names) -> currentClusters.isEmpty() ? null : List.copyOf(currentClusters));
+        formerClusters.stream()
+                .filter(name -> !currentClusters.contains(name))
                 .forEach(name -> supervisorOf(name).remove(key));
     }
 
     private SupervisedCluster supervisorOf(String name) {
-        retiring.remove(name);
-        return supervisors.computeIfAbsent(name, factory);
+        retiringClusters.remove(name);
+        return supervisors.computeIfAbsent(name, supervisorFactory);
     }
 
     private void updatePinging(InstanceKey key) {
         boolean isSource = clusters.isSource(key);
-        if (isSource ? pinged.add(key) : pinged.remove(key)) {
+        if (isSource ? pingedSources.add(key) : pingedSources.remove(key)) {
             probers.setSource(key, isSource);
         }
     }

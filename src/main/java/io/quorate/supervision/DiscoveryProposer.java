@@ -30,18 +30,18 @@ final class DiscoveryProposer {
     /**
      * How long a server that was excluded by its replication user is kept from being rediscovered through its source.
      */
-    private static final Duration DISMISSED_FOR = Duration.ofHours(1);
+    private static final Duration REDISCOVERY_BLOCK_PERIOD = Duration.ofHours(1);
 
-    private static final int MAX_OPEN = 2;
-    private static final int MAX_BATCH = 1_000;
+    private static final int MAX_OPEN_PROPOSALS = 2;
+    private static final int MAX_BATCH_SIZE = 1_000;
 
     private final ReplicatedLog log;
     private final Supplier<DiscoverySettings> settings;
     private final InstantSource clock;
     private final Executor mailbox;
-    private final Set<InstanceKey> proposed = new HashSet<>();
-    private final Set<InstanceKey> logged = new HashSet<>();
-    private final Set<InstanceKey> unsent = new LinkedHashSet<>();
+    private final Set<InstanceKey> pendingServers = new HashSet<>();
+    private final Set<InstanceKey> loggedExclusions = new HashSet<>();
+    private final Set<InstanceKey> queuedServers = new LinkedHashSet<>();
     private int openProposals;
 
     /** @param mailbox runs tasks on the thread that uses this object */
@@ -53,49 +53,49 @@ final class DiscoveryProposer {
     }
 
     /** Proposes the related servers found by the probe, unless they are already known or were recently forgotten. */
-    void proposeRelated(Instance instance, Set<InstanceKey> watched) {
+    void proposeRelated(Instance instance, Set<InstanceKey> monitoredServers) {
         if (!log.leadership().isLeader()) {
             return;
         }
         Instant now = clock.instant();
         ReplicatedState state = log.state();
-        Set<InstanceKey> found = RelatedServers.of(instance, settings.get());
-        found.removeIf(key -> watched.contains(key)
+        Set<InstanceKey> newServers = RelatedServers.of(instance, settings.get());
+        newServers.removeIf(key -> monitoredServers.contains(key)
                 || state.fleet().known().contains(key)
                 || state.fleet().isForgottenAt(key, now)
-                || !proposed.add(key));
-        unsent.addAll(found);
-        proposeUnsent();
+                || !pendingServers.add(key));
+        queuedServers.addAll(newServers);
+        proposeQueued();
     }
 
     /**
      * Proposes the collected servers as one batch. While {@code MAX_OPEN_PROPOSALS} proposals are open, further servers are only
      * collected, so that a large fleet is discovered in few commits.
      */
-    private void proposeUnsent() {
-        if (unsent.isEmpty() || openProposals >= MAX_OPEN) {
+    private void proposeQueued() {
+        if (queuedServers.isEmpty() || openProposals >= MAX_OPEN_PROPOSALS) {
             return;
         }
-        Set<InstanceKey> batch = unsent.stream().limit(MAX_BATCH).collect(Collectors.toSet());
-        unsent.removeAll(batch);
-        proposed.removeAll(batch);
+        Set<InstanceKey> batch = queuedServers.stream().limit(MAX_BATCH_SIZE).collect(Collectors.toSet());
+        queuedServers.removeAll(batch);
+        pendingServers.removeAll(batch);
         batch.removeIf(key -> log.state().fleet().isForgottenAt(key, clock.instant()));
         if (!batch.isEmpty() && log.leadership().isLeader()) {
-            proposed.addAll(batch);
+            pendingServers.addAll(batch);
             propose(new FleetChange.Discover(new TreeSet<>(batch)), batch);
         }
     }
 
     /** The known servers that may be probed. An ignore filter may have been added after a server was discovered. */
-    Set<InstanceKey> admitted(Set<InstanceKey> known) {
-        return known.stream().filter(key -> !settings.get().ignores(key)).collect(Collectors.toSet());
+    Set<InstanceKey> withoutIgnored(Set<InstanceKey> knownServers) {
+        return knownServers.stream().filter(key -> !settings.get().ignores(key)).collect(Collectors.toSet());
     }
 
     /** Replaces the name under which a server was found with the name that the server reports. */
-    void rename(InstanceKey alias, InstanceKey own) {
-        if (log.leadership().isLeader() && proposed.add(alias)) {
-            if (!settings.get().ignores(own)) {
-                log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(own))));
+    void rename(InstanceKey alias, InstanceKey reportedKey) {
+        if (log.leadership().isLeader() && pendingServers.add(alias)) {
+            if (!settings.get().ignores(reportedKey)) {
+                log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(reportedKey))));
             }
             propose(new FleetChange.Forget(List.of(alias), clock.instant()), Set.of(alias));
         }
@@ -112,24 +112,24 @@ final class DiscoveryProposer {
 
     /** Forgets a server that {@link #isExcludedByUser} excludes. */
     void forgetExcluded(InstanceKey key) {
-        if (log.leadership().isLeader() && proposed.add(key)) {
-            if (settings.get().logsSkipped() && logged.add(key)) {
+        if (log.leadership().isLeader() && pendingServers.add(key)) {
+            if (settings.get().logsIgnoredServers() && loggedExclusions.add(key)) {
                 LOG.info(
                         "{} is not monitored: its replication user matches DiscoveryIgnoreReplicationUsernameFilters",
                         key);
             }
-            propose(new FleetChange.Forget(List.of(key), clock.instant().plus(DISMISSED_FOR)), Set.of(key));
+            propose(new FleetChange.Forget(List.of(key), clock.instant().plus(REDISCOVERY_BLOCK_PERIOD)), Set.of(key));
         }
     }
 
     private void propose(FleetChange change, Set<InstanceKey> keys) {
         openProposals++;
-        log.propose(change).whenComplete((outcome, failure) -> mailbox.execute(() -> ended(keys)));
+        log.propose(change).whenComplete((outcome, failure) -> mailbox.execute(() -> onProposalCompleted(keys)));
     }
 
-    private void ended(Set<InstanceKey> keys) {
-        proposed.removeAll(keys);
+    private void onProposalCompleted(Set<InstanceKey> keys) {
+        pendingServers.removeAll(keys);
         openProposals--;
-        proposeUnsent();
+        proposeQueued();
     }
 }

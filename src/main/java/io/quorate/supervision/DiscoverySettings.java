@@ -7,24 +7,24 @@ import java.util.List;
 /**
  * The discovery filters.
  *
- * @param ignored servers that are never probed, by {@code host:port} ({@code DiscoveryIgnoreHostnameFilters})
+ * @param ignoredServers servers that are never probed, by {@code host:port} ({@code DiscoveryIgnoreHostnameFilters})
  * @param ignoredSources sources that are not discovered through their replicas ({@code
  *     DiscoveryIgnoreMasterHostnameFilters})
  * @param ignoredReplicas replicas that are not discovered through their source ({@code
  *     DiscoveryIgnoreReplicaHostnameFilters})
  * @param ignoredAccounts replicas that are not monitored, by replication user ({@code
  *     DiscoveryIgnoreReplicationUsernameFilters})
- * @param logsSkipped {@code EnableDiscoveryFiltersLogs}
+ * @param logsIgnoredServers {@code EnableDiscoveryFiltersLogs}
  */
 public record DiscoverySettings(
-        List<UserPattern> ignored,
+        List<UserPattern> ignoredServers,
         List<UserPattern> ignoredSources,
         List<UserPattern> ignoredReplicas,
         List<UserPattern> ignoredAccounts,
-        boolean logsSkipped) {
+        boolean logsIgnoredServers) {
 
     public DiscoverySettings {
-        ignored = List.copyOf(ignored);
+        ignoredServers = List.copyOf(ignoredServers);
         ignoredSources = List.copyOf(ignoredSources);
         ignoredReplicas = List.copyOf(ignoredReplicas);
         ignoredAccounts = List.copyOf(ignoredAccounts);
@@ -32,15 +32,15 @@ public record DiscoverySettings(
 
     /** Whether the server must never be probed. */
     public boolean ignores(InstanceKey key) {
-        return matches(ignored, key);
+        return matches(ignoredServers, key);
     }
 
     boolean allowsSource(InstanceKey source) {
-        return source.isValid() && !matches(ignored, source) && !matches(ignoredSources, source);
+        return source.isValid() && !matches(ignoredServers, source) && !matches(ignoredSources, source);
     }
 
     boolean allowsReplica(InstanceKey replica) {
-        return replica.isValid() && !matches(ignored, replica) && !matches(ignoredReplicas, replica);
+        return replica.isValid() && !matches(ignoredServers, replica) && !matches(ignoredReplicas, replica);
     }
 
     /**

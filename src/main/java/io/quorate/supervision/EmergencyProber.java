@@ -46,12 +46,12 @@ final class EmergencyProber {
     private final Consumer<ForcedReconnect> onEnded;
 
     /** The replicas with a forced reconnect whose result has not reached the supervisor yet. */
-    private final Set<InstanceKey> pending = new HashSet<>();
+    private final Set<InstanceKey> pendingReconnects = new HashSet<>();
 
     private EmergencyThrottle throttle = EmergencyThrottle.NONE;
 
     /**
-     * @param onEnded receives the result of a reconnect on another thread; must arrange for {@link #ended} to be called
+     * @param onEnded receives the result of a reconnect on another thread; must arrange for {@link #onReconnectEnded} to be called
      *     on the supervisor's thread
      */
     EmergencyProber(
@@ -68,75 +68,75 @@ final class EmergencyProber {
     }
 
     /**
-     * @param waiting requests to reconnect the replicas of a source that is reachable again
+     * @param waitingReplicaActions requests to reconnect the replicas of a source that is reachable again
      * @return the reconnects that were started
      */
-    List<ForcedReconnect> act(
-            List<Diagnosis> diagnoses, List<EmergencyAction> waiting, Topology topology, Instant now) {
-        List<ForcedReconnect> started = new ArrayList<>();
-        for (EmergencyAction action : waiting) {
+    List<ForcedReconnect> runEmergencyActions(
+            List<Diagnosis> diagnoses, List<EmergencyAction> waitingReplicaActions, Topology topology, Instant now) {
+        List<ForcedReconnect> startedReconnects = new ArrayList<>();
+        for (EmergencyAction action : waitingReplicaActions) {
             boolean isPrimary =
                     topology.roots().stream().anyMatch(root -> root.key().equals(action.source()));
-            if (mayChangeServers(topology) && isCovered(isPrimary, topology)) {
-                started.addAll(reconnect(action, topology, now));
+            if (mayChangeServers(topology) && isAutomaticRecoveryEnabled(isPrimary, topology)) {
+                startedReconnects.addAll(reconnect(action, topology, now));
             }
         }
-        Set<InstanceKey> probes = new TreeSet<>();
+        Set<InstanceKey> serversToProbe = new TreeSet<>();
         for (Diagnosis diagnosis : diagnoses) {
-            for (EmergencyAction action : diagnosis.emergencies()) {
+            for (EmergencyAction action : diagnosis.emergencyActions()) {
                 if (action.kind() != EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS) {
-                    probes.addAll(select(action, now));
+                    serversToProbe.addAll(selectTargets(action, now));
                 } else if (mayChangeServers(topology) && isReconnectWanted(diagnosis, topology)) {
-                    started.addAll(reconnect(action, topology, now));
+                    startedReconnects.addAll(reconnect(action, topology, now));
                 }
             }
         }
-        if (!probes.isEmpty()) {
-            probeNow.accept(probes);
+        if (!serversToProbe.isEmpty()) {
+            probeNow.accept(serversToProbe);
         }
-        return started;
+        return startedReconnects;
     }
 
-    void ended(ForcedReconnect ended) {
-        pending.remove(ended.replica());
-        probeNow.accept(Set.of(ended.replica()));
+    void onReconnectEnded(ForcedReconnect reconnect) {
+        pendingReconnects.remove(reconnect.replica());
+        probeNow.accept(Set.of(reconnect.replica()));
     }
 
     boolean isIdle() {
-        return pending.isEmpty();
+        return pendingReconnects.isEmpty();
     }
 
-    private List<InstanceKey> select(EmergencyAction action, Instant now) {
-        EmergencyThrottle.Selection selection = throttle.allow(action, now);
-        throttle = selection.next();
+    private List<InstanceKey> selectTargets(EmergencyAction action, Instant now) {
+        EmergencyThrottle.Selection selection = throttle.tryAcquire(action, now);
+        throttle = selection.updatedThrottle();
         return selection.targets();
     }
 
     private boolean mayChangeServers(Topology topology) {
         return services.log().leadership().isLeader()
                 && !policy(topology).scope().isObserveOnly()
-                && !services.log().state().recoveries().areDisabled();
+                && !services.log().state().recoveries().areRecoveriesDisabled();
     }
 
     private boolean isReconnectWanted(Diagnosis diagnosis, Topology topology) {
         if (diagnosis.code() == DiagnosisCode.STUCK_REPLICA) {
-            return policy(topology).otherFailures().reconnectsStuck()
-                    && !diagnosis.isSkippable()
+            return policy(topology).otherFailures().reconnectsStuckReplicas()
+                    && !diagnosis.isSuppressedByDowntime()
                     && !diagnosis.isIgnored();
         }
         ServerRole role = diagnosis.facts().serverRole();
-        return isCovered(role == ServerRole.PRIMARY || role == ServerRole.CO_PRIMARY, topology);
+        return isAutomaticRecoveryEnabled(role == ServerRole.PRIMARY || role == ServerRole.CO_PRIMARY, topology);
     }
 
-    private boolean isCovered(boolean isPrimary, Topology topology) {
+    private boolean isAutomaticRecoveryEnabled(boolean isPrimary, Topology topology) {
         RecoveryPolicy.Scope scope = policy(topology).scope();
-        ClusterFilter filter = isPrimary ? scope.primaries() : scope.intermediateSources();
+        ClusterFilter filter = isPrimary ? scope.primaryFilter() : scope.intermediateSourceFilter();
         String alias = readModel
                 .view()
                 .cluster(topology.name())
                 .map(ClusterView::alias)
                 .orElse("");
-        return filter.covers(topology.name(), alias);
+        return filter.matches(topology.name(), alias);
     }
 
     private RecoveryPolicy policy(Topology topology) {
@@ -144,25 +144,25 @@ final class EmergencyProber {
     }
 
     private List<ForcedReconnect> reconnect(EmergencyAction action, Topology topology, Instant now) {
-        List<ForcedReconnect> started = new ArrayList<>();
+        List<ForcedReconnect> startedReconnects = new ArrayList<>();
         for (InstanceKey key : action.targets()) {
             Optional<ReplicationChannel> channel =
                     topology.member(key).flatMap(Member::instance).flatMap(Instance::channel);
             if (channel.isEmpty()
-                    || pending.contains(key)
+                    || pendingReconnects.contains(key)
                     || !reconnects.mayStart(key, channel.get().source())) {
                 continue;
             }
-            EmergencyThrottle.Answer answer = throttle.allow(key, action, now);
-            throttle = answer.next();
-            if (answer.isAllowed()) {
+            EmergencyThrottle.Decision decision = throttle.tryAcquire(key, action, now);
+            throttle = decision.updatedThrottle();
+            if (decision.isAllowed()) {
                 LOG.info("Making {} reconnect to its source: {}", key, action.reason());
                 reconnects.start(key, channel.get(), now, onEnded).ifPresent(reconnect -> {
-                    pending.add(key);
-                    started.add(reconnect);
+                    pendingReconnects.add(key);
+                    startedReconnects.add(reconnect);
                 });
             }
         }
-        return started;
+        return startedReconnects;
     }
 }

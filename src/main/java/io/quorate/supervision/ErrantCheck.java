@@ -27,11 +27,12 @@ final class ErrantCheck {
      * A replica that has transactions which its source's last probe lacks. They may be errant, or the source's probe
      * may just be older.
      *
-     * @param executed the replica's GTID set at the time {@code probedAt}; to be compared with a later probe of the
+     * @param executedGtids the replica's GTID set at the time {@code probedAt}; to be compared with a later probe of the
      *     source
-     * @param verified an earlier GTID set of the replica, after which the source has already been probed
+     * @param verifiedGtids an earlier GTID set of the replica, after which the source has already been probed
      */
-    private record Suspect(InstanceKey source, GtidSet executed, Instant readBy, Optional<GtidSet> verified) {}
+    private record Suspect(
+            InstanceKey source, GtidSet executedGtids, Instant probedAt, Optional<GtidSet> verifiedGtids) {}
 
     /**
      * Identifies a replica's channel, because a multi-source replica is checked separately for each of its clusters.
@@ -47,9 +48,9 @@ final class ErrantCheck {
      *     just after its promotion: its last probe then shows it as a replica, with fewer of the old primary's
      *     transactions than its replicas have
      */
-    Observation fill(
+    Observation withErrantGtids(
             Observation probe,
-            Map<InstanceKey, Observation> known,
+            Map<InstanceKey, Observation> latestObservations,
             Function<InstanceKey, List<RecoveryRecord>> recoveries) {
         Channel channel = new Channel(
                 probe.key(),
@@ -57,58 +58,61 @@ final class ErrantCheck {
                         .flatMap(Instance::channel)
                         .map(ReplicationChannel::name)
                         .orElse(""));
-        Optional<Suspect> before = Optional.ofNullable(suspects.remove(channel));
+        Optional<Suspect> previousSuspect = Optional.ofNullable(suspects.remove(channel));
         Optional<Observation> source =
-                probe.instance().flatMap(Instance::upstream).map(known::get);
-        Optional<GtidSet> replicaGtids = executed(probe);
-        Optional<GtidSet> sourceGtids = source.flatMap(ErrantCheck::executed);
+                probe.instance().flatMap(Instance::upstream).map(latestObservations::get);
+        Optional<GtidSet> replicaGtids = executedGtids(probe);
+        Optional<GtidSet> sourceGtids = source.flatMap(ErrantCheck::executedGtids);
         if (replicaGtids.isEmpty() || sourceGtids.isEmpty()) {
             return probe;
         }
         Instance instance = probe.instance().orElseThrow();
-        Lineage lineage = lineage(instance, known, recoveries);
-        Optional<GtidSet> errant = ErrantGtids.of(replicaGtids.get(), sourceGtids.get(), lineage);
-        if (errant.filter(set -> !set.isEmpty()).isPresent()) {
-            Suspect suspect = advance(before, probe, source.orElseThrow());
+        Lineage lineage = lineage(instance, latestObservations, recoveries);
+        Optional<GtidSet> errantGtids = ErrantGtids.of(replicaGtids.get(), sourceGtids.get(), lineage);
+        if (errantGtids.filter(set -> !set.isEmpty()).isPresent()) {
+            Suspect suspect = updateSuspect(previousSuspect, probe, source.orElseThrow());
             suspects.put(channel, suspect);
-            errant = ErrantGtids.confirmed(
+            errantGtids = ErrantGtids.confirmed(
                     replicaGtids.get(),
                     sourceGtids.get(),
                     lineage,
-                    localWriters(instance, known, recoveries),
-                    suspect.verified());
+                    localWriters(instance, latestObservations, recoveries),
+                    suspect.verifiedGtids());
         }
-        return errant.map(set ->
-                        probe.withInstance(instance.withGtid(instance.gtid().withErrant(set))))
+        return errantGtids
+                .map(set -> probe.withInstance(instance.withGtid(instance.gtid().withErrant(set))))
                 .orElse(probe);
     }
 
-    private static Optional<GtidSet> executed(Observation observation) {
+    private static Optional<GtidSet> executedGtids(Observation observation) {
         return observation.instance().flatMap(instance -> instance.gtid().executed());
     }
 
-    private static Suspect advance(Optional<Suspect> before, Observation probe, Observation source) {
-        Optional<Suspect> waiting = before.filter(suspect -> suspect.source().equals(source.key()));
-        if (waiting.isPresent()
-                && source.lastSeen().filter(waiting.get().readBy()::isBefore).isEmpty()) {
-            return waiting.get();
+    private static Suspect updateSuspect(Optional<Suspect> previousSuspect, Observation probe, Observation source) {
+        Optional<Suspect> pendingSuspect =
+                previousSuspect.filter(suspect -> suspect.source().equals(source.key()));
+        if (pendingSuspect.isPresent()
+                && source.lastSeen()
+                        .filter(pendingSuspect.get().probedAt()::isBefore)
+                        .isEmpty()) {
+            return pendingSuspect.get();
         }
         return new Suspect(
                 source.key(),
-                executed(probe).orElseThrow(),
+                executedGtids(probe).orElseThrow(),
                 probe.lastChecked().orElse(Instant.MAX),
-                waiting.map(Suspect::executed));
+                pendingSuspect.map(Suspect::executedGtids));
     }
 
     /** The identities of the replica itself and of the primaries that its source has replaced. */
     private static Lineage localWriters(
             Instance replica,
-            Map<InstanceKey, Observation> known,
+            Map<InstanceKey, Observation> latestObservations,
             Function<InstanceKey, List<RecoveryRecord>> recoveries) {
         List<Instance> writers = new ArrayList<>(List.of(replica));
         for (RecoveryRecord recovery : replica.upstream().map(recoveries).orElse(List.of())) {
             if (recovery.kind().replacesPrimary() && recovery.successor().equals(replica.upstream())) {
-                Optional.ofNullable(known.get(recovery.failure().key()))
+                Optional.ofNullable(latestObservations.get(recovery.failure().key()))
                         .flatMap(Observation::instance)
                         .ifPresent(writers::add);
             }
@@ -122,24 +126,25 @@ final class ErrantCheck {
 
     private static Lineage lineage(
             Instance instance,
-            Map<InstanceKey, Observation> known,
+            Map<InstanceKey, Observation> latestObservations,
             Function<InstanceKey, List<RecoveryRecord>> recoveries) {
         List<UUID> uuids = new ArrayList<>();
         List<Long> serverIds = new ArrayList<>();
-        Set<InstanceKey> walked = new HashSet<>(Set.of(instance.key()));
-        Optional<InstanceKey> at = instance.upstream();
-        while (at.isPresent() && walked.add(at.get())) {
-            Optional<Observation> seen = Optional.ofNullable(known.get(at.get()));
-            Optional<Instance> ancestor = seen.flatMap(Observation::instance);
+        Set<InstanceKey> visited = new HashSet<>(Set.of(instance.key()));
+        Optional<InstanceKey> ancestorKey = instance.upstream();
+        while (ancestorKey.isPresent() && visited.add(ancestorKey.get())) {
+            Optional<Observation> ancestorObservation = Optional.ofNullable(latestObservations.get(ancestorKey.get()));
+            Optional<Instance> ancestor = ancestorObservation.flatMap(Observation::instance);
             ancestor.ifPresent(a -> {
                 GtidSource.parseUuid(a.serverUuid()).ifPresent(uuids::add);
                 a.group().flatMap(g -> GtidSource.parseUuid(g.groupName())).ifPresent(uuids::add);
                 serverIds.add(a.serverId());
             });
-            at = ancestor.flatMap(Instance::upstream)
-                    .or(() -> seen.flatMap(s -> Promotions.replacedBy(s, recoveries.apply(s.key()))));
+            ancestorKey = ancestor.flatMap(Instance::upstream)
+                    .or(() -> ancestorObservation.flatMap(
+                            s -> Promotions.replacedPrimaryOf(s, recoveries.apply(s.key()))));
         }
-        if (at.isPresent() && at.get().equals(instance.key())) {
+        if (ancestorKey.isPresent() && ancestorKey.get().equals(instance.key())) {
             // With circular replication, the server's own transactions come back to it and are not errant.
             GtidSource.parseUuid(instance.serverUuid()).ifPresent(uuids::add);
             serverIds.add(instance.serverId());

@@ -21,20 +21,20 @@ public final class GroupMembers {
     private GroupMembers() {}
 
     /** Returns the topology extended by the known members of the failed server's group. */
-    public static Topology added(Topology topology, InstanceKey failed, FleetView view) {
-        List<InstanceKey> others = topology.member(failed)
+    public static Topology addTo(Topology topology, InstanceKey failedServer, FleetView view) {
+        List<InstanceKey> groupMembers = topology.member(failedServer)
                 .flatMap(Member::instance)
                 .flatMap(Instance::group)
                 .map(GroupMembership::members)
                 .orElse(List.of());
-        Map<InstanceKey, Member> all = new HashMap<>();
-        others.forEach(key -> view.member(key).ifPresent(member -> all.put(key, member)));
-        topology.members().forEach(member -> all.put(member.key(), member));
+        Map<InstanceKey, Member> membersByKey = new HashMap<>();
+        groupMembers.forEach(key -> view.member(key).ifPresent(member -> membersByKey.put(key, member)));
+        topology.members().forEach(member -> membersByKey.put(member.key(), member));
         List<Observation> observations =
-                all.values().stream().map(Member::observation).toList();
+                membersByKey.values().stream().map(Member::observation).toList();
         return Topology.of(
                 topology.name(),
                 observations,
-                key -> all.containsKey(key) ? all.get(key).annotations() : Annotations.NONE);
+                key -> membersByKey.containsKey(key) ? membersByKey.get(key).annotations() : Annotations.NONE);
     }
 }

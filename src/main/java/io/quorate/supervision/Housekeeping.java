@@ -31,15 +31,15 @@ public record Housekeeping(Duration forgetAfter, Duration candidateExpiry, Durat
     private static final Duration MIN_LOST_DOWNTIME = Duration.ofMinutes(1);
 
     /** The changes to propose now. */
-    List<Change> due(ReplicatedState state, Map<InstanceKey, Observation> observations, Instant now) {
-        List<Change> due = new ArrayList<>();
-        forgetUnreachable(state, observations, now).ifPresent(due::add);
-        expired(state, now).ifPresent(due::add);
-        state.notes().downtimes().values().stream()
+    List<Change> dueChanges(ReplicatedState state, Map<InstanceKey, Observation> observations, Instant now) {
+        List<Change> changes = new ArrayList<>();
+        forgetUnreachable(state, observations, now).ifPresent(changes::add);
+        removeExpired(state, now).ifPresent(changes::add);
+        state.metadata().downtimes().values().stream()
                 .filter(downtime -> isReplicatingAgain(downtime, observations, now))
                 .map(downtime -> new MetadataChange.EndDowntime(downtime.key()))
-                .forEach(due::add);
-        return due;
+                .forEach(changes::add);
+        return changes;
     }
 
     /**
@@ -49,33 +49,35 @@ public record Housekeeping(Duration forgetAfter, Duration candidateExpiry, Durat
      */
     private Optional<Change> forgetUnreachable(
             ReplicatedState state, Map<InstanceKey, Observation> observations, Instant now) {
-        List<InstanceKey> unseen = observations.values().stream()
-                .filter(o -> !state.recoveries().servers().isFenced(o.key()))
+        List<InstanceKey> unreachableServers = observations.values().stream()
+                .filter(o -> !state.recoveries().serverStatuses().isFenced(o.key()))
                 .filter(o -> o.lastSeen()
-                        .map(seen -> o.failingSince().orElse(seen))
-                        .map(seen -> Duration.between(seen, now).compareTo(forgetAfter) > 0)
+                        .map(time -> o.failingSince().orElse(time))
+                        .map(time -> Duration.between(time, now).compareTo(forgetAfter) > 0)
                         .orElse(false))
                 .map(Observation::key)
                 .toList();
-        return unseen.isEmpty() ? Optional.empty() : Optional.of(new FleetChange.Forget(unseen, now));
+        return unreachableServers.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new FleetChange.Forget(unreachableServers, now));
     }
 
-    private Optional<Change> expired(ReplicatedState state, Instant now) {
+    private Optional<Change> removeExpired(ReplicatedState state, Instant now) {
         Change removal =
-                new HousekeepingChange.RemoveLapsed(now, now.minus(candidateExpiry), now.minus(historyRetention));
-        boolean changes = !removal.applyTo(state).state().equals(state);
-        return changes ? Optional.of(removal) : Optional.empty();
+                new HousekeepingChange.RemoveExpired(now, now.minus(candidateExpiry), now.minus(historyRetention));
+        boolean hasEffect = !removal.applyTo(state).state().equals(state);
+        return hasEffect ? Optional.of(removal) : Optional.empty();
     }
 
     /** Whether a server that was lost in a recovery replicates again. */
     private static boolean isReplicatingAgain(
             Downtime downtime, Map<InstanceKey, Observation> observations, Instant now) {
-        Observation seen = observations.get(downtime.key());
+        Observation observation = observations.get(downtime.key());
         return downtime.isLostInRecovery()
                 && downtime.isActiveAt(now)
                 && downtime.begins().plus(MIN_LOST_DOWNTIME).isBefore(now)
-                && seen != null
-                && seen.isLastCheckValid()
-                && seen.instance().map(Instance::isReplicating).orElse(false);
+                && observation != null
+                && observation.isLastCheckValid()
+                && observation.instance().map(Instance::isReplicating).orElse(false);
     }
 }

@@ -31,36 +31,36 @@ import org.slf4j.LoggerFactory;
 public final class LastKnownTopology {
 
     private static final Logger LOG = LoggerFactory.getLogger(LastKnownTopology.class);
-    private static final int BATCH = 50;
+    private static final int BATCH_SIZE = 50;
 
     private final ReplicatedLog log;
-    private final BiFunction<Instance, Instant, LastKnownServer> describe;
-    private final Consumer<LastKnownServer> restore;
-    private final Map<InstanceKey, LastKnownServer> pending = new ConcurrentHashMap<>();
+    private final BiFunction<Instance, Instant, LastKnownServer> toRecord;
+    private final Consumer<LastKnownServer> onRecordStored;
+    private final Map<InstanceKey, LastKnownServer> pendingRecords = new ConcurrentHashMap<>();
     private final AtomicBoolean isWriting = new AtomicBoolean();
-    private volatile FleetState applied = FleetState.EMPTY;
+    private volatile FleetState appliedFleet = FleetState.EMPTY;
 
     /**
-     * @param describe converts a probed server to the record to store
-     * @param restore is called with each stored record
+     * @param toRecord converts a probed server to the record to store
+     * @param onRecordStored is called with each stored record
      */
     public LastKnownTopology(
             ReplicatedLog log,
-            BiFunction<Instance, Instant, LastKnownServer> describe,
-            Consumer<LastKnownServer> restore) {
+            BiFunction<Instance, Instant, LastKnownServer> toRecord,
+            Consumer<LastKnownServer> onRecordStored) {
         this.log = log;
-        this.describe = describe;
-        this.restore = restore;
+        this.toRecord = toRecord;
+        this.onRecordStored = onRecordStored;
     }
 
     /** Must be called with the initial replicated state and with each later state. */
     @SuppressWarnings("ReferenceEquality") // an unchanged part of the state is the same object
     public void onApplied(ReplicatedState state) {
-        FleetState before = applied;
-        if (state.fleet() != before) {
-            applied = state.fleet();
-            state.fleet().recordedSince(before).forEach(restore);
-            write();
+        FleetState previousFleet = appliedFleet;
+        if (state.fleet() != previousFleet) {
+            appliedFleet = state.fleet();
+            state.fleet().recordedSince(previousFleet).forEach(onRecordStored);
+            writeNextBatch();
         }
     }
 
@@ -68,24 +68,29 @@ public final class LastKnownTopology {
      * Stores a successful probe if the server has changed. For a failed probe of a server that this process has never
      * reached, returns the observation with the stored last known state added.
      */
-    public Observation observe(Observation seen) {
-        LastKnownServer stored = log.state().fleet().lastKnown().get(seen.key());
-        if (seen.instance().isEmpty()) {
-            return stored != null && seen.failure().isPresent() ? stored.complete(seen) : seen;
+    public Observation observe(Observation observation) {
+        LastKnownServer storedRecord = log.state().fleet().lastKnown().get(observation.key());
+        if (observation.instance().isEmpty()) {
+            return storedRecord != null && observation.failure().isPresent()
+                    ? storedRecord.fillInObservation(observation)
+                    : observation;
         }
-        Instance server = seen.instance().get();
-        if (seen.isLastCheckValid() && server.key().equals(seen.key())) {
-            LastKnownServer current = describe.apply(server, seen.lastSeen().orElseThrow());
-            boolean isOutdated = stored == null || current.differsFrom(stored) || predatesRestart(stored, seen);
-            boolean mustKeepRecord = stored != null && updateRoleTag(stored, isOutdated, seen);
+        Instance server = observation.instance().get();
+        if (observation.isLastCheckValid() && server.key().equals(observation.key())) {
+            LastKnownServer currentRecord =
+                    toRecord.apply(server, observation.lastSeen().orElseThrow());
+            boolean isOutdated = storedRecord == null
+                    || currentRecord.differsFrom(storedRecord)
+                    || predatesRestart(storedRecord, observation);
+            boolean mustKeepRecord = storedRecord != null && updateRoleTag(storedRecord, isOutdated, observation);
             if (isOutdated && !mustKeepRecord && log.leadership().isLeader() && log.supports(Formats.V2)) {
-                pending.put(seen.key(), current);
-                write();
+                pendingRecords.put(observation.key(), currentRecord);
+                writeNextBatch();
             } else {
-                pending.remove(seen.key());
+                pendingRecords.remove(observation.key());
             }
         }
-        return seen;
+        return observation;
     }
 
     /**
@@ -93,10 +98,13 @@ public final class LastKnownTopology {
      * nothing else has changed. Otherwise a setting that an operator changes later would seem to have been lost in the
      * restart.
      */
-    private static boolean predatesRestart(LastKnownServer stored, Observation seen) {
-        return Restarts.mayHaveStartedAfter(seen, stored.seenAt())
-                && PrimaryRole.recordedIn(stored).isPresent()
-                && seen.instance().filter(stored.identity()::isContinuedBy).isPresent();
+    private static boolean predatesRestart(LastKnownServer storedRecord, Observation observation) {
+        return Restarts.mayHaveStartedAfter(observation, storedRecord.seenAt())
+                && PrimaryRole.recordedIn(storedRecord).isPresent()
+                && observation
+                        .instance()
+                        .filter(storedRecord.identity()::hasSameDataIn)
+                        .isPresent();
     }
 
     /**
@@ -106,22 +114,22 @@ public final class LastKnownTopology {
      *
      * @return whether the record must stay as it is until the tag is committed
      */
-    private boolean updateRoleTag(LastKnownServer stored, boolean isOutdated, Observation seen) {
-        InstanceKey key = seen.key();
+    private boolean updateRoleTag(LastKnownServer storedRecord, boolean isOutdated, Observation observation) {
+        InstanceKey key = observation.key();
         ReplicatedState state = log.state();
-        Map<String, String> tags = state.notes().tags().get(key);
+        Map<String, String> tags = state.metadata().tags().get(key);
         String tag = tags == null ? null : tags.get(PrimaryRole.TAG);
         if ((tag == null && !isOutdated) || !log.leadership().isLeader()) {
             return false;
         }
-        boolean isFenced = state.recoveries().servers().isFenced(key);
+        boolean isFenced = state.recoveries().serverStatuses().isFenced(key);
         if (tag == null) {
             Optional<PrimaryRole> role =
-                    PrimaryRole.interruptedByRestart(stored, seen).filter(any -> !isFenced);
-            role.ifPresent(before -> log.propose(new MetadataChange.PutTag(key, PrimaryRole.TAG, before.toTag())));
+                    PrimaryRole.interruptedByRestart(storedRecord, observation).filter(ignored -> !isFenced);
+            role.ifPresent(lostRole -> log.propose(new MetadataChange.PutTag(key, PrimaryRole.TAG, lostRole.toTag())));
             return role.isPresent();
         }
-        Instance server = seen.instance().orElseThrow();
+        Instance server = observation.instance().orElseThrow();
         boolean isRestored =
                 PrimaryRole.parse(tag).filter(role -> role.isRestoredOn(server)).isPresent();
         if (isFenced || server.isReplica() || (isRestored && !isOutdated)) {
@@ -134,27 +142,27 @@ public final class LastKnownTopology {
      * Proposes the next batch of pending records. A server can be probed before its discovery is committed; its record
      * stays pending until then. A failed write is repeated after the server's next probe.
      */
-    private void write() {
-        if (pending.isEmpty() || !isWriting.compareAndSet(false, true)) {
+    private void writeNextBatch() {
+        if (pendingRecords.isEmpty() || !isWriting.compareAndSet(false, true)) {
             return;
         }
-        Set<InstanceKey> known = log.state().fleet().known();
-        List<LastKnownServer> batch = pending.values().stream()
-                .filter(server -> known.contains(server.key()))
-                .limit(BATCH)
+        Set<InstanceKey> knownServers = log.state().fleet().known();
+        List<LastKnownServer> batch = pendingRecords.values().stream()
+                .filter(server -> knownServers.contains(server.key()))
+                .limit(BATCH_SIZE)
                 .toList();
         if (batch.isEmpty()) {
             isWriting.set(false);
             return;
         }
-        batch.forEach(server -> pending.remove(server.key(), server));
+        batch.forEach(server -> pendingRecords.remove(server.key(), server));
         log.propose(new FleetChange.RecordServers(batch)).whenComplete((outcome, failure) -> {
             if (failure != null) {
                 LOG.warn("Failed to store the last known topology: {}", failure.getMessage());
-                pending.clear();
+                pendingRecords.clear();
             }
             isWriting.set(false);
-            write();
+            writeNextBatch();
         });
     }
 }

@@ -26,33 +26,33 @@ final class MultiSourceViews {
     /**
      * A server's sources, which determine its clusters.
      *
-     * @param above the source in the server's home cluster
-     * @param others the sources of the server's other channels
-     * @param isShared whether each cluster gets its own view of the probe instead of the whole probe
+     * @param homeSource the source in the server's home cluster
+     * @param otherSources the sources of the server's other channels
+     * @param hasViewPerCluster whether each cluster gets its own view of the probe instead of the whole probe
      */
-    record Links(Optional<InstanceKey> above, Set<InstanceKey> others, boolean isShared) {}
+    record Sources(Optional<InstanceKey> homeSource, Set<InstanceKey> otherSources, boolean hasViewPerCluster) {}
 
     private final Supplier<ClusterRegistry> registry;
-    private final UnaryOperator<Observation> withErrant;
+    private final UnaryOperator<Observation> addErrantGtids;
 
-    /** @param withErrant fills in the errant transactions of a view */
-    MultiSourceViews(Supplier<ClusterRegistry> registry, UnaryOperator<Observation> withErrant) {
+    /** @param addErrantGtids fills in the errant transactions of a view */
+    MultiSourceViews(Supplier<ClusterRegistry> registry, UnaryOperator<Observation> addErrantGtids) {
         this.registry = registry;
-        this.withErrant = withErrant;
+        this.addErrantGtids = addErrantGtids;
     }
 
-    Links links(Observation seen) {
-        Instance server = seen.instance().orElse(null);
+    Sources sourcesOf(Observation observation) {
+        Instance server = observation.instance().orElse(null);
         boolean isPrimary = server != null && isPromoted(server);
         if (server == null || !(isPrimary || ClusterScope.isMultiSource(server))) {
-            return new Links(seen.upstream(), Set.of(), false);
+            return new Sources(observation.upstream(), Set.of(), false);
         }
-        Optional<InstanceKey> above = isPrimary ? Optional.empty() : seen.upstream();
-        Set<InstanceKey> others = ClusterScope.withSource(server.channels()).stream()
+        Optional<InstanceKey> homeSource = isPrimary ? Optional.empty() : observation.upstream();
+        Set<InstanceKey> otherSources = ClusterScope.channelsWithSource(server.channels()).stream()
                 .map(ReplicationChannel::source)
-                .filter(source -> source.isValid() && !above.equals(Optional.of(source)))
+                .filter(source -> source.isValid() && !homeSource.equals(Optional.of(source)))
                 .collect(Collectors.toSet());
-        return new Links(above, others, true);
+        return new Sources(homeSource, otherSources, true);
     }
 
     /**
@@ -65,53 +65,63 @@ final class MultiSourceViews {
             return false;
         }
         ClusterRegistry clusters = registry.get();
-        ClusterRegistry.Entry own = clusters.named(server.key().toString()).orElse(null);
-        if (own == null) {
+        ClusterRegistry.Entry ownCluster =
+                clusters.findByName(server.key().toString()).orElse(null);
+        if (ownCluster == null) {
             return false;
         }
-        List<InstanceKey> sources = ClusterScope.withSource(server.channels()).stream()
+        List<InstanceKey> sources = ClusterScope.channelsWithSource(server.channels()).stream()
                 .map(channel -> channel.source().reattached())
                 .toList();
-        return sources.stream().noneMatch(source -> own.members().contains(source))
+        return sources.stream().noneMatch(source -> ownCluster.members().contains(source))
                 && sources.stream()
-                        .flatMap(source -> clusters.byMember(source).stream())
-                        .anyMatch(other -> other.members().contains(server.key()));
+                        .flatMap(source -> clusters.findByMember(source).stream())
+                        .anyMatch(otherCluster -> otherCluster.members().contains(server.key()));
     }
 
     /**
      * The server's views by cluster name, the home cluster first. If several channels lead into the same cluster, the
      * first of them determines the server's source there.
      *
-     * @param known the latest probe of each server
+     * @param latestObservations the latest probe of each server
      */
-    Map<String, Observation> views(Observation seen, ClusterMap clusters, Map<InstanceKey, Observation> known) {
-        Instance whole = seen.instance().orElseThrow();
-        String home = clusters.clusterOf(seen.key()).orElseThrow();
+    Map<String, Observation> views(
+            Observation observation, ClusterMap clusters, Map<InstanceKey, Observation> latestObservations) {
+        Instance fullInstance = observation.instance().orElseThrow();
+        String homeCluster = clusters.clusterOf(observation.key()).orElseThrow();
         Map<String, Observation> views = new LinkedHashMap<>();
-        if (clusters.sourceOf(seen.key()).isPresent()) {
-            views.put(home, view(seen, whole.channel().orElseThrow(), true, clusters, known));
-        } else if (isPromoted(whole)) {
-            views.put(home, seen.viewedAs(ClusterScope.of(List.of(), List.of()).view(whole), true));
+        if (clusters.sourceOf(observation.key()).isPresent()) {
+            views.put(
+                    homeCluster,
+                    view(observation, fullInstance.channel().orElseThrow(), true, clusters, latestObservations));
+        } else if (isPromoted(fullInstance)) {
+            views.put(
+                    homeCluster,
+                    observation.withClusterView(
+                            ClusterScope.of(List.of(), List.of()).view(fullInstance), true));
         } else {
-            views.put(home, seen.viewedAs(whole, true));
+            views.put(homeCluster, observation.withClusterView(fullInstance, true));
         }
-        for (ReplicationChannel channel : ClusterScope.withSource(whole.channels())) {
+        for (ReplicationChannel channel : ClusterScope.channelsWithSource(fullInstance.channels())) {
             clusters.clusterOf(channel.source())
-                    .ifPresent(name -> views.computeIfAbsent(name, n -> view(seen, channel, false, clusters, known)));
+                    .ifPresent(name -> views.computeIfAbsent(
+                            name, n -> view(observation, channel, false, clusters, latestObservations)));
         }
         return views;
     }
 
     private Observation view(
-            Observation seen,
+            Observation observation,
             ReplicationChannel channel,
             boolean isHome,
             ClusterMap clusters,
-            Map<InstanceKey, Observation> known) {
-        List<Instance> writers = clusters.withoutMultiSource(channel.source()).stream()
-                .flatMap(key -> Optional.ofNullable(known.get(key)).flatMap(Observation::instance).stream())
+            Map<InstanceKey, Observation> latestObservations) {
+        List<Instance> writers = clusters.membersExceptMultiSource(channel.source()).stream()
+                .flatMap(
+                        key -> Optional.ofNullable(latestObservations.get(key)).flatMap(Observation::instance).stream())
                 .toList();
-        Instance view = ClusterScope.of(List.of(), writers).view(seen.instance().orElseThrow(), channel);
-        return withErrant.apply(seen.viewedAs(view, isHome));
+        Instance view =
+                ClusterScope.of(List.of(), writers).view(observation.instance().orElseThrow(), channel);
+        return addErrantGtids.apply(observation.withClusterView(view, isHome));
     }
 }

@@ -27,11 +27,12 @@ final class Promotions {
      *
      * @param recoveries must include every recovery and takeover that promoted the server
      */
-    static Observation withoutReplacedSource(Observation seen, List<RecoveryRecord> recoveries) {
-        return replacedBy(seen, recoveries)
-                .flatMap(replaced -> seen.instance().map(instance -> withoutSource(instance, replaced)))
-                .map(seen::withInstance)
-                .orElse(seen);
+    static Observation withoutReplacedSource(Observation observation, List<RecoveryRecord> recoveries) {
+        return replacedPrimaryOf(observation, recoveries)
+                .flatMap(replacedPrimary ->
+                        observation.instance().map(instance -> withoutSource(instance, replacedPrimary)))
+                .map(observation::withInstance)
+                .orElse(observation);
     }
 
     /**
@@ -40,9 +41,9 @@ final class Promotions {
      *
      * @param recoveries as for {@link #withoutReplacedSource}
      */
-    static Optional<InstanceKey> replacedBy(Observation seen, List<RecoveryRecord> recoveries) {
-        Optional<Instant> lastSeen = seen.failure().flatMap(failure -> seen.lastSeen());
-        Optional<InstanceKey> server = seen.instance().map(Instance::key);
+    static Optional<InstanceKey> replacedPrimaryOf(Observation observation, List<RecoveryRecord> recoveries) {
+        Optional<Instant> lastSeen = observation.failure().flatMap(failure -> observation.lastSeen());
+        Optional<InstanceKey> server = observation.instance().map(Instance::key);
         if (lastSeen.isEmpty() || server.isEmpty()) {
             return Optional.empty();
         }
@@ -56,10 +57,10 @@ final class Promotions {
     }
 
     /** Whether one of these running recoveries has committed to making the server a primary. */
-    static boolean isUnderWay(InstanceKey server, List<RecoveryRecord> running) {
-        return running.stream()
+    static boolean isBeingPromoted(InstanceKey server, List<RecoveryRecord> runningRecoveries) {
+        return runningRecoveries.stream()
                 .filter(recovery -> recovery.kind().replacesPrimary())
-                .flatMap(recovery -> recovery.undertaking().stream())
+                .flatMap(recovery -> recovery.intent().stream())
                 .anyMatch(intent -> intent.successor().filter(server::equals).isPresent());
     }
 
@@ -67,36 +68,40 @@ final class Promotions {
      * If a promoted server failed before any probe saw it writable, copies the semi-sync source setting from the
      * primary that it replaced. Otherwise the next failover would not enable semi-sync on its successor.
      *
-     * @param known the latest observation of each server
+     * @param latestObservations the latest observation of each server
      */
     static Observation withInheritedSemiSync(
-            Observation seen, List<RecoveryRecord> recoveries, Map<InstanceKey, Observation> known) {
-        return replacedBy(seen, recoveries)
-                .map(known::get)
+            Observation observation,
+            List<RecoveryRecord> recoveries,
+            Map<InstanceKey, Observation> latestObservations) {
+        return replacedPrimaryOf(observation, recoveries)
+                .map(latestObservations::get)
                 .flatMap(Observation::instance)
-                .filter(replaced -> replaced.semiSync().sourceEnabled())
-                .flatMap(replaced -> seen.instance())
-                .filter(own -> own.isReadOnly() && own.semiSync().isAvailable())
-                .map(own -> seen.withInstance(own.withSemiSync(own.semiSync().withSourceEnabled())))
-                .orElse(seen);
+                .filter(replacedPrimary -> replacedPrimary.semiSync().sourceEnabled())
+                .flatMap(replacedPrimary -> observation.instance())
+                .filter(promotedServer ->
+                        promotedServer.isReadOnly() && promotedServer.semiSync().isAvailable())
+                .map(promotedServer -> observation.withInstance(
+                        promotedServer.withSemiSync(promotedServer.semiSync().withSourceEnabled())))
+                .orElse(observation);
     }
 
     /**
      * Removes the channel that the promotion has reset. A multi-source replica loses only the channel from the primary
      * that it replaces.
      */
-    private static Instance withoutSource(Instance instance, InstanceKey replaced) {
+    private static Instance withoutSource(Instance instance, InstanceKey replacedPrimary) {
         return ClusterScope.isMultiSource(instance)
                 ? instance.withChannels(instance.channels().stream()
-                        .filter(channel -> !channel.source().equals(replaced))
+                        .filter(channel -> !channel.source().equals(replacedPrimary))
                         .toList())
                 : withoutSource(instance);
     }
 
     static Instance withoutSource(Instance instance) {
-        List<ReplicationChannel> others = instance.channels().stream()
+        List<ReplicationChannel> otherChannels = instance.channels().stream()
                 .filter(channel -> !instance.channel().filter(channel::equals).isPresent())
                 .toList();
-        return instance.withChannels(others);
+        return instance.withChannels(otherChannels);
     }
 }

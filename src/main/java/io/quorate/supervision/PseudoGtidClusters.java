@@ -13,22 +13,23 @@ final class PseudoGtidClusters {
     private PseudoGtidClusters() {}
 
     static boolean contains(ReplicatedState state, String clusterName) {
-        return state.registrations().injectedMarkers().containsKey(clusterName);
+        return state.registrations().pseudoGtidInjections().containsKey(clusterName);
     }
 
     /** Whether both states list the same clusters. */
     static boolean areSame(ReplicatedState before, ReplicatedState after) {
-        SortedMap<String, Instant> earlier = before.registrations().injectedMarkers();
-        SortedMap<String, Instant> later = after.registrations().injectedMarkers();
-        return earlier.equals(later) || earlier.keySet().equals(later.keySet());
+        SortedMap<String, Instant> oldInjections = before.registrations().pseudoGtidInjections();
+        SortedMap<String, Instant> newInjections = after.registrations().pseudoGtidInjections();
+        return oldInjections.equals(newInjections) || oldInjections.keySet().equals(newInjections.keySet());
     }
 
     /** The observations, each marked as supporting Pseudo-GTID. */
     static List<Observation> withPseudoGtid(Collection<Observation> observations) {
         return observations.stream()
-                .map(seen -> seen.instance()
-                        .map(instance -> seen.withInstance(instance.withPseudoGtid(true)))
-                        .orElse(seen))
+                .map(observation -> observation
+                        .instance()
+                        .map(instance -> observation.withInstance(instance.withPseudoGtid(true)))
+                        .orElse(observation))
                 .toList();
     }
 }

@@ -19,33 +19,35 @@ import java.util.stream.Collectors;
  */
 final class RecentRearrangement {
 
-    private static final Duration LONGEST_DELAY = Duration.ofSeconds(2);
+    private static final Duration MAX_DELAY = Duration.ofSeconds(2);
 
-    private Map<InstanceKey, InstanceKey> links = Map.of();
+    private Map<InstanceKey, InstanceKey> sourceByReplica = Map.of();
     private Instant changedAt = Instant.MIN;
 
     void update(Topology topology, Instant now) {
-        Map<InstanceKey, InstanceKey> next = new HashMap<>();
+        Map<InstanceKey, InstanceKey> currentSources = new HashMap<>();
         topology.members()
-                .forEach(member -> member.observation().upstream().ifPresent(source -> next.put(member.key(), source)));
-        if (!links.entrySet().containsAll(next.entrySet())) {
+                .forEach(member ->
+                        member.observation().upstream().ifPresent(source -> currentSources.put(member.key(), source)));
+        if (!sourceByReplica.entrySet().containsAll(currentSources.entrySet())) {
             changedAt = now;
         }
-        links = next;
+        sourceByReplica = currentSources;
     }
 
     /** The servers of the cluster that must be probed before the failed server is replaced. */
-    Set<InstanceKey> toProbe(InstanceKey failed, Topology topology, FleetView view, Duration pollPeriod, Instant now) {
-        Instant failedAt = topology.member(failed)
+    Set<InstanceKey> serversToProbe(
+            InstanceKey failedServer, Topology topology, FleetView view, Duration pollPeriod, Instant now) {
+        Instant failedAt = topology.member(failedServer)
                 .flatMap(member -> member.observation().failingSince())
                 .orElse(Instant.MAX);
         boolean wasStable = changedAt.plus(pollPeriod).isBefore(failedAt);
-        if (wasStable || now.minus(LONGEST_DELAY).isAfter(changedAt.isAfter(failedAt) ? changedAt : failedAt)) {
+        if (wasStable || now.minus(MAX_DELAY).isAfter(changedAt.isAfter(failedAt) ? changedAt : failedAt)) {
             return Set.of();
         }
-        return view.state().clusters().of(failed.toString()).stream()
+        return view.state().clusters().of(failedServer.toString()).stream()
                 .flatMap(entry -> entry.members().stream())
-                .filter(key -> !failed.equals(links.get(key))
+                .filter(key -> !failedServer.equals(sourceByReplica.get(key))
                         && view.state().fleet().known().contains(key))
                 // A server that is moving between two topologies is briefly in neither.
                 .filter(key -> topology.member(key)

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * @param outcome completed when the recovery has ended or was refused
  */
 record RecoverCommand(
-        InstanceKey failed,
+        InstanceKey failedServer,
         Optional<InstanceKey> candidate,
         boolean skipsHooks,
         CompletableFuture<RecoveryOutcome> outcome) {
@@ -22,6 +22,6 @@ record RecoverCommand(
     }
 
     void refuseUnknownServer() {
-        refuse("", failed + " is not known");
+        refuse("", failedServer + " is not known");
     }
 }

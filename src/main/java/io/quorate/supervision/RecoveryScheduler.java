@@ -52,11 +52,11 @@ final class RecoveryScheduler {
     private final Consumer<String> onEnded;
     private final RecentRearrangement rearrangement = new RecentRearrangement();
 
-    /** The failed server of each recovery that this scheduler started, by uid, until {@link #ended} is called. */
-    private final Map<String, InstanceKey> started = new HashMap<>();
+    /** The failed server of each recovery that this scheduler started, by uid, until {@link #onRecoveryEnded} is called. */
+    private final Map<String, InstanceKey> startedRecoveries = new HashMap<>();
 
-    private final Map<InstanceKey, Instant> notBefore = new HashMap<>();
-    private final Map<InstanceKey, String> objections = new HashMap<>();
+    private final Map<InstanceKey, Instant> earliestRetryAt = new HashMap<>();
+    private final Map<InstanceKey, String> blockReasons = new HashMap<>();
 
     /**
      * For a failure that is recovered by changing settings, the time since which the planner has found no setting to
@@ -65,7 +65,7 @@ final class RecoveryScheduler {
     private final Map<InstanceKey, Instant> nothingToAdjustSince = new HashMap<>();
 
     /**
-     * @param onEnded receives the UID of each ended recovery, on any thread; must arrange for {@link #ended} to be
+     * @param onEnded receives the UID of each ended recovery, on any thread; must arrange for {@link #onRecoveryEnded} to be
      *     called on the supervisor's thread
      */
     RecoveryScheduler(SupervisionServices services, ClusterVotes votes, Consumer<String> onEnded) {
@@ -76,12 +76,12 @@ final class RecoveryScheduler {
     }
 
     /** Why each failed server is not recovered although its diagnosis allows a recovery. */
-    Map<InstanceKey, String> objections() {
-        return Map.copyOf(objections);
+    Map<InstanceKey, String> blockReasons() {
+        return Map.copyOf(blockReasons);
     }
 
     boolean isIdle() {
-        return started.isEmpty();
+        return startedRecoveries.isEmpty();
     }
 
     // ---- automatic recoveries
@@ -90,41 +90,47 @@ final class RecoveryScheduler {
      * Starts the announcements and recoveries that the diagnoses call for, and clears the block reasons of failures
      * that are over. Must be given all diagnoses of the cluster.
      */
-    void consider(List<Diagnosis> diagnoses, Topology topology, Instant now) {
+    void scheduleRecoveries(List<Diagnosis> diagnoses, Topology topology, Instant now) {
         rearrangement.update(topology, now);
-        Set<InstanceKey> recoverable = diagnoses.stream()
+        Set<InstanceKey> recoverableServers = diagnoses.stream()
                 .filter(d -> d.actionability().recovery().isPresent())
                 .map(Diagnosis::key)
                 .collect(Collectors.toSet());
         boolean isLeader = isLeader();
-        objections.keySet().removeIf(key -> !isLeader || !recoverable.contains(key));
-        nothingToAdjustSince.keySet().retainAll(recoverable);
-        diagnoses.forEach(diagnosis -> consider(diagnosis, topology, now));
+        blockReasons.keySet().removeIf(key -> !isLeader || !recoverableServers.contains(key));
+        nothingToAdjustSince.keySet().retainAll(recoverableServers);
+        diagnoses.forEach(diagnosis -> scheduleRecoveries(diagnosis, topology, now));
     }
 
-    private void consider(Diagnosis diagnosis, Topology topology, Instant now) {
+    private void scheduleRecoveries(Diagnosis diagnosis, Topology topology, Instant now) {
         InstanceKey key = diagnosis.key();
-        Optional<RecoveryKind> wanted = diagnosis.actionability().recovery();
+        Optional<RecoveryKind> requestedKind = diagnosis.actionability().recovery();
         boolean mayStart = isLeader()
                 && diagnosis.isDetected()
                 && !isShownBelowOldPrimary(key, topology)
-                && !runner.isBusy(key, wanted)
+                && !runner.isBusy(key, requestedKind)
                 && !hasJustEnded(key, now);
-        if (!mayStart || (wanted.isPresent() && awaitsProbes(key, topology, now))) {
+        if (!mayStart || (requestedKind.isPresent() && probeStaleServers(key, topology, now))) {
             return;
         }
         FailureSummary failure = votes.addTo(summary(diagnosis, topology));
-        if (wanted.isPresent() && votes.isRequired(diagnosis) && !isAgreed(failure, wanted.get(), topology, now)) {
+        if (requestedKind.isPresent()
+                && votes.isRequired(diagnosis)
+                && !isConfirmedByVote(failure, requestedKind.get(), topology, now)) {
             return;
         }
-        if (wanted.filter(kind -> isUnsettled(failure, kind, topology, now)).isPresent()) {
+        if (requestedKind
+                .filter(kind -> shouldWaitForFreshProbes(failure, kind, topology, now))
+                .isPresent()) {
             return;
         }
-        boolean isAllowed =
-                wanted.map(kind -> passesGate(failure, kind, topology, now)).orElse(false);
+        boolean isAllowed = requestedKind
+                .map(kind -> passesGate(failure, kind, topology, now))
+                .orElse(false);
         // A failure whose recovery is switched off is announced like a failure that has no recovery.
-        Optional<RecoveryKind> kind = wanted.map(k -> rule(k, failure, topology, now))
-                .filter(rule -> rule.objection().isEmpty() && !rule.isObserveOnly())
+        Optional<RecoveryKind> kind = requestedKind
+                .map(k -> rule(k, failure, topology, now))
+                .filter(rule -> rule.rejectionReason().isEmpty() && !rule.isObserveOnly())
                 .map(RecoveryKindRule::kind);
         boolean isAnnounced =
                 history().activeDetection(key, kind.isPresent(), now).isPresent();
@@ -135,11 +141,11 @@ final class RecoveryScheduler {
 
     /**
      * Whether the retry delay after the server's last recovery is still running. Also true if the runner has finished a
-     * recovery whose call to {@link #ended} is still queued.
+     * recovery whose call to {@link #onRecoveryEnded} is still queued.
      */
     private boolean hasJustEnded(InstanceKey key, Instant now) {
-        return now.isBefore(notBefore.getOrDefault(key, Instant.MIN))
-                || (started.containsValue(key) && !runner.isBusy(key, Optional.empty()));
+        return now.isBefore(earliestRetryAt.getOrDefault(key, Instant.MIN))
+                || (startedRecoveries.containsValue(key) && !runner.isBusy(key, Optional.empty()));
     }
 
     /**
@@ -151,37 +157,37 @@ final class RecoveryScheduler {
         return topology.member(key)
                 .map(Member::observation)
                 .filter(observation -> observation.upstream().isPresent())
-                .filter(observation -> Promotions.isUnderWay(key, history.running())
-                        || Promotions.replacedBy(observation, history.involving(key))
+                .filter(observation -> Promotions.isBeingPromoted(key, history.running())
+                        || Promotions.replacedPrimaryOf(observation, history.involving(key))
                                 .isPresent())
                 .isPresent();
     }
 
     /** Requests probes of servers whose source may be outdated. Returns whether the recovery must wait for them. */
-    private boolean awaitsProbes(InstanceKey failed, Topology topology, Instant now) {
-        Set<InstanceKey> stale = rearrangement.toProbe(
-                failed,
+    private boolean probeStaleServers(InstanceKey failedServer, Topology topology, Instant now) {
+        Set<InstanceKey> staleServers = rearrangement.serversToProbe(
+                failedServer,
                 topology,
                 services.readModel().view(),
                 services.policy(topology.name()).analysis().pollPeriod(),
                 now);
-        if (!stale.isEmpty()) {
-            services.probers().probeNow(stale);
+        if (!staleServers.isEmpty()) {
+            services.probers().probeNow(staleServers);
         }
-        return !stale.isEmpty();
+        return !staleServers.isEmpty();
     }
 
     /**
      * Whether the nodes' vote confirms the failure. If the vote stays undecided for too long, the failure is announced
      * without a recovery, so that the detection hooks alert an operator.
      */
-    private boolean isAgreed(FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
+    private boolean isConfirmedByVote(FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
         Tally tally = votes.of(failure.key()).orElse(null);
         if (tally == null) {
             return false;
         }
         if (tally.isOverdue() || tally.verdict() == Tally.Verdict.REFUTED) {
-            reportObjection(failure, kind, tally.describe(), now);
+            reportBlockReason(failure, kind, tally.describe(), now);
         }
         if (tally.isOverdue()
                 && history().activeDetection(failure.key(), false, now).isEmpty()) {
@@ -195,11 +201,12 @@ final class RecoveryScheduler {
      * probed at different times, so their states can briefly contradict each other. Once all have been probed again,
      * either a setting needs to change or the failure is gone.
      */
-    private boolean isUnsettled(FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
+    private boolean shouldWaitForFreshProbes(
+            FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
         ClusterPolicy policy = services.policy(topology.name());
         boolean hasNothingToAdjust =
-                RecoveryKindRule.of(kind, policy.recovery()).objection().isEmpty()
-                        && rule(kind, failure, topology, now).objection().isPresent();
+                RecoveryKindRule.of(kind, policy.recovery()).rejectionReason().isEmpty()
+                        && rule(kind, failure, topology, now).rejectionReason().isPresent();
         if (!hasNothingToAdjust) {
             nothingToAdjustSince.remove(failure.key());
             return false;
@@ -210,25 +217,25 @@ final class RecoveryScheduler {
 
     private boolean passesGate(FailureSummary failure, RecoveryKind kind, Topology topology, Instant now) {
         RecoveryGate.GateState gateState = new RecoveryGate.GateState(
-                history().areDisabled(),
+                history().areRecoveriesDisabled(),
                 history().recoveries(),
-                history().servers().byKey());
-        RecoveryGate.Answer answer = evaluateGate(failure, kind, topology, gateState, now);
-        answer.objection().ifPresent(objection -> reportObjection(failure, kind, objection, now));
-        if (answer.isAllowed()) {
-            objections.remove(failure.key());
+                history().serverStatuses().byKey());
+        RecoveryGate.Decision decision = evaluateGate(failure, kind, topology, gateState, now);
+        decision.rejectionReason().ifPresent(blockReason -> reportBlockReason(failure, kind, blockReason, now));
+        if (decision.isAllowed()) {
+            blockReasons.remove(failure.key());
         } else if (kind == RecoveryKind.WRITABILITY) {
             endBlockAfterRestart(failure, topology, now);
         } else if (kind.replacesPrimary()
                 && evaluateGate(failure, kind, topology, gateState.relevantTo(kind), now)
                         .isAllowed()) {
             // Cancel recoveries that only move replicas, so that they cannot delay the failover.
-            runner.cancelLesser(failure.key(), failure.clusterName(), kind);
+            runner.cancelMinorRecoveries(failure.key(), failure.clusterName(), kind);
         }
-        return answer.isAllowed();
+        return decision.isAllowed();
     }
 
-    private RecoveryGate.Answer evaluateGate(
+    private RecoveryGate.Decision evaluateGate(
             FailureSummary failure,
             RecoveryKind kind,
             Topology topology,
@@ -238,7 +245,7 @@ final class RecoveryScheduler {
     }
 
     private RecoveryKindRule rule(RecoveryKind kind, FailureSummary failure, Topology topology, Instant now) {
-        return Adjustment.rule(
+        return Adjustment.startRule(
                 kind, failure, topology, services.policy(topology.name()).recovery(), now);
     }
 
@@ -250,35 +257,41 @@ final class RecoveryScheduler {
     private void endBlockAfterRestart(FailureSummary failure, Topology topology, Instant now) {
         history()
                 .blockerOf(RecoveryKind.WRITABILITY, failure.key(), failure.clusterName(), now)
-                .filter(earlier -> earlier.ended()
+                .filter(earlierRecovery -> earlierRecovery
+                        .ended()
                         .flatMap(end -> topology.member(failure.key())
                                 .map(Member::observation)
                                 .filter(latest ->
                                         latest.lastSeen().filter(end::isBefore).isPresent())
                                 .filter(latest -> Restarts.mayHaveStartedAfter(latest, end)))
                         .isPresent())
-                .ifPresent(earlier -> services.recovery()
+                .ifPresent(earlierRecovery -> services.recovery()
                         .log()
                         .propose(new Acknowledge(
-                                new Acknowledge.Scope(Acknowledge.Scope.Kind.UID, earlier.uid()),
+                                new Acknowledge.Scope(Acknowledge.Scope.Kind.UID, earlierRecovery.uid()),
                                 "quorate",
                                 failure.key() + " has restarted since this recovery",
                                 now)));
     }
 
     /** Logs and publishes the reason why a recovery is blocked, but only when that reason changes. */
-    private void reportObjection(FailureSummary failure, RecoveryKind kind, String objection, Instant now) {
-        if (objection.equals(objections.put(failure.key(), objection))) {
+    private void reportBlockReason(FailureSummary failure, RecoveryKind kind, String blockReason, Instant now) {
+        if (blockReason.equals(blockReasons.put(failure.key(), blockReason))) {
             return;
         }
-        LOG.warn("{} of {} is not recovered: {}", failure.analysis(), failure.key(), objection);
-        long blocker = history()
+        LOG.warn("{} of {} is not recovered: {}", failure.analysis(), failure.key(), blockReason);
+        long blockingRecoveryId = history()
                 .blockerOf(kind, failure.key(), failure.clusterName(), now)
                 .map(RecoveryRecord::id)
                 .orElse(0L);
         services.views()
                 .recoveryBlocked(new BlockedRecovery(
-                        failure.key(), failure.clusterName(), failure.analysis(), now, blocker, objection));
+                        failure.key(),
+                        failure.clusterName(),
+                        failure.analysis(),
+                        now,
+                        blockingRecoveryId,
+                        blockReason));
     }
 
     // ---- requested and resumed recoveries
@@ -317,37 +330,38 @@ final class RecoveryScheduler {
      * Resumes an interrupted recovery. Ignores the retry delay, because that recovery may have left I/O threads
      * stopped.
      */
-    void resume(RecoveryRecord interrupted, Topology topology) {
-        InstanceKey key = interrupted.failure().key();
-        Optional<RecoveryKind> kind = Optional.of(interrupted.kind());
+    void resume(RecoveryRecord interruptedRecovery, Topology topology) {
+        InstanceKey key = interruptedRecovery.failure().key();
+        Optional<RecoveryKind> kind = Optional.of(interruptedRecovery.kind());
         if (!runner.isBusy(key, kind) && topology.member(key).isPresent()) {
-            start(RecoveryRequest.resuming(runner.newUid(), interrupted, topologyFor(kind, key, topology)));
+            start(RecoveryRequest.resuming(runner.newUid(), interruptedRecovery, topologyFor(kind, key, topology)));
         }
     }
 
     // ---- all recoveries
 
     private CompletionStage<RecoveryOutcome> start(RecoveryRequest request) {
-        CompletionStage<RecoveryOutcome> running = runner.start(request);
-        started.put(request.uid(), request.failure().key());
-        running.thenAccept(outcome -> {
+        CompletionStage<RecoveryOutcome> completion = runner.start(request);
+        startedRecoveries.put(request.uid(), request.failure().key());
+        completion.thenAccept(outcome -> {
             LOG.debug("Recovery ended: {}", outcome);
             onEnded.accept(request.uid());
         });
-        return running;
+        return completion;
     }
 
-    void ended(String uid, Instant now) {
-        InstanceKey failed = started.remove(uid);
-        if (failed != null) {
-            notBefore.put(failed, now.plus(RETRY_DELAY));
+    void onRecoveryEnded(String uid, Instant now) {
+        InstanceKey failedServer = startedRecoveries.remove(uid);
+        if (failedServer != null) {
+            earliestRetryAt.put(failedServer, now.plus(RETRY_DELAY));
         }
     }
 
     /** The recovery of a Group Replication member needs the other members, which may be in another topology by now. */
-    private Topology topologyFor(Optional<RecoveryKind> kind, InstanceKey failed, Topology topology) {
+    private Topology topologyFor(Optional<RecoveryKind> kind, InstanceKey failedServer, Topology topology) {
         return kind.equals(Optional.of(RecoveryKind.GROUP_MEMBER))
-                ? GroupMembers.added(topology, failed, services.readModel().view())
+                ? GroupMembers.addTo(
+                        topology, failedServer, services.readModel().view())
                 : topology;
     }
 

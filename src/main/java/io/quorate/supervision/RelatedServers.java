@@ -14,15 +14,15 @@ final class RelatedServers {
 
     /** The related servers whose keys are valid and pass the discovery filters. */
     static NavigableSet<InstanceKey> of(Instance instance, DiscoverySettings settings) {
-        NavigableSet<InstanceKey> found = new TreeSet<>();
+        NavigableSet<InstanceKey> relatedServers = new TreeSet<>();
         instance.channels().stream()
                 .map(channel -> channel.source())
                 .filter(settings::allowsSource)
-                .forEach(found::add);
-        instance.replicas().stream().filter(settings::allowsReplica).forEach(found::add);
+                .forEach(relatedServers::add);
+        instance.replicas().stream().filter(settings::allowsReplica).forEach(relatedServers::add);
         instance.group().map(GroupMembership::members).orElse(List.of()).stream()
                 .filter(settings::allowsReplica)
-                .forEach(found::add);
-        return found;
+                .forEach(relatedServers::add);
+        return relatedServers;
     }
 }

@@ -15,56 +15,61 @@ import java.util.Set;
 final class SourceChanges {
 
     /** Read-only replicas whose source has become their replica since they were last probed. */
-    private final Set<InstanceKey> reversed = new HashSet<>();
+    private final Set<InstanceKey> serversWithOutdatedSource = new HashSet<>();
 
     /**
      * Returns the servers to probe at once. If this server's source has changed, that is the whole cluster, unless
      * Quorate itself is moving the server and will probe the cluster afterwards.
      *
-     * @param known the latest observation of each server before {@code observation}
+     * @param latestObservations the latest observation of each server before {@code observation}
      */
-    Set<InstanceKey> accept(Observation seen, Map<InstanceKey, Observation> known, ReplicatedState state) {
-        InstanceKey key = seen.key();
-        Observation before = known.get(key);
-        if (!seen.isLastCheckValid()) {
+    Set<InstanceKey> recordObservation(
+            Observation observation, Map<InstanceKey, Observation> latestObservations, ReplicatedState state) {
+        InstanceKey key = observation.key();
+        Observation previousObservation = latestObservations.get(key);
+        if (!observation.isLastCheckValid()) {
             return Set.of();
         }
-        reversed.remove(key);
-        if (before == null || before.instance().isEmpty() || before.upstream().equals(seen.upstream())) {
+        serversWithOutdatedSource.remove(key);
+        if (previousObservation == null
+                || previousObservation.instance().isEmpty()
+                || previousObservation.upstream().equals(observation.upstream())) {
             return Set.of();
         }
-        seen.upstream()
-                .map(known::get)
+        observation
+                .upstream()
+                .map(latestObservations::get)
                 .flatMap(Observation::instance)
                 .filter(source -> source.isReadOnly() && source.upstream().equals(Optional.of(key)))
-                .filter(source -> seen.instance().orElseThrow().isReadOnly())
-                .ifPresent(source -> reversed.add(source.key()));
-        Set<InstanceKey> related = new HashSet<>();
-        state.clusters().of(key.toString()).ifPresent(entry -> related.addAll(entry.members()));
-        before.upstream().ifPresent(related::add);
-        seen.upstream().ifPresent(related::add);
-        related.removeIf(other -> other.equals(key) || !known.containsKey(other));
-        boolean isOwnChange = state.notes().maintenances().containsKey(key)
+                .filter(source -> observation.instance().orElseThrow().isReadOnly())
+                .ifPresent(source -> serversWithOutdatedSource.add(source.key()));
+        Set<InstanceKey> relatedServers = new HashSet<>();
+        state.clusters().of(key.toString()).ifPresent(entry -> relatedServers.addAll(entry.members()));
+        previousObservation.upstream().ifPresent(relatedServers::add);
+        observation.upstream().ifPresent(relatedServers::add);
+        relatedServers.removeIf(other -> other.equals(key) || !latestObservations.containsKey(other));
+        boolean isChangedByQuorate = state.metadata().maintenances().containsKey(key)
                 || state.recoveries().running().stream()
-                        .anyMatch(
-                                recovery -> related.contains(recovery.failure().key()));
-        return isOwnChange ? Set.of() : related;
+                        .anyMatch(recovery ->
+                                relatedServers.contains(recovery.failure().key()));
+        return isChangedByQuorate ? Set.of() : relatedServers;
     }
 
     /**
      * Whether an unreachable server's last probe still shows a source that has since become its replica. The two
      * servers would wrongly look like co-primaries.
      */
-    boolean isOutdated(Observation seen) {
-        return reversed.contains(seen.key())
-                && !seen.isLastCheckValid()
-                && seen.upstream().isPresent();
+    boolean isOutdated(Observation observation) {
+        return serversWithOutdatedSource.contains(observation.key())
+                && !observation.isLastCheckValid()
+                && observation.upstream().isPresent();
     }
 
     /** The observation without its source if that source is outdated; otherwise the observation unchanged. */
-    Observation corrected(Observation seen) {
-        return isOutdated(seen)
-                ? seen.withInstance(Promotions.withoutSource(seen.instance().orElseThrow()))
-                : seen;
+    Observation withoutOutdatedSource(Observation observation) {
+        return isOutdated(observation)
+                ? observation.withInstance(
+                        Promotions.withoutSource(observation.instance().orElseThrow()))
+                : observation;
     }
 }

@@ -13,7 +13,7 @@ interface SupervisedCluster {
     /** @param onPublished receives the observation once the read model shows it */
     void observe(Observation observation, Optional<Consumer<Observation>> onPublished);
 
-    void observeWrite(WriteCheckResult trial);
+    void observeWrite(WriteCheckResult result);
 
     /** The server no longer belongs to the cluster. */
     void remove(InstanceKey server);
@@ -24,7 +24,7 @@ interface SupervisedCluster {
     void recover(RecoverCommand command);
 
     /** Resumes the recovery, unless another recovery of its server is running. May be called repeatedly. */
-    void resume(RecoveryRecord interrupted);
+    void resume(RecoveryRecord interruptedRecovery);
 
     /** Runs the action if the cluster is empty and no recovery, reconnect or command is pending. */
     void ifIdle(Runnable action);

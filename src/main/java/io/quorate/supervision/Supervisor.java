@@ -44,7 +44,7 @@ final class Supervisor implements SupervisedCluster {
      * covers all of them.
      */
     private enum Urgency {
-        PROMPT,
+        NORMAL,
         DEFERRED
     }
 
@@ -122,11 +122,11 @@ final class Supervisor implements SupervisedCluster {
     }
 
     @Override
-    public void observeWrite(WriteCheckResult trial) {
+    public void observeWrite(WriteCheckResult result) {
         mailbox.execute(() -> {
-            AnalysisMemory before = memory;
-            memory = memory.after(trial);
-            if (memory != before) {
+            AnalysisMemory previousMemory = memory;
+            memory = memory.updatedWith(result);
+            if (memory != previousMemory) {
                 review();
             }
         });
@@ -151,8 +151,8 @@ final class Supervisor implements SupervisedCluster {
     }
 
     @Override
-    public void resume(RecoveryRecord interrupted) {
-        mailbox.execute(() -> scheduler.resume(interrupted, topology));
+    public void resume(RecoveryRecord interruptedRecovery) {
+        mailbox.execute(() -> scheduler.resume(interruptedRecovery, topology));
     }
 
     @Override
@@ -173,14 +173,14 @@ final class Supervisor implements SupervisedCluster {
     }
 
     private void onReconnected(ForcedReconnect reconnect) {
-        emergencyProber.ended(reconnect);
-        memory = memory.after(reconnect);
+        emergencyProber.onReconnectEnded(reconnect);
+        memory = memory.updatedWith(reconnect);
     }
 
     // ---- timers
 
     private void tick() {
-        if (!observations.isEmpty() && !isUnchanged(now())) {
+        if (!observations.isEmpty() && !canSkipReview(now())) {
             requestReview();
         }
     }
@@ -189,14 +189,14 @@ final class Supervisor implements SupervisedCluster {
      * Whether the periodic review can be skipped: the last review found no problem, the settings are the same, and
      * nothing in the cluster, such as a downtime, changes with time alone.
      */
-    private boolean isUnchanged(Instant now) {
+    private boolean canSkipReview(Instant now) {
         AnalysisSettings settings = services.policy(name).analysis();
         if (!scheduler.isIdle() || !emergencyProber.isIdle() || !settings.equals(lastHealthySettings)) {
             return false;
         }
-        Duration poll = settings.pollPeriod();
+        Duration pollPeriod = settings.pollPeriod();
         return topology.members().stream()
-                .allMatch(member -> isSteady(member) && member.observation().isCheckedWithin(poll, now));
+                .allMatch(member -> isSteady(member) && member.observation().isCheckedWithin(pollPeriod, now));
     }
 
     private static boolean isSteady(Member member) {
@@ -228,7 +228,7 @@ final class Supervisor implements SupervisedCluster {
             memory = AnalysisMemory.startingAt(services.startedAt());
             return;
         }
-        memory = memory.after(
+        memory = memory.updatedWith(
                 topology,
                 ClusterContexts.of(
                         topology,
@@ -242,7 +242,7 @@ final class Supervisor implements SupervisedCluster {
      * of such clusters request several reviews a second, and must not delay a cluster that can be recovered.
      */
     private void requestReview() {
-        Urgency urgency = isWaitingForAnyReply() ? Urgency.DEFERRED : Urgency.PROMPT;
+        Urgency urgency = isWaitingForAnyReply() ? Urgency.DEFERRED : Urgency.NORMAL;
         if (!queuedReviews.add(urgency)) {
             return;
         }
@@ -284,24 +284,24 @@ final class Supervisor implements SupervisedCluster {
         List<Diagnosis> diagnoses = Analyzer.analyze(topology, settings, memory, now);
         lastHealthySettings = diagnoses.stream().allMatch(d -> d.code() == DiagnosisCode.NO_PROBLEM) ? settings : null;
         votes.update(topology, diagnoses);
-        changelog = changelog.after(topology, diagnoses, now);
-        Map<InstanceKey, String> objections = scheduler.objections();
-        services.views().publish(topology, diagnoses, changelog, objections);
-        for (ForcedReconnect started :
-                emergencyProber.act(diagnoses, WaitingReplicas.of(topology, memory, now), topology, now)) {
-            memory = memory.after(started);
+        changelog = changelog.updatedWith(topology, diagnoses, now);
+        Map<InstanceKey, String> blockReasons = scheduler.blockReasons();
+        services.views().publish(topology, diagnoses, changelog, blockReasons);
+        for (ForcedReconnect reconnect : emergencyProber.runEmergencyActions(
+                diagnoses, WaitingReplicas.of(topology, memory, now), topology, now)) {
+            memory = memory.updatedWith(reconnect);
         }
-        scheduler.consider(diagnoses, topology, now);
-        if (!scheduler.objections().equals(objections)) {
-            services.views().publish(topology, diagnoses, changelog, scheduler.objections());
+        scheduler.scheduleRecoveries(diagnoses, topology, now);
+        if (!scheduler.blockReasons().equals(blockReasons)) {
+            services.views().publish(topology, diagnoses, changelog, scheduler.blockReasons());
         }
         diagnoses.stream()
                 .flatMap(d -> d.actionability().reviewAt().stream())
                 .min(Comparator.naturalOrder())
-                .ifPresent(at -> mailbox.schedule(REVIEW_TIMER, until(at, now), this::tick));
+                .ifPresent(at -> mailbox.schedule(REVIEW_TIMER, timeUntil(at, now), this::tick));
     }
 
-    private static Duration until(Instant at, Instant now) {
+    private static Duration timeUntil(Instant at, Instant now) {
         Duration wait = Duration.between(now, at);
         return wait.isNegative() ? Duration.ZERO : wait;
     }
@@ -309,14 +309,14 @@ final class Supervisor implements SupervisedCluster {
     // ---- recoveries
 
     private void tryRecover(RecoverCommand command, Instant deadline) {
-        Optional<Member> failed = topology.member(command.failed());
-        if (failed.isEmpty()) {
+        Optional<Member> failedMember = topology.member(command.failedServer());
+        if (failedMember.isEmpty()) {
             command.refuseUnknownServer();
             return;
         }
         Instant now = now();
-        Diagnosis diagnosis =
-                Analyzer.examine(failed.get(), topology, services.policy(name).analysis(), memory, now);
+        Diagnosis diagnosis = Analyzer.diagnoseServer(
+                failedMember.get(), topology, services.policy(name).analysis(), memory, now);
         scheduler.recover(command, diagnosis, topology).ifPresent(obstacle -> {
             if (now.isBefore(deadline)) {
                 commandsPendingUntil = now.plus(OBSTACLE_TIMEOUT);
@@ -324,14 +324,14 @@ final class Supervisor implements SupervisedCluster {
             } else {
                 command.refuse(
                         "",
-                        command.failed() + " is not recovered yet: " + obstacle + ", for more than "
+                        command.failedServer() + " is not recovered yet: " + obstacle + ", for more than "
                                 + OBSTACLE_TIMEOUT.toSeconds() + " s; retry when that has finished");
             }
         });
     }
 
     private void onRecoveryEnded(String uid) {
-        scheduler.ended(uid, now());
+        scheduler.onRecoveryEnded(uid, now());
         ReplicatedState state = services.recovery().log().state();
         if (state.recoveries().recovery(uid).filter(RecoveryRecord::isRunning).isPresent()) {
             onInterrupted.run();

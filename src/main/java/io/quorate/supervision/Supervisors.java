@@ -62,10 +62,10 @@ public final class Supervisors {
      * From this fleet size on, newly discovered servers are collected for a moment before the set of monitored servers
      * is updated, because each update takes time in proportion to the fleet.
      */
-    private static final int LARGE_FLEET = 200;
+    private static final int LARGE_FLEET_SIZE = 200;
 
-    private static final Duration COLLECT_FOR = Duration.ofMillis(200);
-    private static final String WATCH_TIMER = "watch";
+    private static final Duration DISCOVERY_BATCH_DELAY = Duration.ofMillis(200);
+    private static final String MONITORING_UPDATE_TIMER = "watch";
 
     private final Mailbox mailbox;
     private final ReplicatedLog log;
@@ -78,13 +78,13 @@ public final class Supervisors {
     private final InterruptedRecoveries interruptedRecoveries;
     private final SourceChanges sourceChanges = new SourceChanges();
     private final ErrantCheck errantCheck = new ErrantCheck();
-    private Set<InstanceKey> watched = Set.of();
+    private Set<InstanceKey> monitoredServers = Set.of();
 
-    /** The known servers and the filters from which {@link #watched} was computed. */
-    private Set<InstanceKey> known = Set.of();
+    /** The known servers and the filters from which {@link #monitoredServers} was computed. */
+    private Set<InstanceKey> knownServers = Set.of();
 
     private DiscoverySettings appliedFilters;
-    private boolean isWatchUpdatePending;
+    private boolean isMonitoringUpdatePending;
 
     /** The last state of which the supervisors were notified. */
     private ReplicatedState notifiedState = ReplicatedState.EMPTY;
@@ -104,7 +104,7 @@ public final class Supervisors {
         this.options = options;
         this.appliedFilters = options.discovery().get();
         this.proposer = new DiscoveryProposer(log, options.discovery(), clock, mailbox);
-        this.views = new MultiSourceViews(() -> log.state().clusters(), this::withErrant);
+        this.views = new MultiSourceViews(() -> log.state().clusters(), this::withErrantGtids);
         this.router = new ClusterRouter(
                 name -> factory.apply(name, () -> mailbox.execute(this::checkInterruptedRecoveries)), probers, views);
         this.interruptedRecoveries =
@@ -132,8 +132,9 @@ public final class Supervisors {
     }
 
     /** Takes the result of a write probe. */
-    public void observeWrite(WriteCheckResult trial) {
-        mailbox.execute(() -> router.supervisorOf(trial.key()).ifPresent(supervisor -> supervisor.observeWrite(trial)));
+    public void observeWrite(WriteCheckResult result) {
+        mailbox.execute(
+                () -> router.supervisorOf(result.key()).ifPresent(supervisor -> supervisor.observeWrite(result)));
     }
 
     /** Runs the action after the observations that are queued now. Used to measure the backlog. */
@@ -143,13 +144,13 @@ public final class Supervisors {
 
     private void route(Observation observation, Optional<Consumer<Observation>> onPublished) {
         InstanceKey key = observation.key();
-        if (!watched.contains(key)) {
+        if (!monitoredServers.contains(key)) {
             return;
         }
-        Optional<InstanceKey> ownName =
-                observation.instance().map(Instance::key).filter(own -> !own.equals(key));
-        if (ownName.isPresent()) {
-            proposer.rename(key, ownName.get());
+        Optional<InstanceKey> reportedKey =
+                observation.instance().map(Instance::key).filter(instanceKey -> !instanceKey.equals(key));
+        if (reportedKey.isPresent()) {
+            proposer.rename(key, reportedKey.get());
             return;
         }
         if (proposer.isExcludedByUser(observation)) {
@@ -157,17 +158,19 @@ public final class Supervisors {
             onPublished.ifPresent(reply -> reply.accept(Observation.unprobed(key)));
             return;
         }
-        followSourceChange(observation);
+        handleSourceChange(observation);
         List<RecoveryRecord> recoveries = log.state().recoveries().involving(key);
-        Observation promoted = Promotions.withoutReplacedSource(sourceChanges.corrected(observation), recoveries);
-        Observation inheriting = Promotions.withInheritedSemiSync(promoted, recoveries, router.observations());
+        Observation withCurrentSource =
+                Promotions.withoutReplacedSource(sourceChanges.withoutOutdatedSource(observation), recoveries);
+        Observation withSemiSync =
+                Promotions.withInheritedSemiSync(withCurrentSource, recoveries, router.observations());
         // The errant transactions of a multi-source replica are computed later, separately for each of its clusters.
-        boolean isShared = views.links(inheriting).isShared();
-        Observation filled = isShared ? inheriting : withErrant(inheriting);
-        router.route(filled, onPublished);
-        filled.instance().ifPresent(instance -> proposer.proposeRelated(instance, watched));
+        boolean hasViewPerCluster = views.sourcesOf(withSemiSync).hasViewPerCluster();
+        Observation completeObservation = hasViewPerCluster ? withSemiSync : withErrantGtids(withSemiSync);
+        router.route(completeObservation, onPublished);
+        completeObservation.instance().ifPresent(instance -> proposer.proposeRelated(instance, monitoredServers));
         // Called last, so that a failing listener cannot keep the observation from its supervisor.
-        options.listener().accept(isShared ? recoveredClusterView(observation) : observation);
+        options.listener().accept(hasViewPerCluster ? recoveredClusterView(observation) : observation);
     }
 
     /**
@@ -178,28 +181,30 @@ public final class Supervisors {
         InstanceKey key = observation.key();
         return log.state()
                 .recoveries()
-                .servers()
+                .serverStatuses()
                 .of(key)
-                .filter(ServerStatus::isOpen)
+                .filter(ServerStatus::isUnresolved)
                 .flatMap(status -> router.viewInClusterOf(key, status.primary())
                         .or(() -> router.viewInClusterOf(key, status.failed())))
                 .orElse(observation);
     }
 
-    private void followSourceChange(Observation observation) {
-        Set<InstanceKey> related = sourceChanges.accept(observation, router.observations(), log.state());
-        if (!related.isEmpty()) {
-            probers.probeNow(related);
+    private void handleSourceChange(Observation observation) {
+        Set<InstanceKey> relatedServers =
+                sourceChanges.recordObservation(observation, router.observations(), log.state());
+        if (!relatedServers.isEmpty()) {
+            probers.probeNow(relatedServers);
         }
         observation
                 .upstream()
                 .map(router.observations()::get)
                 .filter(sourceChanges::isOutdated)
-                .ifPresent(source -> router.route(sourceChanges.corrected(source), Optional.empty()));
+                .ifPresent(source -> router.route(sourceChanges.withoutOutdatedSource(source), Optional.empty()));
     }
 
-    private Observation withErrant(Observation observation) {
-        return errantCheck.fill(observation, router.observations(), log.state().recoveries()::involving);
+    private Observation withErrantGtids(Observation observation) {
+        return errantCheck.withErrantGtids(
+                observation, router.observations(), log.state().recoveries()::involving);
     }
 
     // ---- requests
@@ -212,36 +217,36 @@ public final class Supervisors {
         CompletableFuture<Observation> reply = new CompletableFuture<>();
         // Go through the mailbox, so that the probe starts after any queued change to the set of monitored servers.
         mailbox.execute(() -> probers.probe(key)
-                .whenComplete((observation, failure) -> mailbox.execute(
-                        () -> admit(failure == null ? observation : Observation.unprobed(key), reply::complete))));
+                .whenComplete((observation, failure) -> mailbox.execute(() ->
+                        startMonitoring(failure == null ? observation : Observation.unprobed(key), reply::complete))));
         return reply;
     }
 
-    private void admit(Observation observation, Consumer<Observation> reply) {
-        Optional<InstanceKey> ownName = observation.instance().map(Instance::key);
-        if (ownName.isEmpty() || !observation.isLastCheckValid()) {
+    private void startMonitoring(Observation observation, Consumer<Observation> reply) {
+        Optional<InstanceKey> reportedKey = observation.instance().map(Instance::key);
+        if (reportedKey.isEmpty() || !observation.isLastCheckValid()) {
             // Stops the prober again, unless the server is already monitored.
-            probers.watch(watched);
+            probers.watch(monitoredServers);
             reply.accept(observation);
             return;
         }
         if (proposer.isExcludedByUser(observation)) {
-            probers.watch(watched);
+            probers.watch(monitoredServers);
             reply.accept(Observation.unprobed(observation.key()));
             return;
         }
-        Observation named = observation.withKey(ownName.get());
-        if (watched.contains(named.key())) {
-            route(named, Optional.of(reply));
+        Observation renamedObservation = observation.withKey(reportedKey.get());
+        if (monitoredServers.contains(renamedObservation.key())) {
+            route(renamedObservation, Optional.of(reply));
             return;
         }
-        log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(named.key()))))
-                .whenComplete((outcome, failure) -> mailbox.execute(() -> routeIfAdmitted(named, reply)));
+        log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(renamedObservation.key()))))
+                .whenComplete((outcome, failure) -> mailbox.execute(() -> routeIfMonitored(renamedObservation, reply)));
     }
 
-    private void routeIfAdmitted(Observation observation, Consumer<Observation> reply) {
-        updateWatched(log.state());
-        if (watched.contains(observation.key())) {
+    private void routeIfMonitored(Observation observation, Consumer<Observation> reply) {
+        updateMonitoredServers(log.state());
+        if (monitoredServers.contains(observation.key())) {
             route(observation, Optional.of(reply));
         } else {
             reply.accept(observation);
@@ -250,9 +255,9 @@ public final class Supervisors {
 
     /** Recovers a failed server at an operator's request. Completes when the recovery has ended. */
     public CompletionStage<RecoveryOutcome> recover(
-            InstanceKey failed, Optional<InstanceKey> candidate, boolean skipsHooks) {
-        RecoverCommand command = new RecoverCommand(failed, candidate, skipsHooks, new CompletableFuture<>());
-        mailbox.execute(() -> router.supervisorOf(failed)
+            InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipsHooks) {
+        RecoverCommand command = new RecoverCommand(failedServer, candidate, skipsHooks, new CompletableFuture<>());
+        mailbox.execute(() -> router.supervisorOf(failedServer)
                 .ifPresentOrElse(supervisor -> supervisor.recover(command), command::refuseUnknownServer));
         return command.outcome();
     }
@@ -271,42 +276,42 @@ public final class Supervisors {
         ReplicatedState before = notifiedState;
         ReplicatedState state = log.state();
         notifiedState = state;
-        if (known.size() < LARGE_FLEET || state.fleet().known().size() <= known.size()) {
-            updateWatched(state);
-        } else if (!isWatchUpdatePending) {
-            isWatchUpdatePending = true;
-            mailbox.schedule(WATCH_TIMER, COLLECT_FOR, () -> {
-                isWatchUpdatePending = false;
-                updateWatched(log.state());
+        if (knownServers.size() < LARGE_FLEET_SIZE || state.fleet().known().size() <= knownServers.size()) {
+            updateMonitoredServers(state);
+        } else if (!isMonitoringUpdatePending) {
+            isMonitoringUpdatePending = true;
+            mailbox.schedule(MONITORING_UPDATE_TIMER, DISCOVERY_BATCH_DELAY, () -> {
+                isMonitoringUpdatePending = false;
+                updateMonitoredServers(log.state());
             });
         }
         if (PseudoGtidClusters.areSame(before, state)) {
-            router.serverMetadataChanged(state.notes().changedSince(before.notes()));
+            router.serverMetadataChanged(state.metadata().changedSince(before.metadata()));
             router.clusterMetadataChanged(state.clusters().downtimesChangedSince(before.clusters()));
         } else {
             router.allMetadataChanged();
         }
-        Set<InstanceKey> changed = ChangedServers.between(before, state);
-        if (!changed.isEmpty()) {
-            probers.probeNow(changed);
+        Set<InstanceKey> changedServers = ChangedServers.between(before, state);
+        if (!changedServers.isEmpty()) {
+            probers.probeNow(changedServers);
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // Unchanged filters are the same object.
-    private void updateWatched(ReplicatedState state) {
+    private void updateMonitoredServers(ReplicatedState state) {
         DiscoverySettings filters = options.discovery().get();
-        if (state.fleet().known().equals(known) && filters == appliedFilters) {
+        if (state.fleet().known().equals(knownServers) && filters == appliedFilters) {
             return;
         }
-        known = state.fleet().known();
+        knownServers = state.fleet().known();
         appliedFilters = filters;
-        Set<InstanceKey> wanted = proposer.admitted(known);
-        if (!wanted.equals(watched)) {
-            Set<InstanceKey> removed = new HashSet<>(watched);
-            removed.removeAll(wanted);
-            watched = wanted;
-            probers.watch(watched);
-            removed.forEach(router::remove);
+        Set<InstanceKey> serversToMonitor = proposer.withoutIgnored(knownServers);
+        if (!serversToMonitor.equals(monitoredServers)) {
+            Set<InstanceKey> removedServers = new HashSet<>(monitoredServers);
+            removedServers.removeAll(serversToMonitor);
+            monitoredServers = serversToMonitor;
+            probers.watch(monitoredServers);
+            removedServers.forEach(router::remove);
         }
     }
 
@@ -315,7 +320,8 @@ public final class Supervisors {
         if (!log.leadership().isLeader()) {
             return;
         }
-        for (Change change : options.housekeeping().get().due(log.state(), router.observations(), clock.instant())) {
+        for (Change change :
+                options.housekeeping().get().dueChanges(log.state(), router.observations(), clock.instant())) {
             LOG.info("Housekeeping: {}", change);
             log.propose(change);
         }
@@ -327,7 +333,7 @@ public final class Supervisors {
      * Signals that this node was elected in the given epoch and has applied the whole log. Interrupted recoveries are
      * resumed only from then on, because until then the node's state may show a finished recovery as running.
      */
-    public void caughtUp(long epoch) {
+    public void onLeaderCaughtUp(long epoch) {
         mailbox.execute(() -> {
             if (log.leadership().epoch() == epoch) {
                 caughtUpEpoch = OptionalLong.of(epoch);
@@ -346,13 +352,13 @@ public final class Supervisors {
      * Passes the recovery to its supervisor, but only once this node has probed the failed server and its replicas,
      * successfully or not. The caller repeats the call until then.
      */
-    private void resume(RecoveryRecord interrupted) {
-        InstanceKey failed = interrupted.failure().key();
-        boolean areAllProbed = Stream.concat(Stream.of(failed), interrupted.failure().replicas().stream())
-                .filter(watched::contains)
+    private void resume(RecoveryRecord interruptedRecovery) {
+        InstanceKey failedServer = interruptedRecovery.failure().key();
+        boolean areAllProbed = Stream.concat(Stream.of(failedServer), interruptedRecovery.failure().replicas().stream())
+                .filter(monitoredServers::contains)
                 .allMatch(router::hasProbed);
         if (areAllProbed) {
-            router.supervisorOf(failed).ifPresent(supervisor -> supervisor.resume(interrupted));
+            router.supervisorOf(failedServer).ifPresent(supervisor -> supervisor.resume(interruptedRecovery));
         }
     }
 }

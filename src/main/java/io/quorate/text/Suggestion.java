@@ -15,28 +15,28 @@ public final class Suggestion {
 
     /** Returns the nearest candidate within the maximum distance, ignoring case. The first candidate wins a tie. */
     public static Optional<String> nearest(String word, Collection<String> candidates, int maxDistance) {
-        String lower = word.toLowerCase(Locale.ROOT);
+        String lowerCaseWord = word.toLowerCase(Locale.ROOT);
         return candidates.stream()
-                .filter(candidate -> distance(lower, candidate.toLowerCase(Locale.ROOT)) <= maxDistance)
+                .filter(candidate -> distance(lowerCaseWord, candidate.toLowerCase(Locale.ROOT)) <= maxDistance)
                 // A very short candidate is within the distance of any short word, so it is not suggested.
                 .filter(candidate -> candidate.length() > maxDistance)
-                .min(Comparator.comparingInt(candidate -> distance(lower, candidate.toLowerCase(Locale.ROOT))));
+                .min(Comparator.comparingInt(candidate -> distance(lowerCaseWord, candidate.toLowerCase(Locale.ROOT))));
     }
 
     public static int distance(String a, String b) {
-        int[][] d = new int[a.length() + 1][b.length() + 1];
+        int[][] distances = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {
             for (int j = 0; j <= b.length(); j++) {
-                d[i][j] = i == 0 || j == 0 ? i + j : step(d, a, b, i, j);
+                distances[i][j] = i == 0 || j == 0 ? i + j : distanceAt(distances, a, b, i, j);
             }
         }
-        return d[a.length()][b.length()];
+        return distances[a.length()][b.length()];
     }
 
-    private static int step(int[][] d, String a, String b, int i, int j) {
-        int replace = d[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        int best = Math.min(replace, Math.min(d[i - 1][j], d[i][j - 1]) + 1);
+    private static int distanceAt(int[][] distances, String a, String b, int i, int j) {
+        int substitutionCost = distances[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+        int best = Math.min(substitutionCost, Math.min(distances[i - 1][j], distances[i][j - 1]) + 1);
         boolean swapped = i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1);
-        return swapped ? Math.min(best, d[i - 2][j - 2] + 1) : best;
+        return swapped ? Math.min(best, distances[i - 2][j - 2] + 1) : best;
     }
 }

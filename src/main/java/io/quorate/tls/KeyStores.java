@@ -27,12 +27,12 @@ final class KeyStores {
     }
 
     static List<X509Certificate> certificates(KeyStore store) throws GeneralSecurityException {
-        List<X509Certificate> found = new ArrayList<>();
+        List<X509Certificate> certificates = new ArrayList<>();
         for (String alias : Collections.list(store.aliases())) {
             if (store.getCertificate(alias) instanceof X509Certificate certificate) {
-                found.add(certificate);
+                certificates.add(certificate);
             }
         }
-        return found;
+        return certificates;
     }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class PassphrasePrompt {
 
-    private static final Map<Path, char[]> ENTERED = new ConcurrentHashMap<>();
+    private static final Map<Path, char[]> CACHED_PASSPHRASES = new ConcurrentHashMap<>();
 
     private PassphrasePrompt() {}
 
@@ -21,15 +21,16 @@ public final class PassphrasePrompt {
     public static Optional<char[]> ask(Path keyFile) {
         Console console = System.console();
         if (console != null) {
-            ENTERED.computeIfAbsent(keyFile.toAbsolutePath(), file -> console.readPassword("Passphrase of %s: ", file));
+            CACHED_PASSPHRASES.computeIfAbsent(
+                    keyFile.toAbsolutePath(), file -> console.readPassword("Passphrase of %s: ", file));
         }
-        return entered(keyFile);
+        return cachedPassphrase(keyFile);
     }
 
     /**
      * The passphrase that was entered earlier, if any. Never prompts, so it is safe on threads that open connections.
      */
-    public static Optional<char[]> entered(Path keyFile) {
-        return Optional.ofNullable(ENTERED.get(keyFile.toAbsolutePath()));
+    public static Optional<char[]> cachedPassphrase(Path keyFile) {
+        return Optional.ofNullable(CACHED_PASSPHRASES.get(keyFile.toAbsolutePath()));
     }
 }

@@ -52,23 +52,25 @@ public final class Pem {
     /** All certificates in file order, at least one. Also accepts DER and {@link KeyStores}. */
     public static List<X509Certificate> certificates(Path file) {
         byte[] content = read(file);
-        List<PEMParser> blocks = blocks(content, ".*CERTIFICATE|PKCS7");
+        List<PEMParser> blocks = findBlocks(content, ".*CERTIFICATE|PKCS7");
         try {
-            List<X509Certificate> found = new ArrayList<>(blocks.isEmpty() ? binary(file, content) : List.of());
+            List<X509Certificate> certificates =
+                    new ArrayList<>(blocks.isEmpty() ? readBinaryCertificates(file, content) : List.of());
             for (PEMParser block : blocks) {
-                found.addAll(decode(block.readPemObject().getContent()));
+                certificates.addAll(decode(block.readPemObject().getContent()));
             }
-            if (found.isEmpty()) {
+            if (certificates.isEmpty()) {
                 throw new CertificateException("empty file");
             }
-            return found;
+            return certificates;
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw new IllegalArgumentException(
                     file + " has a missing or damaged certificate; expected PEM (BEGIN CERTIFICATE)", e);
         }
     }
 
-    private static List<X509Certificate> binary(Path file, byte[] content) throws GeneralSecurityException {
+    private static List<X509Certificate> readBinaryCertificates(Path file, byte[] content)
+            throws GeneralSecurityException {
         Optional<KeyStore> store = KeyStores.open(file);
         return store.isPresent() ? KeyStores.certificates(store.get()) : decode(content);
     }
@@ -81,7 +83,7 @@ public final class Pem {
 
     /** The first private key: PKCS #8, PKCS #1 or SEC 1, each plain or encrypted. */
     public static PrivateKey privateKey(Path file, Passphrases passphrases) {
-        List<PEMParser> blocks = blocks(read(file), "(RSA |EC |ENCRYPTED )?PRIVATE KEY");
+        List<PEMParser> blocks = findBlocks(read(file), "(RSA |EC |ENCRYPTED )?PRIVATE KEY");
         if (blocks.isEmpty()) {
             throw new IllegalArgumentException(
                     file + " has no private key; expected PEM (PKCS #8, PKCS #1 or EC) as ASCII text");
@@ -117,7 +119,7 @@ public final class Pem {
      * Returns a parser for each PEM block of the given types. Text that the parser would reject is dropped: other
      * blocks, a byte order mark and indentation.
      */
-    private static List<PEMParser> blocks(byte[] content, String types) {
+    private static List<PEMParser> findBlocks(byte[] content, String types) {
         return BLOCK.matcher(new String(content, StandardCharsets.ISO_8859_1))
                 .results()
                 .filter(block -> block.group(2).matches(types))

@@ -24,32 +24,32 @@ public final class TlsContexts {
     private TlsContexts() {}
 
     /** A context for a client that has no certificate of its own and trusts the CAs in this file. */
-    public static SSLContext trusting(Path authorities) {
-        return of(Optional.empty(), trust(Optional.of(authorities), false));
+    public static SSLContext trusting(Path caFile) {
+        return of(Optional.empty(), trustManager(Optional.of(caFile), false));
     }
 
-    public static SSLContext of(Optional<KeyManager> identity, TrustManager trust) {
+    public static SSLContext of(Optional<KeyManager> keyManager, TrustManager trustManager) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(identity.stream().toArray(KeyManager[]::new), new TrustManager[] {trust}, null);
+            context.init(keyManager.stream().toArray(KeyManager[]::new), new TrustManager[] {trustManager}, null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("TLS is unavailable in this JVM", e);
         }
     }
 
-    /** @param authorities empty for the JDK's trust store */
-    public static X509ExtendedTrustManager trust(Optional<Path> authorities, boolean skipVerify) {
+    /** @param caFile empty for the JDK's trust store */
+    public static X509ExtendedTrustManager trustManager(Optional<Path> caFile, boolean skipVerify) {
         if (skipVerify) {
             return new TrustAllManager();
         }
         try {
             KeyStore store = emptyStore();
-            for (X509Certificate authority : authorities.map(Pem::certificates).orElse(List.of())) {
-                store.setCertificateEntry("ca" + store.size(), authority);
+            for (X509Certificate caCertificate : caFile.map(Pem::certificates).orElse(List.of())) {
+                store.setCertificateEntry("ca" + store.size(), caCertificate);
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(authorities.isPresent() ? store : null);
+            factory.init(caFile.isPresent() ? store : null);
             return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException("cannot load the CA certificates: " + e.getMessage(), e);
@@ -57,10 +57,12 @@ public final class TlsContexts {
     }
 
     /** A certificate chain, leaf first, with its private key. */
-    public static KeyManager identity(Path certificate, Path privateKey, Passphrases passphrases) {
+    public static KeyManager keyManager(Path certificate, Path privateKey, Passphrases passphrases) {
         try {
-            Optional<KeyStore> stored = certificate.equals(privateKey) ? KeyStores.open(certificate) : Optional.empty();
-            KeyStore store = stored.isPresent() ? stored.get() : pemStore(certificate, privateKey, passphrases);
+            Optional<KeyStore> existingStore =
+                    certificate.equals(privateKey) ? KeyStores.open(certificate) : Optional.empty();
+            KeyStore store =
+                    existingStore.isPresent() ? existingStore.get() : pemStore(certificate, privateKey, passphrases);
             KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             factory.init(store, new char[0]);
             return factory.getKeyManagers()[0];
@@ -83,18 +85,18 @@ public final class TlsContexts {
         return store;
     }
 
-    private static boolean isKeyPair(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
+    private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
         if (key instanceof RSAKey rsa) {
-            return certified instanceof RSAKey other && rsa.getModulus().equals(other.getModulus());
+            return publicKey instanceof RSAKey other && rsa.getModulus().equals(other.getModulus());
         }
         Signature signature =
                 Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : key.getAlgorithm());
         signature.initSign(key);
         signature.update((byte) 0);
-        byte[] signed = signature.sign();
-        signature.initVerify(certified);
+        byte[] signatureBytes = signature.sign();
+        signature.initVerify(publicKey);
         signature.update((byte) 0);
-        return signature.verify(signed);
+        return signature.verify(signatureBytes);
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 class AnalysisChangelogTest {
 
     private static final Instant NOW = Topologies.NOW;
-    private static final String HEALTHY = "db1\n+ db2";
-    private static final String DEAD = "db1 refused\n+ db2 io-error";
+    private static final String HEALTHY_TOPOLOGY = "db1\n+ db2";
+    private static final String DEAD_PRIMARY_TOPOLOGY = "db1 refused\n+ db2 io-error";
 
-    private static AnalysisChangelog after(AnalysisChangelog log, String topologyText, int second) {
+    private static AnalysisChangelog afterAnalyzing(AnalysisChangelog changelog, String topologyText, int second) {
         Topology topology = Topologies.parse(topologyText, NOW.plusSeconds(second));
-        return log.after(
+        return changelog.updatedWith(
                 topology,
                 Analyzer.analyze(topology, AnalysisSettings.DEFAULT, NOW.plusSeconds(second)),
                 NOW.plusSeconds(second));
@@ -27,60 +27,68 @@ class AnalysisChangelogTest {
 
     @Test
     void theFirstDiagnosisIsNotRecordedAsAChange() {
-        AnalysisChangelog log = after(AnalysisChangelog.EMPTY, DEAD, 0);
+        AnalysisChangelog changelog = afterAnalyzing(AnalysisChangelog.EMPTY, DEAD_PRIMARY_TOPOLOGY, 0);
 
-        assertThat(log.entries()).isEmpty();
-        assertThat(log.latest(key("db1"))).contains(DEAD_PRIMARY);
+        assertThat(changelog.entries()).isEmpty();
+        assertThat(changelog.latest(key("db1"))).contains(DEAD_PRIMARY);
     }
 
     @Test
     void recordsChangesAndTheReturnToHealth() {
-        AnalysisChangelog log = after(after(after(AnalysisChangelog.EMPTY, HEALTHY, 0), DEAD, 1), HEALTHY, 2);
+        AnalysisChangelog changelog = afterAnalyzing(
+                afterAnalyzing(afterAnalyzing(AnalysisChangelog.EMPTY, HEALTHY_TOPOLOGY, 0), DEAD_PRIMARY_TOPOLOGY, 1),
+                HEALTHY_TOPOLOGY,
+                2);
 
-        assertThat(log.entries())
+        assertThat(changelog.entries())
                 .containsExactly(
                         new AnalysisChangelog.Entry(key("db1"), NOW.plusSeconds(1), DEAD_PRIMARY),
                         new AnalysisChangelog.Entry(key("db1"), NOW.plusSeconds(2), NO_PROBLEM));
     }
 
     @Test
-    void anUnchangedDiagnosisReturnsTheSameInstance() {
-        AnalysisChangelog log = after(AnalysisChangelog.EMPTY, DEAD, 0);
+    void anUnchangedDiagnosisReturnsTheSameChangelogObject() {
+        AnalysisChangelog changelog = afterAnalyzing(AnalysisChangelog.EMPTY, DEAD_PRIMARY_TOPOLOGY, 0);
 
-        assertThat(after(log, DEAD, 1)).isSameAs(log);
+        assertThat(afterAnalyzing(changelog, DEAD_PRIMARY_TOPOLOGY, 1)).isSameAs(changelog);
     }
 
     @Test
     void serversWithoutReplicasAreNotTracked() {
-        assertThat(after(AnalysisChangelog.EMPTY, DEAD, 0).latest(key("db2"))).isEmpty();
+        assertThat(afterAnalyzing(AnalysisChangelog.EMPTY, DEAD_PRIMARY_TOPOLOGY, 0)
+                        .latest(key("db2")))
+                .isEmpty();
     }
 
     @Test
-    void maintenanceKeepsTheLastCode() {
-        AnalysisChangelog log = after(AnalysisChangelog.EMPTY, HEALTHY, 0);
+    void aServerInMaintenanceKeepsItsLastDiagnosisCode() {
+        AnalysisChangelog changelog = afterAnalyzing(AnalysisChangelog.EMPTY, HEALTHY_TOPOLOGY, 0);
 
-        assertThat(after(log, "db1 maintenance refused\n+ db2 io-error", 1)).isSameAs(log);
+        assertThat(afterAnalyzing(changelog, "db1 maintenance refused\n+ db2 io-error", 1))
+                .isSameAs(changelog);
     }
 
     @Test
     void dropsTheOldestEntriesBeyondTheLimit() {
-        AnalysisChangelog log = after(AnalysisChangelog.EMPTY, HEALTHY, 0);
+        AnalysisChangelog changelog = afterAnalyzing(AnalysisChangelog.EMPTY, HEALTHY_TOPOLOGY, 0);
         for (int second = 1; second <= AnalysisChangelog.MAX_ENTRIES + 5; second++) {
-            log = after(log, second % 2 == 1 ? DEAD : HEALTHY, second);
+            changelog = afterAnalyzing(changelog, second % 2 == 1 ? DEAD_PRIMARY_TOPOLOGY : HEALTHY_TOPOLOGY, second);
         }
-        assertThat(log.entries()).hasSize(AnalysisChangelog.MAX_ENTRIES);
-        assertThat(log.entries().get(0).at()).isEqualTo(NOW.plusSeconds(6));
+        assertThat(changelog.entries()).hasSize(AnalysisChangelog.MAX_ENTRIES);
+        assertThat(changelog.entries().get(0).at()).isEqualTo(NOW.plusSeconds(6));
     }
 
     @Test
     void changesExpire() {
-        AnalysisChangelog log = after(after(AnalysisChangelog.EMPTY, HEALTHY, 0), DEAD, 1);
+        AnalysisChangelog changelog =
+                afterAnalyzing(afterAnalyzing(AnalysisChangelog.EMPTY, HEALTHY_TOPOLOGY, 0), DEAD_PRIMARY_TOPOLOGY, 1);
         Topology topology = Topologies.parse("db9\n+ db2", NOW);
 
-        AnalysisChangelog expired = log.expire(topology, Duration.ofHours(1), NOW.plusSeconds(3602));
-        assertThat(expired.entries()).isEmpty();
-        assertThat(expired.latest(key("db1"))).isEmpty();
-        assertThat(log.expire(topology, Duration.ofHours(1), NOW.plusSeconds(60))
+        AnalysisChangelog changelogAfterExpiry = changelog.expire(topology, Duration.ofHours(1), NOW.plusSeconds(3602));
+        assertThat(changelogAfterExpiry.entries()).isEmpty();
+        assertThat(changelogAfterExpiry.latest(key("db1"))).isEmpty();
+        assertThat(changelog
+                        .expire(topology, Duration.ofHours(1), NOW.plusSeconds(60))
                         .entries())
                 .hasSize(1);
     }

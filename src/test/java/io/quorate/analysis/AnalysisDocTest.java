@@ -21,25 +21,25 @@ class AnalysisDocTest {
 
     @Test
     void listsAllCodes() throws IOException {
-        check("codes", codes());
+        assertSectionMatches("codes", codesTable());
     }
 
     @Test
     void listsAllWarnings() throws IOException {
-        check("warnings", warnings());
+        assertSectionMatches("warnings", warningsTable());
     }
 
     @Test
     void listsAllKindsOfReplicaEvidence() throws IOException {
-        check("testimonies", evidenceTable());
+        assertSectionMatches("testimonies", evidenceTable());
     }
 
-    private static void check(String section, String table) throws IOException {
-        String begin = "<!-- " + section + " -->\n";
-        String end = "<!-- end of " + section + " -->";
+    private static void assertSectionMatches(String section, String table) throws IOException {
+        String startMarker = "<!-- " + section + " -->\n";
+        String endMarker = "<!-- end of " + section + " -->";
         String doc = Files.readString(DOC);
-        int from = doc.indexOf(begin) + begin.length();
-        int to = doc.indexOf(end);
+        int from = doc.indexOf(startMarker) + startMarker.length();
+        int to = doc.indexOf(endMarker);
         if (Boolean.getBoolean("quorate.write-docs")) {
             Files.writeString(DOC, doc.substring(0, from) + table + doc.substring(to));
             return;
@@ -47,7 +47,7 @@ class AnalysisDocTest {
         assertThat(doc.substring(from, to)).isEqualTo(table);
     }
 
-    private static String codes() {
+    private static String codesTable() {
         return "| Code | Server | Severity | Condition | Action |\n|---|---|---|---|---|\n"
                 + Arrays.stream(DiagnosisCode.values())
                         .map(code -> "| `" + code.apiName() + "`<br>`"
@@ -56,15 +56,17 @@ class AnalysisDocTest {
                                 + code.severity().name().toLowerCase(Locale.ROOT) + " | "
                                 + code.meaning() + " | "
                                 + code.handling().description()
-                                + code.recovery().map(AnalysisDocTest::kind).orElse("") + " |\n")
+                                + code.recovery()
+                                        .map(AnalysisDocTest::recoveryKindSuffix)
+                                        .orElse("") + " |\n")
                         .collect(Collectors.joining());
     }
 
-    private static String kind(RecoveryKind kind) {
+    private static String recoveryKindSuffix(RecoveryKind kind) {
         return " (" + kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + ")";
     }
 
-    private static String warnings() {
+    private static String warningsTable() {
         return "| Warning | Meaning |\n|---|---|\n"
                 + Arrays.stream(StructureWarning.values())
                         .map(warning -> "| `" + warning.apiName() + "` | " + warning.meaning() + " |\n")
@@ -74,11 +76,11 @@ class AnalysisDocTest {
     private static String evidenceTable() {
         return "| Replica state in the diagnosis | Evidence |\n|---|---|\n"
                 + Arrays.stream(ReplicaEvidence.values())
-                        .map(t -> "| " + t.description() + " | " + weight(t) + " |\n")
+                        .map(evidence -> "| " + evidence.description() + " | " + effectOnDiagnosis(evidence) + " |\n")
                         .collect(Collectors.joining());
     }
 
-    private static String weight(ReplicaEvidence replicaEvidence) {
+    private static String effectOnDiagnosis(ReplicaEvidence replicaEvidence) {
         if (replicaEvidence.confirmsFailure()) {
             return "confirms the failure";
         }

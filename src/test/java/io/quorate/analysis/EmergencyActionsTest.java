@@ -19,27 +19,31 @@ class EmergencyActionsTest {
      * Simulates a primary that hangs for the given duration, beginning at the given second. Returns the seconds at
      * which replicas were reconnected.
      */
-    private List<Integer> reconnectTimes(int since, int seconds) {
-        List<Integer> reconnected = new ArrayList<>();
-        for (int second = since + 2; second < since + seconds; second++) {
+    private List<Integer> reconnectTimes(int startSecond, int durationSeconds) {
+        List<Integer> reconnectSeconds = new ArrayList<>();
+        for (int second = startSecond + 2; second < startSecond + durationSeconds; second++) {
             Instant now = Topologies.NOW.plusSeconds(second);
-            int failing = second - since;
+            int secondsFailing = second - startSecond;
             Topology topology = Topologies.parse(
-                    "db1 timeout attempts=5 failing=" + failing + "s seen=" + (failing + 1) + "s\n+ db2\n+ db3", now);
+                    "db1 timeout attempts=5 failing=" + secondsFailing + "s seen=" + (secondsFailing + 1)
+                            + "s\n+ db2\n+ db3",
+                    now);
             for (Diagnosis diagnosis : Analyzer.analyze(
-                    topology, AnalysisSettings.DEFAULT.with(Confirmation.DEFAULT.withStall(Duration.ZERO)), now)) {
-                for (EmergencyAction action : diagnosis.emergencies()) {
+                    topology,
+                    AnalysisSettings.DEFAULT.with(Confirmation.DEFAULT.withStallTimeout(Duration.ZERO)),
+                    now)) {
+                for (EmergencyAction action : diagnosis.emergencyActions()) {
                     if (action.kind() == EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS) {
-                        EmergencyThrottle.Selection selection = throttle.allow(action, now);
-                        throttle = selection.next();
+                        EmergencyThrottle.Selection selection = throttle.tryAcquire(action, now);
+                        throttle = selection.updatedThrottle();
                         if (!selection.targets().isEmpty()) {
-                            reconnected.add(second);
+                            reconnectSeconds.add(second);
                         }
                     }
                 }
             }
         }
-        return reconnected;
+        return reconnectSeconds;
     }
 
     @Test

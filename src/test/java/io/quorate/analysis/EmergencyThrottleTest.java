@@ -21,60 +21,80 @@ class EmergencyThrottleTest {
         return new EmergencyAction(kind, List.of(key("db2"), key("db3")), key(source), minInterval, "a test");
     }
 
-    private static final EmergencyAction READ = action(EmergencyAction.Kind.RE_READ_REPLICAS, Duration.ofMillis(200));
-    private static final EmergencyAction RESTART =
+    private static final EmergencyAction PROBE_REPLICAS =
+            action(EmergencyAction.Kind.RE_READ_REPLICAS, Duration.ofMillis(200));
+    private static final EmergencyAction RESTART_IO_THREADS =
             action(EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS, Duration.ofSeconds(30));
 
     @Test
     void allowsAnActionAgainAfterItsInterval() {
-        EmergencyThrottle.Selection first = EmergencyThrottle.NONE.allow(READ, NOW);
-        assertThat(first.targets()).containsExactly(key("db2"), key("db3"));
+        EmergencyThrottle.Selection firstSelection = EmergencyThrottle.NONE.tryAcquire(PROBE_REPLICAS, NOW);
+        assertThat(firstSelection.targets()).containsExactly(key("db2"), key("db3"));
 
-        assertThat(first.next().allow(READ, NOW.plusMillis(199)).targets()).isEmpty();
-        assertThat(first.next().allow(READ, NOW.plusMillis(200)).targets()).hasSize(2);
+        assertThat(firstSelection
+                        .updatedThrottle()
+                        .tryAcquire(PROBE_REPLICAS, NOW.plusMillis(199))
+                        .targets())
+                .isEmpty();
+        assertThat(firstSelection
+                        .updatedThrottle()
+                        .tryAcquire(PROBE_REPLICAS, NOW.plusMillis(200))
+                        .targets())
+                .hasSize(2);
     }
 
     @Test
     void throttlesEachServerSeparately() {
-        EmergencyThrottle throttle =
-                EmergencyThrottle.NONE.allow(key("db2"), RESTART, NOW).next();
+        EmergencyThrottle throttle = EmergencyThrottle.NONE
+                .tryAcquire(key("db2"), RESTART_IO_THREADS, NOW)
+                .updatedThrottle();
 
-        assertThat(throttle.allow(RESTART, NOW.plusSeconds(1)).targets()).containsExactly(key("db3"));
-        assertThat(throttle.allow(key("db2"), RESTART, NOW.plusSeconds(1)).isAllowed())
+        assertThat(throttle.tryAcquire(RESTART_IO_THREADS, NOW.plusSeconds(1)).targets())
+                .containsExactly(key("db3"));
+        assertThat(throttle.tryAcquire(key("db2"), RESTART_IO_THREADS, NOW.plusSeconds(1))
+                        .isAllowed())
                 .isFalse();
     }
 
     @Test
-    void aProbeDoesNotThrottleARestart() {
-        EmergencyThrottle throttle = EmergencyThrottle.NONE.allow(READ, NOW).next();
+    void aProbeDoesNotThrottleAnIoThreadRestart() {
+        EmergencyThrottle throttle =
+                EmergencyThrottle.NONE.tryAcquire(PROBE_REPLICAS, NOW).updatedThrottle();
 
-        assertThat(throttle.allow(RESTART, NOW).targets()).hasSize(2);
+        assertThat(throttle.tryAcquire(RESTART_IO_THREADS, NOW).targets()).hasSize(2);
     }
 
     /** The new primary may hang before the old primary's throttle interval has passed. */
     @Test
     void throttlesReconnectsSeparatelyForEachSource() {
-        EmergencyThrottle throttle = EmergencyThrottle.NONE.allow(RESTART, NOW).next();
-        EmergencyAction next = action(EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS, "db4", Duration.ofSeconds(30));
+        EmergencyThrottle throttle =
+                EmergencyThrottle.NONE.tryAcquire(RESTART_IO_THREADS, NOW).updatedThrottle();
+        EmergencyAction restartForNewSource =
+                action(EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS, "db4", Duration.ofSeconds(30));
 
-        assertThat(throttle.allow(next, NOW.plusSeconds(1)).targets()).hasSize(2);
-        assertThat(throttle.allow(RESTART, NOW.plusSeconds(1)).targets()).isEmpty();
+        assertThat(throttle.tryAcquire(restartForNewSource, NOW.plusSeconds(1)).targets())
+                .hasSize(2);
+        assertThat(throttle.tryAcquire(RESTART_IO_THREADS, NOW.plusSeconds(1)).targets())
+                .isEmpty();
     }
 
     @Test
     void sourceAndReplicaProbesShareOneThrottle() {
-        EmergencyThrottle throttle =
-                EmergencyThrottle.NONE.allow(key("db2"), READ, NOW).next();
-        EmergencyAction asSource = new EmergencyAction(
+        EmergencyThrottle throttle = EmergencyThrottle.NONE
+                .tryAcquire(key("db2"), PROBE_REPLICAS, NOW)
+                .updatedThrottle();
+        EmergencyAction sourceProbe = new EmergencyAction(
                 EmergencyAction.Kind.RE_READ_SOURCE, List.of(key("db2")), key("db2"), Duration.ofSeconds(1), "a test");
 
-        assertThat(throttle.allow(asSource, NOW.plusMillis(500)).targets()).isEmpty();
+        assertThat(throttle.tryAcquire(sourceProbe, NOW.plusMillis(500)).targets())
+                .isEmpty();
     }
 
     @Test
     void aThrottledActionLeavesTheStateUnchanged() {
-        EmergencyThrottle throttle = EmergencyThrottle.NONE.allow(READ, NOW).next();
+        EmergencyThrottle throttle =
+                EmergencyThrottle.NONE.tryAcquire(PROBE_REPLICAS, NOW).updatedThrottle();
 
-        assertThat(throttle.allow(READ, NOW).next()).isSameAs(throttle);
+        assertThat(throttle.tryAcquire(PROBE_REPLICAS, NOW).updatedThrottle()).isSameAs(throttle);
     }
 }

@@ -12,71 +12,81 @@ import org.junit.jupiter.api.Test;
 class FrozenCoordinatesTest {
 
     private static final Duration THRESHOLD = Duration.ofSeconds(10);
-    private static final String WAITING = "db1 semi-sync-active wait=1 clients=0 ";
+    private static final String PRIMARY_AWAITING_ACK = "db1 semi-sync-active wait=1 clients=0 ";
 
     private static Topology topologyAt(int second, String topologyText) {
-        return Topologies.parse(topologyText, time(second));
+        return Topologies.parse(topologyText, instantAt(second));
     }
 
-    private static Instant time(int second) {
+    private static Instant instantAt(int second) {
         return Topologies.NOW.plusSeconds(second);
     }
 
-    private static boolean isFrozen(FrozenCoordinates frozen, Topology topology) {
-        return frozen.isFrozenFor(topology.member(key("db1")).orElseThrow(), THRESHOLD);
+    private static boolean isFrozen(FrozenCoordinates frozenCoordinates, Topology topology) {
+        return frozenCoordinates.isFrozenFor(topology.member(key("db1")).orElseThrow(), THRESHOLD);
     }
 
     @Test
     void coordinatesAreFrozenAfterTheThreshold() {
-        FrozenCoordinates frozen = FrozenCoordinates.NONE.after(topologyAt(0, WAITING));
-        assertThat(isFrozen(frozen.after(topologyAt(10, WAITING)), topologyAt(10, WAITING)))
+        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE.updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK));
+        assertThat(isFrozen(
+                        frozenCoordinates.updatedWith(topologyAt(10, PRIMARY_AWAITING_ACK)),
+                        topologyAt(10, PRIMARY_AWAITING_ACK)))
                 .isFalse();
-        assertThat(isFrozen(frozen.after(topologyAt(11, WAITING)), topologyAt(11, WAITING)))
+        assertThat(isFrozen(
+                        frozenCoordinates.updatedWith(topologyAt(11, PRIMARY_AWAITING_ACK)),
+                        topologyAt(11, PRIMARY_AWAITING_ACK)))
                 .isTrue();
     }
 
     @Test
     void unchangedCoordinatesStayFrozenIndefinitely() {
-        FrozenCoordinates frozen = FrozenCoordinates.NONE;
+        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE;
         for (int second = 0; second <= 600; second += 5) {
-            frozen = frozen.after(topologyAt(second, WAITING));
+            frozenCoordinates = frozenCoordinates.updatedWith(topologyAt(second, PRIMARY_AWAITING_ACK));
         }
-        assertThat(isFrozen(frozen, topologyAt(600, WAITING))).isTrue();
+        assertThat(isFrozen(frozenCoordinates, topologyAt(600, PRIMARY_AWAITING_ACK)))
+                .isTrue();
     }
 
     @Test
     void newCoordinatesRestartTheTimer() {
-        FrozenCoordinates frozen = FrozenCoordinates.NONE
-                .after(topologyAt(0, WAITING))
-                .after(topologyAt(9, WAITING + "binlog=bin.000001:2000"));
-        Topology later = topologyAt(12, WAITING + "binlog=bin.000001:2000");
+        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE
+                .updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK))
+                .updatedWith(topologyAt(9, PRIMARY_AWAITING_ACK + "binlog=bin.000001:2000"));
+        Topology laterTopology = topologyAt(12, PRIMARY_AWAITING_ACK + "binlog=bin.000001:2000");
 
-        assertThat(isFrozen(frozen.after(later), later)).isFalse();
+        assertThat(isFrozen(frozenCoordinates.updatedWith(laterTopology), laterTopology))
+                .isFalse();
     }
 
     @Test
     void enoughSemiSyncReplicasResetTheTimer() {
-        FrozenCoordinates frozen = FrozenCoordinates.NONE
-                .after(topologyAt(0, WAITING))
-                .after(topologyAt(5, "db1 semi-sync-active wait=1 clients=1"))
-                .after(topologyAt(6, WAITING));
+        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE
+                .updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK))
+                .updatedWith(topologyAt(5, "db1 semi-sync-active wait=1 clients=1"))
+                .updatedWith(topologyAt(6, PRIMARY_AWAITING_ACK));
 
-        assertThat(isFrozen(frozen.after(topologyAt(15, WAITING)), topologyAt(15, WAITING)))
+        assertThat(isFrozen(
+                        frozenCoordinates.updatedWith(topologyAt(15, PRIMARY_AWAITING_ACK)),
+                        topologyAt(15, PRIMARY_AWAITING_ACK)))
                 .isFalse();
     }
 
     @Test
     void timeWhileUnreachableDoesNotCount() {
-        FrozenCoordinates frozen = FrozenCoordinates.NONE.after(topologyAt(0, WAITING));
-        Topology unreachable = topologyAt(60, WAITING + "timeout failing=58s seen=59s");
+        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE.updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK));
+        Topology topologyWithFailedProbe = topologyAt(60, PRIMARY_AWAITING_ACK + "timeout failing=58s seen=59s");
 
-        assertThat(isFrozen(frozen.after(unreachable), unreachable)).isFalse();
+        assertThat(isFrozen(frozenCoordinates.updatedWith(topologyWithFailedProbe), topologyWithFailedProbe))
+                .isFalse();
     }
 
     @Test
-    void unchangedCoordinatesReturnTheSameInstance() {
-        FrozenCoordinates frozen = FrozenCoordinates.NONE.after(topologyAt(0, WAITING));
+    void unchangedCoordinatesReturnTheSameObject() {
+        FrozenCoordinates frozenCoordinates = FrozenCoordinates.NONE.updatedWith(topologyAt(0, PRIMARY_AWAITING_ACK));
 
-        assertThat(frozen.after(topologyAt(3, WAITING))).isSameAs(frozen);
+        assertThat(frozenCoordinates.updatedWith(topologyAt(3, PRIMARY_AWAITING_ACK)))
+                .isSameAs(frozenCoordinates);
     }
 }

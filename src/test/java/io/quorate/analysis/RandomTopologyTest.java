@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 /** Invariants of the analysis on random topologies. A failure prints its seed and topology. */
 class RandomTopologyTest {
 
-    private static final int TOPOLOGIES = 3000;
-    private static final AnalysisSettings ALL_RECOVERIES_ENABLED = settings();
+    private static final int TOPOLOGY_COUNT = 3000;
+    private static final AnalysisSettings ALL_RECOVERIES_ENABLED = settingsWithAllRecoveries();
 
-    private static AnalysisSettings settings() {
+    private static AnalysisSettings settingsWithAllRecoveries() {
         AnalysisSettings defaults = AnalysisSettings.DEFAULT;
         return new AnalysisSettings(
                 defaults.pollPeriod(),
-                defaults.reasonableCheck(),
+                defaults.maxProbeDuration(),
                 defaults.reasonableLag(),
                 defaults.lockedSemiSyncAfter(),
                 true,
@@ -39,7 +39,7 @@ class RandomTopologyTest {
     }
 
     private static void forEachTopology(BiConsumer<String, Topology> check) {
-        for (long seed = 1; seed <= TOPOLOGIES; seed++) {
+        for (long seed = 1; seed <= TOPOLOGY_COUNT; seed++) {
             String topologyText = new RandomTopologyText(seed).generate();
             check.accept("seed " + seed + ":\n" + topologyText, Topologies.parse(topologyText));
         }
@@ -50,7 +50,7 @@ class RandomTopologyTest {
                 member,
                 topology,
                 ALL_RECOVERIES_ENABLED,
-                AnalysisMemory.startingAt(Topologies.NOW.minusSeconds(3600)).after(topology),
+                AnalysisMemory.startingAt(Topologies.NOW.minusSeconds(3600)).updatedWith(topology),
                 Topologies.NOW);
     }
 
@@ -75,13 +75,14 @@ class RandomTopologyTest {
     void overlappingRulesHaveADeclaredPrecedence() {
         forEachTopology((description, topology) -> topology.members().forEach(member -> {
             Facts facts = facts(member, topology);
-            List<DiagnosisCode> matching = Rules.TABLE.ordered().stream()
+            List<DiagnosisCode> matchingCodes = Rules.TABLE.orderedRules().stream()
                     .filter(rule -> rule.matches(facts))
                     .map(Rule::code)
                     .toList();
-            for (int i = 0; i + 1 < matching.size(); i++) {
-                assertThat(Rules.TABLE.comesBefore(matching.get(i), matching.get(i + 1)))
-                        .as(description + matching.get(i) + " and " + matching.get(i + 1) + " both match " + member.key())
+            for (int i = 0; i + 1 < matchingCodes.size(); i++) {
+                assertThat(Rules.TABLE.comesBefore(matchingCodes.get(i), matchingCodes.get(i + 1)))
+                        .as(description + matchingCodes.get(i) + " and " + matchingCodes.get(i + 1) + " both match "
+                                + member.key())
                         .isTrue();
             }
         }));
@@ -89,9 +90,9 @@ class RandomTopologyTest {
 
     @Test
     void theDeclarationOrderOfRulesDoesNotMatter() {
-        List<Rule> shuffled = new ArrayList<>(Rules.all());
-        Collections.shuffle(shuffled, new Random(7));
-        RuleTable table = RuleTable.of(shuffled);
+        List<Rule> shuffledRules = new ArrayList<>(Rules.all());
+        Collections.shuffle(shuffledRules, new Random(7));
+        RuleTable table = RuleTable.of(shuffledRules);
         forEachTopology((description, topology) -> topology.members().forEach(member -> {
             Facts facts = facts(member, topology);
             assertThat(table.firstMatch(facts).map(Rule::code))
@@ -101,12 +102,12 @@ class RandomTopologyTest {
     }
 
     @Test
-    void anActionableFailureNeedsAConfirmingAndNoContradictingReplica() {
+    void aFailureIsActionableOnlyIfAReplicaConfirmsItAndNoneContradictsIt() {
         forEachTopology((description, topology) -> {
             for (Diagnosis diagnosis : Analyzer.analyze(topology, ALL_RECOVERIES_ENABLED, Topologies.NOW)) {
                 if (diagnosis.isActionable() && diagnosis.code().handling() == Handling.RECOVER_IF_CONFIRMED) {
                     Facts facts = diagnosis.facts();
-                    assertThat(facts.isValid()).as(description).isFalse();
+                    assertThat(facts.isReachable()).as(description).isFalse();
                     assertThat(facts.replicaReports())
                             .as(description)
                             .anyMatch(report -> report.replicaEvidence().confirmsFailure());
@@ -137,34 +138,35 @@ class RandomTopologyTest {
 
     @Test
     void randomTopologiesCoverEveryStatelessDiagnosis() {
-        List<DiagnosisCode> missing = new ArrayList<>(List.of(DiagnosisCode.values()));
-        missing.removeIf(code -> !code.isProduced());
+        List<DiagnosisCode> uncoveredCodes = new ArrayList<>(List.of(DiagnosisCode.values()));
+        uncoveredCodes.removeIf(code -> !code.isProduced());
         // This diagnosis needs two probes.
-        missing.remove(DiagnosisCode.LOCKED_SEMI_SYNC_PRIMARY);
+        uncoveredCodes.remove(DiagnosisCode.LOCKED_SEMI_SYNC_PRIMARY);
         // A single random topology cannot produce these diagnoses.
-        missing.remove(DiagnosisCode.PRIMARY_CANNOT_WRITE);
-        missing.remove(DiagnosisCode.STUCK_REPLICA);
-        missing.remove(DiagnosisCode.INCOMPLETE_REPLICA);
-        missing.remove(DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
-        missing.remove(DiagnosisCode.MULTIPLE_WRITABLE_PRIMARIES);
+        uncoveredCodes.remove(DiagnosisCode.PRIMARY_CANNOT_WRITE);
+        uncoveredCodes.remove(DiagnosisCode.STUCK_REPLICA);
+        uncoveredCodes.remove(DiagnosisCode.INCOMPLETE_REPLICA);
+        uncoveredCodes.remove(DiagnosisCode.PRIMARY_IDENTITY_CHANGED);
+        uncoveredCodes.remove(DiagnosisCode.MULTIPLE_WRITABLE_PRIMARIES);
         forEachTopology((description, topology) -> topology.members()
-                .forEach(member -> missing.remove(Rules.TABLE
+                .forEach(member -> uncoveredCodes.remove(Rules.TABLE
                         .firstMatch(facts(member, topology))
                         .map(Rule::code)
                         .orElse(DiagnosisCode.NO_PROBLEM))));
 
-        assertThat(missing).isEmpty();
+        assertThat(uncoveredCodes).isEmpty();
     }
 
     @Test
     void analysisIsDeterministic() {
         forEachTopology((description, topology) ->
-                assertThat(lines(topology)).as(description).isEqualTo(lines(topology)));
+                assertThat(diagnosisLines(topology)).as(description).isEqualTo(diagnosisLines(topology)));
     }
 
-    private static List<String> lines(Topology topology) {
+    private static List<String> diagnosisLines(Topology topology) {
         return Analyzer.analyze(topology, ALL_RECOVERIES_ENABLED, Topologies.NOW).stream()
-                .map(d -> d + " " + d.evidence() + d.actionability() + d.emergencies())
+                .map(diagnosis -> diagnosis + " " + diagnosis.evidence() + diagnosis.actionability()
+                        + diagnosis.emergencyActions())
                 .toList();
     }
 }

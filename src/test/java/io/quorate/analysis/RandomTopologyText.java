@@ -21,7 +21,7 @@ final class RandomTopologyText {
             "seen=9s probing=3s",
             "never-probed",
             "never-probed timeout");
-    private static final List<String> THREADS = List.of(
+    private static final List<String> THREAD_STATES = List.of(
             "",
             "",
             "",
@@ -76,33 +76,33 @@ final class RandomTopologyText {
 
     String generate() {
         StringBuilder topologyText = new StringBuilder();
-        int servers = 1 + random.nextInt(8);
+        int serverCount = 1 + random.nextInt(8);
         int depth = 0;
-        for (int i = 1; i <= servers; i++) {
+        for (int i = 1; i <= serverCount; i++) {
             depth = i == 1 ? 0 : 1 + random.nextInt(Math.min(3, depth + 1));
             topologyText.append("  ".repeat(Math.max(0, depth - 1))).append(depth > 0 ? "+ " : "");
             topologyText
                     .append("db")
                     .append(i)
                     .append(' ')
-                    .append(serverAttributes(i, servers))
+                    .append(serverAttributes(i, serverCount))
                     .append('\n');
         }
         return topologyText.toString();
     }
 
-    private String serverAttributes(int number, int servers) {
-        String link = "";
-        if (number == 1 && servers > 1 && random.nextInt(4) == 0) {
-            link = "co-primary=db" + (2 + random.nextInt(servers - 1));
-        } else if (number > 1 && random.nextInt(10) == 0) {
-            link = random.nextBoolean() ? "detached" : "reset";
+    private String serverAttributes(int serverNumber, int serverCount) {
+        String sourceAttribute = "";
+        if (serverNumber == 1 && serverCount > 1 && random.nextInt(4) == 0) {
+            sourceAttribute = "co-primary=db" + (2 + random.nextInt(serverCount - 1));
+        } else if (serverNumber > 1 && random.nextInt(10) == 0) {
+            sourceAttribute = random.nextBoolean() ? "detached" : "reset";
         }
         return String.join(
                 " ",
-                link,
+                sourceAttribute,
                 pick(OBSERVATIONS),
-                pick(THREADS),
+                pick(THREAD_STATES),
                 pick(ANNOTATIONS),
                 pick(CONFIGURATIONS),
                 pick(OTHER_ATTRIBUTES));

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 
 class RuleTableTest {
 
-    private static Rule rule(DiagnosisCode code, DiagnosisCode... before) {
-        return Rule.rule(code).before(before).when(f -> true).describe("test rule");
+    private static Rule rule(DiagnosisCode code, DiagnosisCode... lowerPriorityCodes) {
+        return Rule.rule(code).precedes(lowerPriorityCodes).when(facts -> true).describe("test rule");
     }
 
     @Test
     void ordersRulesByDeclaredPrecedence() {
         RuleTable table = RuleTable.of(List.of(rule(UNREACHABLE_PRIMARY), rule(DEAD_PRIMARY, UNREACHABLE_PRIMARY)));
 
-        assertThat(table.ordered()).extracting(Rule::code).containsExactly(DEAD_PRIMARY, UNREACHABLE_PRIMARY);
+        assertThat(table.orderedRules()).extracting(Rule::code).containsExactly(DEAD_PRIMARY, UNREACHABLE_PRIMARY);
         assertThat(table.comesBefore(DEAD_PRIMARY, UNREACHABLE_PRIMARY)).isTrue();
         assertThat(table.comesBefore(UNREACHABLE_PRIMARY, DEAD_PRIMARY)).isFalse();
     }
@@ -34,7 +34,7 @@ class RuleTableTest {
     }
 
     @Test
-    void everyProducedCodeHasARule() {
+    void everyCodeThatTheAnalysisCanReportHasARule() {
         assertThat(Rules.all())
                 .extracting(Rule::code)
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(DiagnosisCode.values())

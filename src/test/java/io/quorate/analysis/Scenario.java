@@ -40,24 +40,24 @@ import java.util.stream.Stream;
  */
 public record Scenario(
         String name,
-        String shownCode,
-        String nearMiss,
+        String demonstratedCode,
+        String nearMissCode,
         String baseScenario,
         List<String> settings,
         List<Snapshot> snapshots,
-        List<String> expected) {
+        List<String> expectedLines) {
 
-    private static final String DASHES = "---\n";
+    private static final String SECTION_SEPARATOR = "---\n";
 
     static final Path FOLDER = Path.of("src/test/resources/scenarios/analysis");
 
     /** A topology that was observed {@code age} before the analysis. */
-    public record Snapshot(Duration earlier, String topologyText) {}
+    public record Snapshot(Duration age, String topologyText) {}
 
     /** Reads the scenarios in the folder, sorted by file name. */
-    public static List<Scenario> all(Path folder) {
+    public static List<Scenario> readAll(Path folder) {
         try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(f -> f.toString().endsWith(".txt"))
+            return files.filter(file -> file.toString().endsWith(".txt"))
                     .sorted()
                     .map(Scenario::read)
                     .toList();
@@ -75,48 +75,53 @@ public record Scenario(
     }
 
     private static Scenario parse(String name, List<String> lines) {
-        List<List<String>> parts = new ArrayList<>(List.of(new ArrayList<>()));
-        List<Duration> times = new ArrayList<>();
+        List<List<String>> sections = new ArrayList<>(List.of(new ArrayList<>()));
+        List<Duration> snapshotAges = new ArrayList<>();
         for (String line : lines) {
             if (line.startsWith("---")) {
-                String earlier = line.substring(3).replace("earlier", "").strip();
-                times.add(earlier.isEmpty() ? Duration.ZERO : Topologies.duration(earlier));
-                parts.add(new ArrayList<>());
+                String ageText = line.substring(3).replace("earlier", "").strip();
+                snapshotAges.add(ageText.isEmpty() ? Duration.ZERO : Topologies.duration(ageText));
+                sections.add(new ArrayList<>());
             } else {
-                parts.get(parts.size() - 1).add(line);
+                sections.get(sections.size() - 1).add(line);
             }
         }
-        if (parts.size() < 3) {
-            throw new IllegalArgumentException(name + ": expected a header, a topology and the expected output, separated by --- lines");
+        if (sections.size() < 3) {
+            throw new IllegalArgumentException(
+                    name + ": expected a header, a topology and the expected output, separated by --- lines");
         }
         List<Snapshot> snapshots = new ArrayList<>();
-        for (int i = 1; i < parts.size() - 1; i++) {
-            snapshots.add(new Snapshot(times.get(i - 1), String.join("\n", parts.get(i))));
+        for (int i = 1; i < sections.size() - 1; i++) {
+            snapshots.add(new Snapshot(snapshotAges.get(i - 1), String.join("\n", sections.get(i))));
         }
-        List<String> header = parts.get(0);
-        String[] nearMiss = headerValue(header, "near ").orElse("").split(" of ");
+        List<String> header = sections.get(0);
+        String[] nearMissWords = headerValue(header, "near ").orElse("").split(" of ");
         return new Scenario(
                 name,
                 headerValue(header, "shows ").orElse(""),
-                nearMiss[0],
-                nearMiss.length > 1 ? nearMiss[1] : "",
-                headerValue(header, "settings ").map(s -> List.of(s.split(" "))).orElse(List.of()),
+                nearMissWords[0],
+                nearMissWords.length > 1 ? nearMissWords[1] : "",
+                headerValue(header, "settings ")
+                        .map(value -> List.of(value.split(" ")))
+                        .orElse(List.of()),
                 snapshots,
-                parts.get(parts.size() - 1).stream().filter(l -> !l.isBlank()).toList());
+                sections.get(sections.size() - 1).stream()
+                        .filter(line -> !line.isBlank())
+                        .toList());
     }
 
-    private static Optional<String> headerValue(List<String> header, String word) {
+    private static Optional<String> headerValue(List<String> header, String prefix) {
         return header.stream()
-                .filter(line -> line.startsWith(word))
-                .map(line -> line.substring(word.length()).strip())
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()).strip())
                 .findFirst();
     }
 
     /** The settings and topology lines, by which a near miss is compared with its base scenario. */
-    List<String> givenLines() {
+    List<String> inputLines() {
         List<String> lines = new ArrayList<>(settings);
         snapshots.forEach(snapshot -> {
-            lines.add("--- " + snapshot.earlier());
+            lines.add("--- " + snapshot.age());
             snapshot.topologyText().lines().forEach(lines::add);
         });
         return lines;
@@ -127,45 +132,46 @@ public record Scenario(
     }
 
     public List<Diagnosis> diagnose() {
-        Instant started = setting("started=")
-                .map(s -> Topologies.NOW.minus(Topologies.duration(s)))
+        Instant nodeStartTime = setting("started=")
+                .map(value -> Topologies.NOW.minus(Topologies.duration(value)))
                 .orElse(Instant.EPOCH);
-        AnalysisMemory memory = AnalysisMemory.startingAt(started);
+        AnalysisMemory memory = AnalysisMemory.startingAt(nodeStartTime);
         for (Snapshot snapshot : snapshots) {
-            memory = memory.after(Topologies.parse(snapshot.topologyText(), Topologies.NOW.minus(snapshot.earlier())));
+            memory =
+                    memory.updatedWith(Topologies.parse(snapshot.topologyText(), Topologies.NOW.minus(snapshot.age())));
         }
         if (settings.contains("reconnects-failed")) {
             for (Member replica : topology().members()) {
                 Optional<InstanceKey> source = replica.observation().upstream();
                 if (source.isPresent() && IoState.of(replica.instance().orElseThrow()) == IoState.LOST_CONNECTION) {
                     Instant probeTime = replica.observation().lastSeen().orElseThrow();
-                    memory = memory.after(new ForcedReconnect(
+                    memory = memory.updatedWith(new ForcedReconnect(
                             replica.key(), source.get(), probeTime, probeTime, ForcedReconnect.Result.FAILED));
                 }
             }
         }
-        return Analyzer.analyze(topology(), analysisSettings(), withWrites(memory), Topologies.NOW);
+        return Analyzer.analyze(topology(), analysisSettings(), withFailedWriteProbes(memory), Topologies.NOW);
     }
 
     /** Adds failed write probes of the primary. A setting such as {@code failed-writes=2} gives their number. */
-    private AnalysisMemory withWrites(AnalysisMemory memory) {
+    private AnalysisMemory withFailedWriteProbes(AnalysisMemory memory) {
         InstanceKey primary = topology().primary().orElseThrow().key();
-        AnalysisMemory updated = memory;
+        AnalysisMemory updatedMemory = memory;
         for (int i = setting("failed-writes=").map(Integer::valueOf).orElse(0); i > 0; i--) {
             Instant startedAt = Topologies.NOW.minusSeconds(5L * i);
-            updated = updated.after(
+            updatedMemory = updatedMemory.updatedWith(
                     settings.contains("somebody-locks")
                             ? WriteCheckResult.failed(primary, startedAt, "Waiting for global read lock")
-                            : WriteCheckResult.unable(primary, startedAt, "Waiting for disk space"));
+                            : WriteCheckResult.cannotWrite(primary, startedAt, "Waiting for disk space"));
         }
-        return updated;
+        return updatedMemory;
     }
 
     public AnalysisSettings analysisSettings() {
         AnalysisSettings defaults = AnalysisSettings.DEFAULT;
         return new AnalysisSettings(
                 defaults.pollPeriod(),
-                defaults.reasonableCheck(),
+                defaults.maxProbeDuration(),
                 defaults.reasonableLag(),
                 defaults.lockedSemiSyncAfter(),
                 settings.contains("exact-semi-sync"),
@@ -173,7 +179,9 @@ public record Scenario(
                 settings.contains("replace-unable-to-write"),
                 setting("replace-refusing=").map(Topologies::duration).orElse(defaults.refusalTimeout()),
                 !settings.contains("keep-all-entries"),
-                setting("ignore=").map(s -> List.of(UserPattern.compile(s))).orElse(List.of()),
+                setting("ignore=")
+                        .map(value -> List.of(UserPattern.compile(value)))
+                        .orElse(List.of()),
                 confirmation(),
                 defaults.hungAfter(),
                 defaults.stuckAfter(),
@@ -186,14 +194,14 @@ public record Scenario(
                 setting("attempts=").map(Integer::valueOf).orElse(defaults.attempts()),
                 setting("window=").map(Topologies::duration).orElse(defaults.window()),
                 setting("witnesses=").map(Integer::valueOf).orElse(defaults.replicas()),
-                setting("stall=").map(Topologies::duration).orElse(defaults.stall()));
+                setting("stall=").map(Topologies::duration).orElse(defaults.stallTimeout()));
     }
 
     /** Returns the rest of the first setting that starts with the prefix. */
     public Optional<String> setting(String prefix) {
         return settings.stream()
-                .filter(s -> s.startsWith(prefix))
-                .map(s -> s.substring(prefix.length()))
+                .filter(value -> value.startsWith(prefix))
+                .map(value -> value.substring(prefix.length()))
                 .findFirst();
     }
 
@@ -209,10 +217,11 @@ public record Scenario(
         if (Boolean.getBoolean("quorate.write-docs")) {
             Path file = folder.resolve(name);
             String text = Files.readString(file);
-            Files.writeString(file, text.substring(0, text.lastIndexOf(DASHES) + DASHES.length()) + actual);
+            Files.writeString(
+                    file, text.substring(0, text.lastIndexOf(SECTION_SEPARATOR) + SECTION_SEPARATOR.length()) + actual);
             return;
         }
-        assertThat(actual).isEqualTo(String.join("\n", expected) + "\n");
+        assertThat(actual).isEqualTo(String.join("\n", expectedLines) + "\n");
     }
 
     @Override

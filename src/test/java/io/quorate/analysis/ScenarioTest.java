@@ -18,22 +18,23 @@ import org.junit.jupiter.api.TestFactory;
 /** Runs each file in {@code scenarios/analysis}. {@link Scenario} defines the file format and the term "near miss". */
 class ScenarioTest {
 
-    private static final List<Scenario> SCENARIOS = Scenario.all(Scenario.FOLDER);
+    private static final List<Scenario> SCENARIOS = Scenario.readAll(Scenario.FOLDER);
 
     @TestFactory
     Stream<DynamicTest> eachScenarioProducesItsExpectedDiagnoses() {
-        return SCENARIOS.stream().map(s -> DynamicTest.dynamicTest(s.name(), () -> check(s)));
+        return SCENARIOS.stream()
+                .map(scenario -> DynamicTest.dynamicTest(scenario.name(), () -> assertExpectedDiagnoses(scenario)));
     }
 
-    private static void check(Scenario scenario) {
+    private static void assertExpectedDiagnoses(Scenario scenario) {
         List<Diagnosis> diagnoses = diagnoses(scenario);
         String report = describe(scenario, diagnoses);
-        List<String> summaryLines = scenario.expected().stream()
+        List<String> summaryLines = scenario.expectedLines().stream()
                 .filter(line -> !line.startsWith(" ") && !line.equals("nothing"))
                 .toList();
         assertThat(diagnoses).as(report).hasSameSizeAs(summaryLines);
         int diagnosisIndex = -1;
-        for (String line : scenario.expected()) {
+        for (String line : scenario.expectedLines()) {
             if (line.startsWith(" ")) {
                 checkDetail(line.strip(), diagnoses.get(diagnosisIndex), report);
             } else if (!line.equals("nothing")) {
@@ -48,33 +49,42 @@ class ScenarioTest {
      */
     private static List<Diagnosis> diagnoses(Scenario scenario) {
         return scenario.diagnose().stream()
-                .filter(d -> d.code() != DiagnosisCode.WRITABLE_REPLICA
-                        || !d.key().host().equals("testhost"))
+                .filter(diagnosis -> diagnosis.code() != DiagnosisCode.WRITABLE_REPLICA
+                        || !diagnosis.key().host().equals("testhost"))
                 .toList();
     }
 
     private static String describe(Scenario scenario, List<Diagnosis> diagnoses) {
         StringBuilder text = new StringBuilder("\n" + Topologies.print(scenario.topology(), Topologies.NOW));
-        for (Diagnosis d : diagnoses) {
-            text.append(d).append(": ").append(d.actionability()).append('\n');
-            d.evidence().forEach(evidence -> text.append("  ").append(evidence).append('\n'));
-            d.emergencies().forEach(action -> text.append("  ").append(action).append('\n'));
+        for (Diagnosis diagnosis : diagnoses) {
+            text.append(diagnosis)
+                    .append(": ")
+                    .append(diagnosis.actionability())
+                    .append('\n');
+            diagnosis
+                    .evidence()
+                    .forEach(evidence -> text.append("  ").append(evidence).append('\n'));
+            diagnosis
+                    .emergencyActions()
+                    .forEach(action -> text.append("  ").append(action).append('\n'));
         }
         return text.toString();
     }
 
     /** Checks a line such as {@code db1 DeadMaster, ErrantGTIDStructureWarning: act}. The final verdict is optional. */
     private static void checkSummary(String line, Diagnosis diagnosis, String report) {
-        String codes = line.replaceFirst(": \\w+$", "");
-        InstanceKey key = Topologies.key(codes.substring(0, codes.indexOf(' ')));
-        assertThat(diagnosis.toString()).as(report).isEqualTo(key + ": " + codes.substring(codes.indexOf(' ') + 1));
-        if (!codes.equals(line)) {
-            assertThat(verdict(diagnosis)).as(report).isEqualTo(line.substring(codes.length() + 2));
+        String serverAndCodes = line.replaceFirst(": \\w+$", "");
+        InstanceKey key = Topologies.key(serverAndCodes.substring(0, serverAndCodes.indexOf(' ')));
+        assertThat(diagnosis.toString())
+                .as(report)
+                .isEqualTo(key + ": " + serverAndCodes.substring(serverAndCodes.indexOf(' ') + 1));
+        if (!serverAndCodes.equals(line)) {
+            assertThat(verdict(diagnosis)).as(report).isEqualTo(line.substring(serverAndCodes.length() + 2));
         }
     }
 
     private static String verdict(Diagnosis diagnosis) {
-        if (diagnosis.isSkippable()) {
+        if (diagnosis.isSuppressedByDowntime()) {
             return "skipped";
         }
         if (diagnosis.isIgnored()) {
@@ -88,28 +98,29 @@ class ScenarioTest {
     }
 
     private static void checkDetail(String line, Diagnosis diagnosis, String report) {
-        String rest = line.substring(line.indexOf(' ') + 1);
+        String expectedText = line.substring(line.indexOf(' ') + 1);
         switch (line.substring(0, line.indexOf(' '))) {
             case "says" ->
-                assertThat(diagnosis.actionability().reason()).as(report).contains(rest);
-            case "reads" -> assertThat(diagnosis.description()).as(report).isEqualTo(rest);
+                assertThat(diagnosis.actionability().reason()).as(report).contains(expectedText);
+            case "reads" -> assertThat(diagnosis.description()).as(report).isEqualTo(expectedText);
             case "evidence" ->
-                assertThat(diagnosis.evidence().toString()).as(report).contains(rest);
+                assertThat(diagnosis.evidence().toString()).as(report).contains(expectedText);
             case "recovers" ->
                 assertThat(diagnosis.actionability().recovery().orElseThrow())
                         .as(report)
-                        .hasToString(rest);
-            case "asks" -> assertThat(emergencyActions(diagnosis)).as(report).contains(rest);
-            case "never" -> assertThat(emergencyActions(diagnosis)).as(report).noneMatch(a -> a.startsWith(rest));
+                        .hasToString(expectedText);
+            case "asks" -> assertThat(emergencyActions(diagnosis)).as(report).contains(expectedText);
+            case "never" ->
+                assertThat(emergencyActions(diagnosis)).as(report).noneMatch(action -> action.startsWith(expectedText));
             default -> throw new IllegalArgumentException("unknown expectation: " + line);
         }
     }
 
     /** Formats each action like {@code RE_READ_REPLICAS db2 db3}. */
     private static List<String> emergencyActions(Diagnosis diagnosis) {
-        return diagnosis.emergencies().stream()
-                .map(a -> a.kind() + " "
-                        + a.targets().stream().map(ScenarioTest::shortName).collect(Collectors.joining(" ")))
+        return diagnosis.emergencyActions().stream()
+                .map(action -> action.kind() + " "
+                        + action.targets().stream().map(ScenarioTest::shortName).collect(Collectors.joining(" ")))
                 .toList();
     }
 
@@ -120,31 +131,33 @@ class ScenarioTest {
     @Test
     void eachCodeHasAScenarioAndANearMiss() {
         Set<String> codes = new TreeSet<>();
-        Arrays.stream(DiagnosisCode.values()).filter(DiagnosisCode::isProduced).forEach(c -> codes.add(c.apiName()));
-        Arrays.stream(StructureWarning.values()).forEach(w -> codes.add(w.apiName()));
+        Arrays.stream(DiagnosisCode.values())
+                .filter(DiagnosisCode::isProduced)
+                .forEach(code -> codes.add(code.apiName()));
+        Arrays.stream(StructureWarning.values()).forEach(warning -> codes.add(warning.apiName()));
 
-        assertThat(SCENARIOS).extracting(Scenario::shownCode).containsAll(codes);
-        assertThat(SCENARIOS).extracting(Scenario::nearMiss).containsAll(codes);
+        assertThat(SCENARIOS).extracting(Scenario::demonstratedCode).containsAll(codes);
+        assertThat(SCENARIOS).extracting(Scenario::nearMissCode).containsAll(codes);
     }
 
     @Test
-    void aScenarioProducesItsCodeAndItsNearMissDoesNot() {
+    void aScenarioProducesItsCodeButItsNearMissDoesNot() {
         for (Scenario scenario : SCENARIOS) {
             Set<String> codes = codes(scenario);
-            if (!scenario.shownCode().isEmpty()) {
-                assertThat(codes).as(scenario.name()).contains(scenario.shownCode());
+            if (!scenario.demonstratedCode().isEmpty()) {
+                assertThat(codes).as(scenario.name()).contains(scenario.demonstratedCode());
             }
-            if (!scenario.nearMiss().isEmpty()) {
-                assertThat(codes).as(scenario.name()).doesNotContain(scenario.nearMiss());
+            if (!scenario.nearMissCode().isEmpty()) {
+                assertThat(codes).as(scenario.name()).doesNotContain(scenario.nearMissCode());
             }
         }
     }
 
     private static Set<String> codes(Scenario scenario) {
         Set<String> codes = new TreeSet<>();
-        diagnoses(scenario).forEach(d -> {
-            codes.add(d.code().apiName());
-            d.warnings().forEach(w -> codes.add(w.apiName()));
+        diagnoses(scenario).forEach(diagnosis -> {
+            codes.add(diagnosis.code().apiName());
+            diagnosis.warnings().forEach(warning -> codes.add(warning.apiName()));
         });
         if (codes.isEmpty()) {
             codes.add(DiagnosisCode.NO_PROBLEM.apiName());
@@ -155,10 +168,10 @@ class ScenarioTest {
     @Test
     void aNearMissDiffersByOneLine() {
         for (Scenario scenario : SCENARIOS) {
-            if (!scenario.nearMiss().isEmpty()) {
+            if (!scenario.nearMissCode().isEmpty()) {
                 Scenario baseScenario = Scenario.read(Scenario.FOLDER.resolve(scenario.baseScenario()));
-                assertThat(baseScenario.shownCode()).as(scenario.name()).isEqualTo(scenario.nearMiss());
-                assertThat(differences(scenario.givenLines(), baseScenario.givenLines()))
+                assertThat(baseScenario.demonstratedCode()).as(scenario.name()).isEqualTo(scenario.nearMissCode());
+                assertThat(countDifferingLines(scenario.inputLines(), baseScenario.inputLines()))
                         .as("lines in which " + scenario + " and " + baseScenario + " differ")
                         .isEqualTo(1);
             }
@@ -166,11 +179,11 @@ class ScenarioTest {
     }
 
     /** Counts the changed, added and removed lines. */
-    private static int differences(List<String> a, List<String> b) {
-        List<String> onlyA = new ArrayList<>(a);
-        b.forEach(onlyA::remove);
-        List<String> onlyB = new ArrayList<>(b);
-        a.forEach(onlyB::remove);
-        return Math.max(onlyA.size(), onlyB.size());
+    private static int countDifferingLines(List<String> firstLines, List<String> secondLines) {
+        List<String> onlyInFirst = new ArrayList<>(firstLines);
+        secondLines.forEach(onlyInFirst::remove);
+        List<String> onlyInSecond = new ArrayList<>(secondLines);
+        firstLines.forEach(onlyInSecond::remove);
+        return Math.max(onlyInFirst.size(), onlyInSecond.size());
     }
 }

@@ -18,9 +18,9 @@ class StallPolicyTest {
 
     private static final InstanceKey PRIMARY = Topologies.key("db1");
 
-    private static Topology cluster(String primary, String replica) {
-        return Topologies.parse("db1 semi-sync-source semi-sync-timeout=1h clients=2 " + primary
-                + "\n+ db2 semi-sync-replica\n+ db3 semi-sync-replica " + replica);
+    private static Topology cluster(String primaryAttributes, String replicaAttributes) {
+        return Topologies.parse("db1 semi-sync-source semi-sync-timeout=1h clients=2 " + primaryAttributes
+                + "\n+ db2 semi-sync-replica\n+ db3 semi-sync-replica " + replicaAttributes);
     }
 
     @ParameterizedTest
@@ -38,23 +38,23 @@ class StallPolicyTest {
         "semi-sync-active clients=1, stopped, CANNOT_ACKNOWLEDGE, 0"
     })
     void derivesTheStallPolicyFromTheSemiSyncSetup(
-            String primary, String replica, StallPolicy.Case expected, int seconds) {
-        assertThat(StallPolicy.of(cluster(primary, replica), PRIMARY, AnalysisSettings.DEFAULT))
-                .isEqualTo(new StallPolicy(expected, Duration.ofSeconds(seconds)));
+            String primaryAttributes, String replicaAttributes, StallPolicy.Kind expected, int expectedWaitSeconds) {
+        assertThat(StallPolicy.of(cluster(primaryAttributes, replicaAttributes), PRIMARY, AnalysisSettings.DEFAULT))
+                .isEqualTo(new StallPolicy(expected, Duration.ofSeconds(expectedWaitSeconds)));
     }
 
     @Test
     void delaysPromotionAfterATimeoutUnlessAllReplicasWereStopped() {
-        assertThat(notBefore("timeout", "db2")).contains(Topologies.NOW.plusSeconds(6));
-        assertThat(notBefore("timeout", "db2", "db3")).isEmpty();
-        assertThat(notBefore("refused", "db2")).isEmpty();
+        assertThat(earliestPromotionTime("timeout", "db2")).contains(Topologies.NOW.plusSeconds(6));
+        assertThat(earliestPromotionTime("timeout", "db2", "db3")).isEmpty();
+        assertThat(earliestPromotionTime("refused", "db2")).isEmpty();
     }
 
-    private static Optional<Instant> notBefore(String failure, String... stopped) {
-        return StallPolicy.promoteNotBefore(
+    private static Optional<Instant> earliestPromotionTime(String failure, String... stoppedReplicas) {
+        return StallPolicy.earliestPromotionTime(
                 cluster("semi-sync-active failing=2s " + failure, "replica"),
                 PRIMARY,
-                Stream.of(stopped).map(Topologies::key).collect(Collectors.toSet()),
+                Stream.of(stoppedReplicas).map(Topologies::key).collect(Collectors.toSet()),
                 AnalysisSettings.DEFAULT);
     }
 }

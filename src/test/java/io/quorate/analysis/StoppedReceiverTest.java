@@ -24,16 +24,20 @@ class StoppedReceiverTest {
         "2003, This was attempt 10/10, CONNECTING, RUNNING, NOT_APPLICABLE",
         "1045, This was attempt 10/10, STOPPED, RUNNING, NOT_APPLICABLE"
     })
-    void infersWhyTheIoThreadStoppedFromItsErrorAndTheSqlThread(
-            int number, String message, ThreadState io, ThreadState sql, StoppedReceiver expected) {
+    void usesTheLastErrorAndTheSqlThreadStateToInferWhyTheIoThreadStopped(
+            int errorNumber,
+            String message,
+            ThreadState ioThreadState,
+            ThreadState sqlThreadState,
+            IoThreadStopReason expected) {
         ReplicationChannel channel = Topologies.parse("db1\n+ db2")
                 .member(Topologies.key("db2"))
                 .flatMap(Member::instance)
                 .flatMap(Instance::channel)
                 .orElseThrow()
-                .withLostSource(new ReplicationError(number, message));
+                .withConnectionError(new ReplicationError(errorNumber, message));
 
-        assertThat(StoppedReceiver.of(channel.withSourceAndThreads(channel.source(), io, sql)))
+        assertThat(IoThreadStopReason.of(channel.withSourceAndThreads(channel.source(), ioThreadState, sqlThreadState)))
                 .isEqualTo(expected);
     }
 }

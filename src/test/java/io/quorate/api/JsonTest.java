@@ -20,7 +20,7 @@ class JsonTest {
     }
 
     @Test
-    void escapesControlCharactersInLowerCaseAndKeepsOtherText() {
+    void escapesControlCharactersWithLowerCaseHexAndKeepsOtherText() {
         assertThat(text(Json.string("\t\n\u001f é ‡ 日本 \uD83D\uDE00")))
                 .isEqualTo("\"\\t\\n\\u001f é ‡ 日本 \uD83D\uDE00\"");
     }
@@ -28,7 +28,7 @@ class JsonTest {
     @Test
     void writesAnEmptyListAsAnArrayOrNull() {
         assertThat(text(Json.strings(List.of()))).isEqualTo("[]");
-        assertThat(text(Json.arrayOrNull(List.<String>of(), (json, s) -> json.writeString(s))))
+        assertThat(text(Json.arrayOrNull(List.<String>of(), (json, element) -> json.writeString(element))))
                 .isEqualTo("null");
     }
 
@@ -42,8 +42,9 @@ class JsonTest {
     /** Truncating a string can split a surrogate pair. */
     @Test
     void serializesUnpairedSurrogates() {
-        for (String unpaired : new String[] {"\ud800", "a\udc00", "\ud83d", "\ud83dx", "x".repeat(5_000) + "\ud83d"}) {
-            assertThat(new String(Json.bytes(Json.string(unpaired)), StandardCharsets.UTF_8))
+        for (String textWithUnpairedSurrogate :
+                new String[] {"\ud800", "a\udc00", "\ud83d", "\ud83dx", "x".repeat(5_000) + "\ud83d"}) {
+            assertThat(new String(Json.bytes(Json.string(textWithUnpairedSurrogate)), StandardCharsets.UTF_8))
                     .startsWith("\"")
                     .endsWith("\"");
         }

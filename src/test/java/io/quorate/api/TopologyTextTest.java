@@ -22,13 +22,13 @@ class TopologyTextTest {
 
     private static final Topology CHAIN = SampleServers.topology(
             "db1:3306",
-            SampleServers.failed(SampleServers.primary("db1", "", "db2")),
-            SampleServers.seen(SampleServers.replica("db2", "db1", "longer-name3")),
-            SampleServers.seen(SampleServers.brokenReplica("longer-name3", "db2")));
+            SampleServers.failedProbe(SampleServers.primary("db1", "", "db2")),
+            SampleServers.successfulProbe(SampleServers.replica("db2", "db1", "longer-name3")),
+            SampleServers.successfulProbe(SampleServers.brokenReplica("longer-name3", "db2")));
 
     @Test
     void indentsReplicasAndAlignsDescriptions() {
-        assertThat(text(CHAIN).plain()).isEqualTo("""
+        assertThat(text(CHAIN).renderPlain()).isEqualTo("""
                         db1:3306              [unknown,invalid,8.0.31,rw,ROW,>>,GTID]
                         + db2:3306            [0s,ok,8.0.31,ro,ROW,>>,GTID]
                           - longer-name3:3306 [null,nonreplicating,8.0.31,ro,ROW,>>,GTID]""");
@@ -36,7 +36,7 @@ class TopologyTextTest {
 
     @Test
     void separatesTabulatedColumnsWithBars() {
-        assertThat(text(CHAIN).tabulated()).isEqualTo("""
+        assertThat(text(CHAIN).renderTable()).isEqualTo("""
                         db1:3306             |unknown|invalid       |8.0.31|rw|ROW|>>,GTID
                         + db2:3306           |     0s|ok            |8.0.31|ro|ROW|>>,GTID
                           - longer-name3:3306|   null|nonreplicating|8.0.31|ro|ROW|>>,GTID""");
@@ -44,7 +44,7 @@ class TopologyTextTest {
 
     @Test
     void addsTagsAtTheEnd() {
-        Annotations tagged = new Annotations(
+        Annotations annotationsWithTags = new Annotations(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -54,10 +54,10 @@ class TopologyTextTest {
         Topology topology = Topology.of(
                 "db1:3306",
                 List.of(
-                        SampleServers.seen(SampleServers.primary("db1", "", "db2")),
-                        SampleServers.seen(SampleServers.replica("db2", "db1"))),
-                k -> k.equals(key("db2")) ? tagged : Annotations.NONE);
-        assertThat(text(topology).withTags()).isEqualTo("""
+                        SampleServers.successfulProbe(SampleServers.primary("db1", "", "db2")),
+                        SampleServers.successfulProbe(SampleServers.replica("db2", "db1"))),
+                serverKey -> serverKey.equals(key("db2")) ? annotationsWithTags : Annotations.NONE);
+        assertThat(text(topology).renderWithTags()).isEqualTo("""
                         db1:3306   [0s,ok,8.0.31,rw,ROW,>>,GTID] []
                         + db2:3306 [0s,ok,8.0.31,ro,ROW,>>,GTID] [in_service,role=backup]""");
     }
@@ -66,10 +66,10 @@ class TopologyTextTest {
     void drawsCoPrimariesAsSeparateBranches() {
         Topology coPrimaries = SampleServers.topology(
                 "db1:3306",
-                SampleServers.seen(SampleServers.replica("db1", "db2", "db2")),
-                SampleServers.seen(SampleServers.replica("db2", "db1", "db1", "db3")),
-                SampleServers.seen(SampleServers.replica("db3", "db2")));
-        assertThat(text(coPrimaries).plain()).isEqualTo("""
+                SampleServers.successfulProbe(SampleServers.replica("db1", "db2", "db2")),
+                SampleServers.successfulProbe(SampleServers.replica("db2", "db1", "db1", "db3")),
+                SampleServers.successfulProbe(SampleServers.replica("db3", "db2")));
+        assertThat(text(coPrimaries).renderPlain()).isEqualTo("""
                         + db1:3306   [0s,ok,8.0.31,ro,ROW,>>,GTID]
                         + db2:3306   [0s,ok,8.0.31,ro,ROW,>>,GTID]
                           + db3:3306 [0s,ok,8.0.31,ro,ROW,>>,GTID]""");

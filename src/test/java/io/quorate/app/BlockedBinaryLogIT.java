@@ -17,7 +17,7 @@ class BlockedBinaryLogIT {
     @Test
     void thePrimaryIsDiagnosedAsLockedAndKeepsItsRole() throws Exception {
         ServerDistribution version = ServerDistribution.MYSQL_8_4;
-        ExecutorService client = Executors.newSingleThreadExecutor();
+        ExecutorService executor = Executors.newSingleThreadExecutor();
         try (FailoverFixture fixture = FailoverFixture.start(
                 version,
                 builder -> builder.replicas(1).with(LosslessSemiSync.options(version)),
@@ -26,14 +26,14 @@ class BlockedBinaryLogIT {
             fixture.server("replica1")
                     .execute("SET GLOBAL rpl_semi_sync_replica_enabled = 0", "STOP REPLICA", "START REPLICA");
             LosslessSemiSync.setSourceEnabled(primary, true);
-            FailoverFixture.waiting("a commit waits for a semi-sync acknowledgement")
+            FailoverFixture.awaitThat("a commit waits for a semi-sync acknowledgement")
                     .until(() -> fixture.member(primary)
                                     .instance()
                                     .orElseThrow()
                                     .semiSync()
                                     .waitingCommits()
                             > 0);
-            Future<Boolean> rotation = client.submit(() -> {
+            Future<Boolean> rotation = executor.submit(() -> {
                 try (Connection connection = primary.connect();
                         var statement = connection.createStatement()) {
                     connection.setNetworkTimeout(Runnable::run, 0);
@@ -41,7 +41,7 @@ class BlockedBinaryLogIT {
                 }
             });
 
-            FailoverFixture.waiting("probes succeed but return no binlog coordinates")
+            FailoverFixture.awaitThat("probes succeed but return no binlog coordinates")
                     .until(() -> fixture.member(primary)
                             .instance()
                             .orElseThrow()
@@ -55,7 +55,7 @@ class BlockedBinaryLogIT {
             LosslessSemiSync.setSourceEnabled(primary, false);
             rotation.get(1, TimeUnit.MINUTES);
         } finally {
-            client.shutdownNow();
+            executor.shutdownNow();
         }
     }
 }

@@ -39,8 +39,8 @@ class BlockedServersIT {
     }
 
     private static void awaitDiagnosisCleared(FailoverFixture fixture, DiagnosisCode code) {
-        FailoverFixture.waiting("no server is diagnosed " + code)
-                .until(() -> fixture.diagnoses().stream().noneMatch(d -> d.code() == code));
+        FailoverFixture.awaitThat("no server is diagnosed " + code)
+                .until(() -> fixture.diagnoses().stream().noneMatch(diagnosis -> diagnosis.code() == code));
     }
 
     @Test
@@ -62,25 +62,27 @@ class BlockedServersIT {
             primary.execute(
                     "GRANT CREATE, SELECT, INSERT, UPDATE ON quorate.* TO 'quorate'@'%'",
                     "GRANT SELECT, LOCK TABLES ON app.* TO 'quorate'@'%'");
-            FailoverFixture.waiting("the write_probe table is replicated")
+            FailoverFixture.awaitThat("the write_probe table is replicated")
                     .until(() -> replica.queryOne("SELECT table_rows FROM information_schema.tables"
                                     + " WHERE table_name = 'write_probe'")
                             .isPresent());
 
-            try (Connection backup = lock(replica, "LOCK TABLES " + WriteLoad.TABLE + " READ")) {
+            try (Connection backupLock = lock(replica, "LOCK TABLES " + WriteLoad.TABLE + " READ")) {
                 fixture.awaitDiagnosis(replica, "StuckReplica", "No recovery exists");
             }
             awaitDiagnosisCleared(fixture, DiagnosisCode.STUCK_REPLICA);
 
-            try (Connection backup = lock(primary, "FLUSH TABLES WITH READ LOCK")) {
+            try (Connection backupLock = lock(primary, "FLUSH TABLES WITH READ LOCK")) {
                 fixture.awaitDiagnosis(primary, "MasterCannotWrite", "ReplacePrimaryThatCannotWrite");
-                FailoverFixture.waiting("a MasterCannotWrite detection is recorded")
+                FailoverFixture.awaitThat("a MasterCannotWrite detection is recorded")
                         .until(() -> fixture.detections().stream()
-                                .anyMatch(detection -> detection.failure().analysis().equals("MasterCannotWrite")));
+                                .anyMatch(detection ->
+                                        detection.failure().analysis().equals("MasterCannotWrite")));
             }
             awaitDiagnosisCleared(fixture, DiagnosisCode.PRIMARY_CANNOT_WRITE);
             fixture.assertNothingWasDone();
-            assertThat(fixture.diagnoses()).noneMatch(diagnosis -> diagnosis.toString().contains("ErrantGTID"));
+            assertThat(fixture.diagnoses())
+                    .noneMatch(diagnosis -> diagnosis.toString().contains("ErrantGTID"));
         }
     }
 
@@ -92,17 +94,18 @@ class BlockedServersIT {
                 builder -> builder.primary(BlockedServersIT::withAdminInterface).replicas(2),
                 Map.of("InstancePollSeconds", 1, "ReplacePrimaryRefusingClientsSeconds", 3))) {
             SandboxServer primary = fixture.primary();
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             primary.execute("GRANT SERVICE_CONNECTION_ADMIN ON *.* TO 'quorate'@'%'", "SET GLOBAL max_connections = 1");
             AtomicBoolean isStopped = new AtomicBoolean();
-            CompletableFuture<Void> flood = CompletableFuture.runAsync(() -> floodWithConnections(primary, isStopped));
+            CompletableFuture<Void> connectionFlood =
+                    CompletableFuture.runAsync(() -> floodWithConnections(primary, isStopped));
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             isStopped.set(true);
-            flood.join();
+            connectionFlood.join();
             assertThat(recovery.failure().analysis()).isEqualTo("RefusesClients");
             fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
-            FailoverFixture.waiting(
+            FailoverFixture.awaitThat(
                             "the node sees super_read_only on the former primary, which refuses ordinary connections")
                     .until(() -> fixture.member(primary)
                             .instance()
@@ -112,7 +115,7 @@ class BlockedServersIT {
     }
 
     private static ServerSpec withAdminInterface(ServerSpec spec) {
-        return spec.with("admin-address=127.0.0.1", "admin-port=" + FreePort.take());
+        return spec.with("admin-address=127.0.0.1", "admin-port=" + FreePort.allocate());
     }
 
     /**
@@ -120,18 +123,18 @@ class BlockedServersIT {
      * succeed.
      */
     private static void floodWithConnections(SandboxServer server, AtomicBoolean isStopped) {
-        List<Connection> held = new ArrayList<>();
+        List<Connection> openConnections = new ArrayList<>();
         while (!isStopped.get()) {
             try {
-                held.add(DriverManager.getConnection(
+                openConnections.add(DriverManager.getConnection(
                         "jdbc:mysql://" + server.key() + "/?allowPublicKeyRetrieval=true&sslMode=DISABLED",
                         "repl",
                         "repl"));
-            } catch (SQLException refused) {
+            } catch (SQLException e) {
                 LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
             }
         }
-        held.forEach(BlockedServersIT::disconnect);
+        openConnections.forEach(BlockedServersIT::disconnect);
     }
 
     private static void disconnect(Connection client) {

@@ -25,36 +25,39 @@ class CandidateIT {
                 distribution,
                 builder -> builder.replica(ReplicaSpec.named("delayed").delayedBy(Duration.ofHours(1)))
                         .replica(ReplicaSpec.named("undelayed")))) {
-            SandboxServer delayed = fixture.server("delayed");
-            SandboxServer undelayed = fixture.server("undelayed");
+            SandboxServer delayedReplica = fixture.server("delayed");
+            SandboxServer undelayedReplica = fixture.server("undelayed");
             fixture.awaitView(
                     "the node sees the configured delay",
-                    cluster -> cluster.member(delayed.key())
+                    cluster -> cluster.member(delayedReplica.key())
                             .flatMap(Member::instance)
-                            .filter(i -> !i.configuredDelay().isZero())
+                            .filter(instance -> !instance.configuredDelay().isZero())
                             .isPresent());
             // If only the delayed replica had the last row, it would keep its old source so as not to lose that row.
             fixture.load().stop();
             GtidSet primaryGtids = ServerInspector.of(fixture.primary()).executedGtids();
-            FailoverFixture.waiting("both replicas have received every transaction")
-                    .until(() -> ServerInspector.of(delayed).receivedGtids().contains(primaryGtids)
-                            && ServerInspector.of(undelayed).receivedGtids().contains(primaryGtids));
+            FailoverFixture.awaitThat("both replicas have received every transaction")
+                    .until(() ->
+                            ServerInspector.of(delayedReplica).receivedGtids().contains(primaryGtids)
+                                    && ServerInspector.of(undelayedReplica)
+                                            .receivedGtids()
+                                            .contains(primaryGtids));
 
             fixture.primary().kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            assertThat(recovery.successor()).contains(undelayed.key());
+            assertThat(recovery.successor()).contains(undelayedReplica.key());
             fixture.assertThatRecovery(recovery).replicatesTo(List.of());
-            FailoverFixture.waiting("the delayed replica replicates from the new primary")
+            FailoverFixture.awaitThat("the delayed replica replicates from the new primary")
                     .untilAsserted(() -> {
-                        assertThat(delayed.replication().source())
+                        assertThat(delayedReplica.replication().source())
                                 .as("%s", fixture.steps(recovery))
-                                .contains(undelayed.key());
-                        assertThat(delayed.replication().isRunning())
+                                .contains(undelayedReplica.key());
+                        assertThat(delayedReplica.replication().isRunning())
                                 .as("%s", fixture.steps(recovery))
                                 .isTrue();
                     });
-            assertThat(delayed.replication().status("SQL_Delay")).contains("3600");
+            assertThat(delayedReplica.replication().status("SQL_Delay")).contains("3600");
         }
     }
 
@@ -62,30 +65,30 @@ class CandidateIT {
     @Tag("long") // Also covered in the simulation by sim.cases.CandidateTest
     void aReplicaWithErrantTransactionsIsNotPromoted(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(2))) {
-            SandboxServer errant = fixture.server("replica1");
+            SandboxServer errantReplica = fixture.server("replica1");
             if (distribution.isMariaDb()) {
                 // A MariaDB position holds only the last transaction of each domain. Later writes on the primary would
                 // hide the errant transaction.
-                fixture.awaitRows(1);
+                fixture.awaitMoreRows(1);
                 fixture.load().stop();
-                SandboxTopology.awaitCaughtUp(errant, fixture.primary(), TIMEOUT);
+                SandboxTopology.awaitCaughtUp(errantReplica, fixture.primary(), TIMEOUT);
             } else {
-                errant.execute("SET GLOBAL super_read_only = OFF");
+                errantReplica.execute("SET GLOBAL super_read_only = OFF");
             }
-            errant.execute("CREATE DATABASE made_by_mistake");
+            errantReplica.execute("CREATE DATABASE made_by_mistake");
             fixture.awaitView(
                     "the node sees the errant transaction",
-                    cluster -> cluster.member(errant.key())
+                    cluster -> cluster.member(errantReplica.key())
                             .flatMap(Member::instance)
-                            .filter(i -> i.gtid().hasErrant())
+                            .filter(instance -> instance.gtid().hasErrant())
                             .isPresent());
 
             fixture.primary().kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            SandboxServer other = fixture.server("replica2");
-            assertThat(recovery.successor()).contains(other.key());
-            fixture.assertThatRecovery(recovery).replicatesTo(List.of(other));
+            SandboxServer cleanReplica = fixture.server("replica2");
+            assertThat(recovery.successor()).contains(cleanReplica.key());
+            fixture.assertThatRecovery(recovery).replicatesTo(List.of(cleanReplica));
         }
     }
 
@@ -125,20 +128,20 @@ class CandidateIT {
     @Tag("long") // Also covered in the simulation by sim.cases.CandidateTest
     void aPreferredReplicaThatIsBehindCatchesUpAndIsPromoted(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(3))) {
-            SandboxServer preferred = fixture.server("replica3");
+            SandboxServer preferredReplica = fixture.server("replica3");
             fixture.setPromotionRule("replica3", PromotionRule.PREFER);
-            FailoverFixture.stopReceiving(preferred);
-            fixture.awaitRows(50);
+            FailoverFixture.stopIoThread(preferredReplica);
+            fixture.awaitMoreRows(50);
             fixture.load().stop();
-            for (String ahead : List.of("replica1", "replica2")) {
-                SandboxTopology.awaitCaughtUp(fixture.server(ahead), fixture.primary(), TIMEOUT);
+            for (String replicaName : List.of("replica1", "replica2")) {
+                SandboxTopology.awaitCaughtUp(fixture.server(replicaName), fixture.primary(), TIMEOUT);
             }
 
             fixture.primary().kill();
-            preferred.replication().start();
+            preferredReplica.replication().start();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            assertThat(recovery.successor()).contains(preferred.key());
+            assertThat(recovery.successor()).contains(preferredReplica.key());
             fixture.assertThatRecovery(recovery)
                     .hasRowsUpTo(fixture.load().lastAcknowledgedRow())
                     .replicatesToAllReplicas();
@@ -151,23 +154,23 @@ class CandidateIT {
     void givesUpOnTheMostAdvancedReplicaWhenItsNetworkStalls(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution, builder -> builder.behindLinks().replicas(3))) {
-            SandboxServer mostAdvanced = fixture.server("replica1");
-            List<SandboxServer> others = List.of(fixture.server("replica2"), fixture.server("replica3"));
-            others.forEach(replica -> FailoverFixture.stopReceiving(replica));
-            fixture.awaitRows(20);
+            SandboxServer mostAdvancedReplica = fixture.server("replica1");
+            List<SandboxServer> otherReplicas = List.of(fixture.server("replica2"), fixture.server("replica3"));
+            otherReplicas.forEach(replica -> FailoverFixture.stopIoThread(replica));
+            fixture.awaitMoreRows(20);
             fixture.load().stop();
-            SandboxTopology.awaitCaughtUp(mostAdvanced, fixture.primary(), TIMEOUT);
+            SandboxTopology.awaitCaughtUp(mostAdvancedReplica, fixture.primary(), TIMEOUT);
 
-            mostAdvanced.link().orElseThrow().stall();
+            mostAdvancedReplica.link().orElseThrow().stall();
             fixture.primary().kill();
-            others.forEach(replica -> replica.replication().start());
+            otherReplicas.forEach(replica -> replica.replication().start());
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            assertThat(recovery.result().orElseThrow().lostReplicas()).contains(mostAdvanced.key());
+            assertThat(recovery.result().orElseThrow().lostReplicas()).contains(mostAdvancedReplica.key());
             fixture.assertThatRecovery(recovery)
                     .isRecordedAs(fixture.primary().key(), "DeadMaster", "DeadMasterAndSomeReplicas")
-                    .replicatesTo(others)
-                    .hasDowntimed(fixture.primary(), mostAdvanced);
+                    .replicatesTo(otherReplicas)
+                    .hasDowntimed(fixture.primary(), mostAdvancedReplica);
         }
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@code bin/quorate-client} against a real node that monitors real servers. */
 class ClientScriptIT {
 
-    private static final Path HOME = Path.of("").toAbsolutePath();
+    private static final Path PROJECT_ROOT = Path.of("").toAbsolutePath();
 
     @TempDir
     private static Path cache;
@@ -30,7 +30,7 @@ class ClientScriptIT {
 
     @BeforeAll
     static void start() {
-        if (!Files.exists(HOME.resolve("target/quorate-client.jar"))) {
+        if (!Files.exists(PROJECT_ROOT.resolve("target/quorate-client.jar"))) {
             Assumptions.abort("target/quorate-client.jar is not built; run mvn package");
         }
         fixture = FailoverFixture.start(ServerDistribution.MYSQL_8_0, topology -> topology.replicas(2));
@@ -44,8 +44,8 @@ class ClientScriptIT {
     }
 
     private static ProcessResult run(Path cacheFolder, String... arguments) throws IOException, InterruptedException {
-        List<String> command =
-                new ArrayList<>(List.of(HOME.resolve("bin/quorate-client").toString()));
+        List<String> command = new ArrayList<>(
+                List.of(PROJECT_ROOT.resolve("bin/quorate-client").toString()));
         command.addAll(List.of(arguments));
         Path err = Files.createTempFile("quorate-client", ".err");
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(err.toFile());
@@ -100,12 +100,12 @@ class ClientScriptIT {
     }
 
     @Test
-    void reportsARefusedCommandAndExitsWithOne() throws IOException, InterruptedException {
+    void reportsARefusedCommandAndExitsWithStatus1() throws IOException, InterruptedException {
         SandboxServer primary = fixture.primary();
-        ProcessResult refused = run(cache, "-c", "recover", "-i", primary.key().toString());
-        assertThat(refused.exitCode()).isEqualTo(1);
-        assertThat(refused.err()).isNotBlank();
-        assertThat(refused.out())
+        ProcessResult result = run(cache, "-c", "recover", "-i", primary.key().toString());
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).isNotBlank();
+        assertThat(result.out())
                 .isEqualTo("{ \"Hostname\": \"" + primary.key().host() + "\", \"Port\": "
                         + primary.key().port() + " }\n");
     }

@@ -20,7 +20,7 @@ class CloneEnginesIT {
                 Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
             SandboxServer primary = fixture.primary();
             SandboxServer replica = fixture.server("replica1");
-            fixture.awaitRows(1);
+            fixture.awaitMoreRows(1);
             fixture.load().stop();
             primary.execute(
                     "CREATE TABLE app.old (id INT) ENGINE = MyISAM",

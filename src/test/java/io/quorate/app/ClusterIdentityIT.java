@@ -21,7 +21,7 @@ class ClusterIdentityIT {
     void idAliasAndPublishedPrimaryFollowAFailoverAndAManualSwitchover() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3))) {
-            awaitAllRecorded(fixture);
+            awaitAllMembersRecorded(fixture);
             String id = fixture.view().flatMap(ClusterView::id).orElseThrow();
             fixture.operator().command("set-cluster-alias/" + fixture.primary().key() + "?alias=shop");
 
@@ -29,7 +29,7 @@ class ClusterIdentityIT {
             RecoveryRecord recovery = fixture.awaitRecovery();
             SandboxServer secondPrimary = fixture.assertThatRecovery(recovery)
                     .replicatesToAllReplicas()
-                    .promoted();
+                    .promotedServer();
             awaitPrimary(fixture, id, secondPrimary);
 
             List<SandboxServer> otherReplicas = fixture.servers().replicas().stream()
@@ -42,8 +42,8 @@ class ClusterIdentityIT {
             thirdPrimary.replication().reset();
             thirdPrimary.execute("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
             otherReplicas.get(1).replication().stop();
-            otherReplicas.get(1).replication().follow(thirdPrimary, ReplicationLink.standard());
-            secondPrimary.replication().follow(thirdPrimary, ReplicationLink.standard());
+            otherReplicas.get(1).replication().replicateFrom(thirdPrimary, ReplicationLink.standard());
+            secondPrimary.replication().replicateFrom(thirdPrimary, ReplicationLink.standard());
             awaitPrimary(fixture, id, thirdPrimary);
             assertThat(fixture.recoveries()).hasSize(1);
         }
@@ -63,18 +63,18 @@ class ClusterIdentityIT {
             fixture.awaitView(
                     "the cluster has an ID and the alias shop",
                     cluster -> cluster.id().isPresent() && cluster.alias().equals("shop"));
-            awaitAllRecorded(fixture);
-            SandboxServer detached = fixture.server("replica3");
-            detached.replication().stop();
-            detached.replication().reset();
-            detached.execute("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
-            FailoverFixture.waiting("the detached replica forms its own cluster")
+            awaitAllMembersRecorded(fixture);
+            SandboxServer detachedReplica = fixture.server("replica3");
+            detachedReplica.replication().stop();
+            detachedReplica.replication().reset();
+            detachedReplica.execute("SET GLOBAL super_read_only = 0", "SET GLOBAL read_only = 0");
+            FailoverFixture.awaitThat("the detached replica forms its own cluster")
                     .until(() -> fixture.node()
                             .readModel()
                             .view()
-                            .clusterOf(detached.key())
+                            .clusterOf(detachedReplica.key())
                             .filter(cluster ->
-                                    cluster.name().equals(detached.key().toString()))
+                                    cluster.name().equals(detachedReplica.key().toString()))
                             .isPresent());
 
             fixture.primary().kill();
@@ -82,19 +82,19 @@ class ClusterIdentityIT {
             assertThat(recovery.result().orElseThrow().isSuccessful())
                     .as("%s", fixture.steps(recovery))
                     .isTrue();
-            FailoverFixture.waiting("the new primary's cluster is called shop")
+            FailoverFixture.awaitThat("the new primary's cluster is called shop")
                     .until(() -> fixture.node()
                             .readModel()
                             .view()
                             .clusterOf(recovery.successor().orElseThrow())
                             .filter(cluster -> cluster.alias().equals("shop"))
                             .isPresent());
-            assertThat(recovery.successor()).isNotEqualTo(Optional.of(detached.key()));
+            assertThat(recovery.successor()).isNotEqualTo(Optional.of(detachedReplica.key()));
         }
     }
 
     /** A cluster can get its ID before discovery ends. Its remaining members are then recorded up to 2 s later. */
-    private static void awaitAllRecorded(FailoverFixture fixture) {
+    private static void awaitAllMembersRecorded(FailoverFixture fixture) {
         fixture.awaitView(
                 "all servers are recorded",
                 cluster -> cluster.id().isPresent()
@@ -102,14 +102,14 @@ class ClusterIdentityIT {
                                 .readModel()
                                 .state()
                                 .clusters()
-                                .named(cluster.name())
+                                .findByName(cluster.name())
                                 .filter(entry -> entry.members().size() == cluster.size())
                                 .isPresent());
     }
 
     private static void awaitPrimary(FailoverFixture fixture, String id, SandboxServer primary) {
         String name = primary.key().toString();
-        FailoverFixture.waiting(id + " has the primary " + name).untilAsserted(() -> {
+        FailoverFixture.awaitThat(id + " has the primary " + name).untilAsserted(() -> {
             Optional<ClusterView> cluster = fixture.node().readModel().view().clusterById(id);
             assertThat(cluster).map(ClusterView::name).contains(name);
             assertThat(cluster).map(ClusterView::alias).contains("shop");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterPolicyIT {
 
     @Test
-    void aClusterPolicyBlocksRecoveryUntilUnsetAndSelectsTheHookSet(@TempDir Path folder) throws Exception {
+    void aClusterPolicyCanBlockRecoveryAndSelectTheHookSet(@TempDir Path folder) throws Exception {
         Path hookOutput = folder.resolve("hook-output");
         Map<String, Object> settings = Map.of(
                 "PostFailoverProcesses",
@@ -43,7 +43,7 @@ class ClusterPolicyIT {
             assertThat(fixture.recoveries()).isEmpty();
             assertThat(await(client.clusters().why(id)).failures())
                     .flatExtracting(failure -> failure.obstacle().stream().toList())
-                    .anySatisfy(gate -> assertThat(gate.setBy()).contains("recoverPrimary"));
+                    .anySatisfy(obstacle -> assertThat(obstacle.setBy()).contains("recoverPrimary"));
 
             await(client.policies().unset(id, "recoverPrimary"));
             RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());

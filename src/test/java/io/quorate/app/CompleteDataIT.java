@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -28,64 +28,68 @@ class CompleteDataIT {
     @Test
     void aFilteredReplicaIsNotPromotedEvenAfterItsFilterIsRemoved() {
         try (FailoverFixture fixture = startWithTwoReplicas(ServerDistribution.MYSQL_8_0)) {
-            SandboxServer filtered = fixture.server("replica1");
-            SandboxServer complete = fixture.server("replica2");
+            SandboxServer filteredReplica = fixture.server("replica1");
+            SandboxServer completeReplica = fixture.server("replica2");
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
             fixture.load().stop();
             fixture.primary().execute("CREATE TABLE app.ledger (id INT PRIMARY KEY)");
             fixture.servers().awaitCaughtUp(TIMEOUT);
-            ignoreTables(filtered, "app.ledger");
+            ignoreTables(filteredReplica, "app.ledger");
             try {
                 for (int id = 0; id < 50; id++) {
                     fixture.primary().execute("INSERT INTO app.ledger VALUES (" + id + ")");
                 }
                 fixture.servers().awaitCaughtUp(TIMEOUT);
-                assertPredictedSuccessor(fixture, complete);
-                waiting("the filtered replica is tagged")
-                        .until(() ->
-                                fixture.member(filtered).annotations().tags().containsKey("incomplete-data"));
+                assertPredictedSuccessor(fixture, completeReplica);
+                awaitThat("the filtered replica is tagged")
+                        .until(() -> fixture.member(filteredReplica)
+                                .annotations()
+                                .tags()
+                                .containsKey("incomplete-data"));
             } finally {
-                ignoreTables(filtered, "");
+                ignoreTables(filteredReplica, "");
             }
-            assertPredictedSuccessor(fixture, complete);
+            assertPredictedSuccessor(fixture, completeReplica);
 
-            failOverTo(fixture, complete).replicatesToAllReplicas();
+            failOverTo(fixture, completeReplica).replicatesToAllReplicas();
 
-            assertThat(complete.queryOne("SELECT COUNT(*) FROM app.ledger")).contains("50");
-            assertThat(filtered.queryOne("SELECT COUNT(*) FROM app.ledger")).contains("0");
+            assertThat(completeReplica.queryOne("SELECT COUNT(*) FROM app.ledger"))
+                    .contains("50");
+            assertThat(filteredReplica.queryOne("SELECT COUNT(*) FROM app.ledger"))
+                    .contains("0");
         }
     }
 
     @Test
-    void gtidsWithoutRowsAreNotCopiedFromAFilteredBinaryLog() {
+    void theSuccessorDoesNotCatchUpFromAFilteredBinaryLog() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0,
                 builder -> builder.replica(ReplicaSpec.named("filtered").with("binlog-ignore-db=app"))
                         .replica(ReplicaSpec.named("complete")),
                 SETTINGS)) {
-            SandboxServer filtered = fixture.server("filtered");
-            SandboxServer complete = fixture.server("complete");
-            assertPredictedSuccessor(fixture, complete);
+            SandboxServer filteredReplica = fixture.server("filtered");
+            SandboxServer completeReplica = fixture.server("complete");
+            assertPredictedSuccessor(fixture, completeReplica);
             assertThat(readiness(fixture).path("maxLoss").asText()).isEqualTo("unreceived_by_donors");
             assertThat(readiness(fixture).at("/stall/kind").asText()).isEqualTo("asynchronous");
-            FailoverFixture.stopReceiving(complete);
-            fixture.awaitRows(30);
+            FailoverFixture.stopIoThread(completeReplica);
+            fixture.awaitMoreRows(30);
             fixture.load().stop();
-            SandboxTopology.awaitCaughtUp(filtered, fixture.primary(), TIMEOUT);
+            SandboxTopology.awaitCaughtUp(filteredReplica, fixture.primary(), TIMEOUT);
 
             fixture.primary().kill();
 
-            assertThat(fixture.awaitRecovery().successor()).contains(complete.key());
-            GtidSet missing = ServerInspector.of(filtered)
+            assertThat(fixture.awaitRecovery().successor()).contains(completeReplica.key());
+            GtidSet missingGtids = ServerInspector.of(filteredReplica)
                     .executedGtids()
-                    .subtract(ServerInspector.of(complete).executedGtids());
+                    .subtract(ServerInspector.of(completeReplica).executedGtids());
             RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
-            assertThat(missing.isEmpty()).isFalse();
+            assertThat(missingGtids.isEmpty()).isFalse();
             assertThat(result.isSuccessful()).isFalse();
-            assertThat(filtered.replication().source())
+            assertThat(filteredReplica.replication().source())
                     .contains(fixture.primary().key());
-            assertThat(result.lostReplicas()).contains(filtered.key());
-            assertThat(result.errors()).anySatisfy(error -> assertThat(error).contains(missing.toLine()));
+            assertThat(result.lostReplicas()).contains(filteredReplica.key());
+            assertThat(result.errors()).anySatisfy(error -> assertThat(error).contains(missingGtids.toLine()));
         }
     }
 
@@ -101,7 +105,7 @@ class CompleteDataIT {
 
             successor.execute("CREATE TABLE app.ledger (id INT PRIMARY KEY)");
             for (SandboxServer replica : fixture.servers().replicas()) {
-                waiting(replica + " has the new table")
+                awaitThat(replica + " has the new table")
                         .until(() -> replica.queryOne("SHOW TABLES IN app LIKE 'ledger'")
                                 .isPresent());
             }
@@ -115,21 +119,21 @@ class CompleteDataIT {
                 builder -> builder.with(LosslessSemiSync.options(ServerDistribution.MYSQL_9))
                         .replicas(2),
                 SETTINGS)) {
-            SandboxServer clean = fixture.server("replica2");
+            SandboxServer cleanReplica = fixture.server("replica2");
             LosslessSemiSync.setSourceEnabled(fixture.primary(), true);
             flushPrivileges(fixture.server("replica1"));
-            assertPredictedSuccessor(fixture, clean);
+            assertPredictedSuccessor(fixture, cleanReplica);
             String maxLoss = readiness(fixture).path("maxLoss").asText();
-            FailoverFixture.stopReceiving(clean);
-            fixture.awaitRows(30);
+            FailoverFixture.stopIoThread(cleanReplica);
+            fixture.awaitMoreRows(30);
             fixture.load().stop();
 
-            failOverTo(fixture, clean)
+            failOverTo(fixture, cleanReplica)
                     .hasRowsUpTo(fixture.load().lastAcknowledgedRow())
                     .replicatesToAllReplicas();
 
             assertThat(maxLoss).isEqualTo("none");
-            assertThat(clean.queryColumn("SHOW STATUS LIKE 'Rpl_semi_sync_source_status'", "Value"))
+            assertThat(cleanReplica.queryColumn("SHOW STATUS LIKE 'Rpl_semi_sync_source_status'", "Value"))
                     .contains("ON");
         }
     }
@@ -142,27 +146,28 @@ class CompleteDataIT {
                 ServerDistribution.MARIADB_10_11,
                 builder -> builder.with("gtid-strict-mode=OFF").replicas(2),
                 SETTINGS)) {
-            SandboxServer errant = fixture.server("replica1");
+            SandboxServer errantReplica = fixture.server("replica1");
             fixture.setPromotionRule("replica2", PromotionRule.PREFER);
             fixture.load().stop();
             fixture.primary().execute("CREATE TABLE app.ledger (id INT PRIMARY KEY)");
             fixture.servers().awaitCaughtUp(TIMEOUT);
-            FailoverFixture.stopReceiving(fixture.server("replica2"));
+            FailoverFixture.stopIoThread(fixture.server("replica2"));
             for (int i = 0; i < errantTransactions; i++) {
-                errant.execute("FLUSH PRIVILEGES");
+                errantReplica.execute("FLUSH PRIVILEGES");
             }
             for (int id = 0; id < 30; id++) {
                 fixture.primary().execute("INSERT INTO app.ledger VALUES (" + id + ")");
             }
-            waiting("the errant replica has all 30 rows")
-                    .untilAsserted(() -> assertThat(errant.queryOne("SELECT COUNT(*) FROM app.ledger"))
+            awaitThat("the errant replica has all 30 rows")
+                    .untilAsserted(() -> assertThat(errantReplica.queryOne("SELECT COUNT(*) FROM app.ledger"))
                             .contains("30"));
 
             fixture.primary().kill();
 
-            SandboxServer promoted =
-                    fixture.assertThatRecovery(fixture.awaitRecovery()).promoted();
-            assertThat(promoted.queryOne("SELECT COUNT(*) FROM app.ledger")).contains("30");
+            SandboxServer promotedServer =
+                    fixture.assertThatRecovery(fixture.awaitRecovery()).promotedServer();
+            assertThat(promotedServer.queryOne("SELECT COUNT(*) FROM app.ledger"))
+                    .contains("30");
         }
     }
 
@@ -225,7 +230,7 @@ class CompleteDataIT {
     private static void assertPredictedSuccessor(FailoverFixture fixture, SandboxServer successor) {
         fixture.awaitProbeRounds(2);
         SandboxServer primary = fixture.primary();
-        waiting("readiness and get-candidate-replica name " + successor)
+        awaitThat("readiness and get-candidate-replica name " + successor)
                 .atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> {
                     JsonNode summary = readiness(fixture);
@@ -262,10 +267,10 @@ class CompleteDataIT {
                 "START REPLICA SQL_THREAD");
     }
 
-    private static void exchangePrivilege(SandboxServer server, String revoked, String granted) {
+    private static void exchangePrivilege(SandboxServer server, String privilegeToRevoke, String privilegeToGrant) {
         server.execute(
                 "SET sql_log_bin = 0",
-                "GRANT " + granted + " ON *.* TO quorate@'%'",
-                "REVOKE " + revoked + " ON *.* FROM quorate@'%'");
+                "GRANT " + privilegeToGrant + " ON *.* TO quorate@'%'",
+                "REVOKE " + privilegeToRevoke + " ON *.* FROM quorate@'%'");
     }
 }

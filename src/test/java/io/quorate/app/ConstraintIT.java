@@ -122,7 +122,7 @@ class ConstraintIT {
                 builder -> builder.replica(ReplicaSpec.named("nonlogging").with("log-replica-updates=OFF"))
                         .replica(ReplicaSpec.named("logging")))) {
             // The recovery would be unsuccessful if only the non-logging replica had received the last row.
-            fixture.awaitRows(1);
+            fixture.awaitMoreRows(1);
             fixture.load().stop();
             SandboxTopology.awaitCaughtUp(fixture.server("logging"), fixture.primary(), Duration.ofSeconds(60));
             assertFailsOverTo(fixture, "logging");
@@ -134,11 +134,11 @@ class ConstraintIT {
     void aNewerVersionReplicaIsNotPromotedOverAnOlderVersionReplica() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_5_7,
-                builder -> builder.replica(ReplicaSpec.named("newer").of(ServerDistribution.MYSQL_8_0))
+                builder -> builder.replica(ReplicaSpec.named("newer").withDistribution(ServerDistribution.MYSQL_8_0))
                         .replica(ReplicaSpec.named("older")))) {
             // The older replica cannot catch up from the newer replica, so it must have every row before the primary
             // dies.
-            fixture.awaitRows(1);
+            fixture.awaitMoreRows(1);
             fixture.load().stop();
             SandboxTopology.awaitCaughtUp(fixture.server("older"), fixture.primary(), Duration.ofSeconds(60));
             assertFailsOverTo(fixture, "older");
@@ -170,9 +170,9 @@ class ConstraintIT {
     private static void killPrimaryWithUnappliedRows(FailoverFixture fixture, SandboxServer replica, Statement lock)
             throws SQLException {
         lock.execute("LOCK TABLES " + WriteLoad.TABLE + " READ");
-        fixture.awaitRows(20);
+        fixture.awaitMoreRows(20);
         ServerInspector inspector = ServerInspector.of(replica);
-        FailoverFixture.waiting("the replica has received rows that it has not applied")
+        FailoverFixture.awaitThat("the replica has received rows that it has not applied")
                 .until(() -> !inspector.executedGtids().contains(inspector.receivedGtids()));
         fixture.primary().kill();
     }
@@ -187,7 +187,7 @@ class ConstraintIT {
             try (Connection connection = replica.connect();
                     Statement lock = connection.createStatement()) {
                 killPrimaryWithUnappliedRows(fixture, replica, lock);
-                FailoverFixture.waiting("a recovery step reports that writes are unavailable")
+                FailoverFixture.awaitThat("a recovery step reports that writes are unavailable")
                         .until(() -> fixture.recoveries().stream()
                                 .flatMap(recovery -> fixture.steps(recovery).stream())
                                 .anyMatch(step -> step.startsWith("writes are unavailable until this step finishes")));
@@ -208,21 +208,24 @@ class ConstraintIT {
                 builder -> builder.replica(ReplicaSpec.named("nonlogging").with("log-replica-updates=OFF"))
                         .replica(ReplicaSpec.named("logging")),
                 Map.of("FailMasterPromotionOnKnownLoss", true))) {
-            SandboxServer withoutLogUpdates = fixture.server("nonlogging");
-            SandboxServer withLogUpdates = fixture.server("logging");
-            FailoverFixture.stopReceiving(withLogUpdates);
-            fixture.awaitRows(20);
+            SandboxServer replicaWithoutLogUpdates = fixture.server("nonlogging");
+            SandboxServer replicaWithLogUpdates = fixture.server("logging");
+            FailoverFixture.stopIoThread(replicaWithLogUpdates);
+            fixture.awaitMoreRows(20);
             fixture.load().stop();
-            SandboxTopology.awaitCaughtUp(withoutLogUpdates, fixture.primary(), Duration.ofSeconds(60));
+            SandboxTopology.awaitCaughtUp(replicaWithoutLogUpdates, fixture.primary(), Duration.ofSeconds(60));
 
             fixture.primary().kill();
-            withLogUpdates.replication().start();
+            replicaWithLogUpdates.replication().start();
             RecoveryRecord recovery = fixture.awaitRecovery();
-            GtidSet missing = ServerInspector.of(withoutLogUpdates)
+            GtidSet missingGtids = ServerInspector.of(replicaWithoutLogUpdates)
                     .receivedGtids()
-                    .subtract(ServerInspector.of(withLogUpdates).receivedGtids());
+                    .subtract(ServerInspector.of(replicaWithLogUpdates).receivedGtids());
             assertRefusedForKnownLoss(
-                    fixture, recovery, withoutLogUpdates.key() + " received cannot be copied from it", missing);
+                    fixture,
+                    recovery,
+                    replicaWithoutLogUpdates.key() + " received cannot be copied from it",
+                    missingGtids);
         }
     }
 
@@ -231,16 +234,16 @@ class ConstraintIT {
         try (FailoverFixture fixture =
                 start(servers -> Map.of("FailMasterPromotionOnKnownLoss", true, "InstancePollSeconds", 1))) {
             SandboxServer primary = fixture.primary();
-            fixture.servers().replicas().forEach(FailoverFixture::stopReceiving);
-            fixture.awaitRows(20);
+            fixture.servers().replicas().forEach(FailoverFixture::stopIoThread);
+            fixture.awaitMoreRows(20);
             fixture.load().stop();
-            GtidSet written = ServerInspector.of(primary).executedGtids();
+            GtidSet primaryGtids = ServerInspector.of(primary).executedGtids();
             fixture.awaitView(
                     "the node has seen the primary's last GTIDs",
                     cluster -> cluster.member(primary.key())
                             .flatMap(Member::instance)
-                            .flatMap(i -> i.gtid().executed())
-                            .filter(written::equals)
+                            .flatMap(instance -> instance.gtid().executed())
+                            .filter(primaryGtids::equals)
                             .isPresent());
 
             primary.kill();
@@ -248,9 +251,9 @@ class ConstraintIT {
                     .replicas()
                     .forEach(replica -> replica.replication().start());
             RecoveryRecord recovery = fixture.awaitRecovery();
-            GtidSet missing = fixture.receivedGtids(fixture.servers().replicas()).values().stream()
-                    .reduce(written, GtidSet::subtract);
-            assertRefusedForKnownLoss(fixture, recovery, "did not arrive at any reachable replica", missing);
+            GtidSet missingGtids = fixture.receivedGtids(fixture.servers().replicas()).values().stream()
+                    .reduce(primaryGtids, GtidSet::subtract);
+            assertRefusedForKnownLoss(fixture, recovery, "did not arrive at any reachable replica", missingGtids);
 
             fixture.node().editConfiguration(Map.of("FailMasterPromotionOnKnownLoss", false));
             fixture.node().reload();
@@ -258,11 +261,11 @@ class ConstraintIT {
             fixture.operator()
                     .read("recover/" + primary.key().host() + "/"
                             + primary.key().port());
-            FailoverFixture.waiting("a replica is promoted")
+            FailoverFixture.awaitThat("a replica is promoted")
                     .until(() -> last(fixture.recoveries()).successor().isPresent());
             RecoveryRecord retry = last(fixture.recoveries());
             assertThat(retry.result().orElseThrow().loss())
-                    .hasValueSatisfying(loss -> assertThat(loss.transactions()).isEqualTo(missing.toLine()));
+                    .hasValueSatisfying(loss -> assertThat(loss.transactions()).isEqualTo(missingGtids.toLine()));
             fixture.assertThatRecovery(retry).replicatesToAllReplicas();
         }
     }
@@ -273,13 +276,13 @@ class ConstraintIT {
 
     /** Asserts that both the errors and the timeline state the reason and the missing GTIDs. */
     private static void assertRefusedForKnownLoss(
-            FailoverFixture fixture, RecoveryRecord recovery, String reason, GtidSet missing) {
-        assertThat(missing.isEmpty()).isFalse();
+            FailoverFixture fixture, RecoveryRecord recovery, String reason, GtidSet missingGtids) {
+        assertThat(missingGtids.isEmpty()).isFalse();
         assertThat(recovery.successor()).as("%s", fixture.steps(recovery)).isEmpty();
         for (List<String> messages : List.of(recovery.result().orElseThrow().errors(), fixture.steps(recovery))) {
             assertThat(messages)
-                    .anySatisfy(message ->
-                            assertThat(message).contains(reason, missing.toLine(), "FailMasterPromotionOnKnownLoss"));
+                    .anySatisfy(message -> assertThat(message)
+                            .contains(reason, missingGtids.toLine(), "FailMasterPromotionOnKnownLoss"));
         }
         fixture.assertReplicasUntouched();
     }
@@ -298,13 +301,13 @@ class ConstraintIT {
                         true))) {
             fixture.primary().kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
-            SandboxServer promoted = fixture.assertThatRecovery(recovery).promoted();
+            SandboxServer promotedServer = fixture.assertThatRecovery(recovery).promotedServer();
             assertThat(fixture.writableServers()).isEmpty();
-            assertThat(promoted.replication().isRunning()).isFalse();
+            assertThat(promotedServer.replication().isRunning()).isFalse();
             fixture.servers().replicas().stream()
-                    .filter(replica -> replica != promoted)
+                    .filter(replica -> replica != promotedServer)
                     .forEach(replica ->
-                            assertThat(replica.replication().source()).contains(promoted.key()));
+                            assertThat(replica.replication().source()).contains(promotedServer.key()));
         }
     }
 }

@@ -26,17 +26,17 @@ class DeadPrimaryIT {
     @EachVersion
     void replacesAPrimaryThatIsKilled(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.startThreeLevels(distribution)) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             SandboxServer oldPrimary = fixture.primary();
 
             oldPrimary.kill();
-            Map<SandboxServer, GtidSet> received =
+            Map<SandboxServer, GtidSet> receivedGtids =
                     fixture.receivedGtids(fixture.servers().replicas());
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery)
                     .isRecordedAs(oldPrimary.key(), "DeadMaster")
-                    .hasAllTransactions(received)
+                    .hasAllTransactions(receivedGtids)
                     .replicatesToAllReplicas()
                     .hasDowntimed(oldPrimary);
         }
@@ -48,17 +48,17 @@ class DeadPrimaryIT {
                 distribution,
                 builder -> builder.replicas(2).replica(ReplicaSpec.named("low").below("replica2")),
                 Map.of("PrimaryStallSeconds", 3))) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             SandboxServer oldPrimary = fixture.primary();
 
             oldPrimary.pause();
-            Map<SandboxServer, GtidSet> received =
+            Map<SandboxServer, GtidSet> receivedGtids =
                     fixture.receivedGtids(fixture.servers().replicas());
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery)
                     .isRecordedAs(oldPrimary.key(), "DeadMaster")
-                    .hasAllTransactions(received)
+                    .hasAllTransactions(receivedGtids)
                     .replicatesToAllReplicas()
                     .hasDowntimed(oldPrimary);
 
@@ -73,18 +73,23 @@ class DeadPrimaryIT {
     void aReplicaConnectingToAHungPrimaryDoesNotBlockTheFailover() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MARIADB_11_4, builder -> builder.replicas(3), Map.of("PrimaryStallSeconds", 0))) {
-            SandboxServer connecting = fixture.server("replica1");
-            fixture.stopReplicas(List.of(connecting));
-            connecting.execute("SET GLOBAL slave_net_timeout = 25");
-            fixture.awaitRows(20);
+            SandboxServer connectingReplica = fixture.server("replica1");
+            fixture.stopReplicas(List.of(connectingReplica));
+            connectingReplica.execute("SET GLOBAL slave_net_timeout = 25");
+            fixture.awaitMoreRows(20);
 
             fixture.primary().pause();
-            connecting.replication().start();
+            connectingReplica.replication().start();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            assertThat(recovery.successor().orElseThrow()).isNotEqualTo(connecting.key());
+            assertThat(recovery.successor().orElseThrow()).isNotEqualTo(connectingReplica.key());
             assertThat(recovery.result().orElseThrow().lostReplicas()).isEmpty();
-            assertThat(fixture.node().readModel().state().recoveries().servers().of(connecting.key()))
+            assertThat(fixture.node()
+                            .readModel()
+                            .state()
+                            .recoveries()
+                            .serverStatuses()
+                            .of(connectingReplica.key()))
                     .as("the connecting replica is recorded for a background retry")
                     .isPresent();
             fixture.assertThatRecovery(recovery).replicatesToAllReplicas().hasDowntimed(fixture.primary());

@@ -34,11 +34,11 @@ class DiscoveryIT {
 
             primary.kill();
 
-            FailoverFixture.waiting("the node sees the primary fail")
+            FailoverFixture.awaitThat("the node sees the primary fail")
                     .until(() -> fixture.member(primary).observation().failedAttempts() > 1);
-            Member dead = fixture.member(primary);
-            assertThat(dead.observation().failingSince()).isPresent();
-            assertThat(dead.instance()).as("the last good probe is kept").isPresent();
+            Member deadPrimary = fixture.member(primary);
+            assertThat(deadPrimary.observation().failingSince()).isPresent();
+            assertThat(deadPrimary.instance()).as("the last good probe is kept").isPresent();
         }
     }
 
@@ -49,25 +49,25 @@ class DiscoveryIT {
         try (FailoverFixture fixture = FailoverFixture.start(
                 distribution,
                 builder -> builder.replicas(1).replica(ReplicaSpec.named("low").below("replica1")))) {
-            SandboxServer first = fixture.primary();
-            SandboxServer second = fixture.server("replica1");
-            SandboxServer third = fixture.server("low");
+            SandboxServer firstServer = fixture.primary();
+            SandboxServer secondServer = fixture.server("replica1");
+            SandboxServer thirdServer = fixture.server("low");
 
-            first.replication().follow(second, ReplicationLink.standard());
-            FailoverFixture.waiting("the node sees two co-primaries in one cluster")
-                    .until(() -> fixture.member(first).isCoPrimary()
-                            && fixture.member(second).isCoPrimary()
-                            && clusterNameOf(fixture, first).equals(clusterNameOf(fixture, third)));
+            firstServer.replication().replicateFrom(secondServer, ReplicationLink.standard());
+            FailoverFixture.awaitThat("the node sees two co-primaries in one cluster")
+                    .until(() -> fixture.member(firstServer).isCoPrimary()
+                            && fixture.member(secondServer).isCoPrimary()
+                            && clusterNameOf(fixture, firstServer).equals(clusterNameOf(fixture, thirdServer)));
 
-            first.replication().follow(third, ReplicationLink.standard());
-            FailoverFixture.waiting("the node sees the ring as one cluster")
-                    .until(() -> fixture.member(first)
+            firstServer.replication().replicateFrom(thirdServer, ReplicationLink.standard());
+            FailoverFixture.awaitThat("the node sees the ring as one cluster")
+                    .until(() -> fixture.member(firstServer)
                                     .observation()
                                     .upstream()
-                                    .filter(third.key()::equals)
+                                    .filter(thirdServer.key()::equals)
                                     .isPresent()
-                            && clusterNameOf(fixture, first).equals(clusterNameOf(fixture, second))
-                            && clusterNameOf(fixture, first).equals(clusterNameOf(fixture, third)));
+                            && clusterNameOf(fixture, firstServer).equals(clusterNameOf(fixture, secondServer))
+                            && clusterNameOf(fixture, firstServer).equals(clusterNameOf(fixture, thirdServer)));
             fixture.awaitProbeRounds(2);
             assertThat(fixture.recoveries()).isEmpty();
         }
@@ -96,13 +96,13 @@ class DiscoveryIT {
             Set<InstanceKey> expected =
                     servers.servers().stream().map(SandboxServer::key).collect(Collectors.toSet());
             expected.remove(servers.server("low").key());
-            FailoverFixture.waiting("every server except the ignored replica is discovered")
+            FailoverFixture.awaitThat("every server except the ignored replica is discovered")
                     .until(() -> reachableServers(node).equals(expected));
 
-            InstanceKey ignored = servers.server("replica2").key();
-            node.restart(Map.of("DiscoveryIgnoreHostnameFilters", List.of(":" + ignored.port() + "$")));
-            expected.remove(ignored);
-            FailoverFixture.waiting("the newly ignored server is no longer probed")
+            InstanceKey ignoredServer = servers.server("replica2").key();
+            node.restart(Map.of("DiscoveryIgnoreHostnameFilters", List.of(":" + ignoredServer.port() + "$")));
+            expected.remove(ignoredServer);
+            FailoverFixture.awaitThat("the newly ignored server is no longer probed")
                     .until(() -> reachableServers(node).equals(expected));
         }
     }

@@ -19,7 +19,7 @@ class DoubleFailureIT {
     @Test
     void failsOverWhenAReplicaDiesWithThePrimary() {
         try (FailoverFixture fixture = start()) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             SandboxServer deadReplica = fixture.server("replica1");
             deadReplica.kill();
             fixture.primary().kill();
@@ -36,7 +36,7 @@ class DoubleFailureIT {
     @Tag("long") // Also covered in the simulation by sim.cases.DoubleFailureTest
     void promotesTheOnlySurvivingReplica() {
         try (FailoverFixture fixture = start()) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             SandboxServer survivor = fixture.server("replica3");
             fixture.server("replica1").kill();
             fixture.server("replica2").kill();
@@ -52,17 +52,17 @@ class DoubleFailureIT {
     @Tag("long") // Also covered in the simulation by sim.cases.DoubleFailureTest
     void promotesTheFirstReplicaToRestartAfterAllServersDied() {
         try (FailoverFixture fixture = start()) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             fixture.servers().replicas().forEach(SandboxServer::kill);
             fixture.primary().kill();
             fixture.awaitDiagnosis(fixture.primary(), "DeadMasterAndReplicas", "");
             assertThat(fixture.recoveries()).isEmpty();
 
-            SandboxServer restarted = fixture.server("replica2");
-            restarted.start();
+            SandboxServer restartedReplica = fixture.server("replica2");
+            restartedReplica.start();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            assertThat(recovery.successor()).contains(restarted.key());
+            assertThat(recovery.successor()).contains(restartedReplica.key());
             fixture.assertThatRecovery(recovery).replicatesTo(List.of());
         }
     }

@@ -41,7 +41,7 @@ class DuringRecoveryIT {
                                 "PostUnsuccessfulFailoverProcesses", List.of("touch " + hookOutput)));
                 SplitBrainMonitor monitor =
                         SplitBrainMonitor.start(fixture.servers().servers())) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             fixture.load().stop();
             fixture.servers().awaitCaughtUp(TIMEOUT);
             SandboxServer primary = fixture.primary();
@@ -54,14 +54,15 @@ class DuringRecoveryIT {
                     .forEach(replica -> replica.replication().reconnect());
             fixture.servers()
                     .replicas()
-                    .forEach(replica -> FailoverFixture.waiting(replica + " is connected again")
+                    .forEach(replica -> FailoverFixture.awaitThat(replica + " is connected again")
                             .until(() -> replica.replication().isRunning()));
             gate.open();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertThat(monitor.splitBrains()).isEmpty();
             assertPrimaryKeptItsRole(fixture, recovery, "the primary came back before anything was done");
-            FailoverFixture.waiting("PostUnsuccessfulFailoverProcesses has run").until(() -> Files.exists(hookOutput));
+            FailoverFixture.awaitThat("PostUnsuccessfulFailoverProcesses has run")
+                    .until(() -> Files.exists(hookOutput));
             assertThat(recovery.result().orElseThrow().participants()).isEmpty();
         }
     }
@@ -73,16 +74,16 @@ class DuringRecoveryIT {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(2));
                 SplitBrainMonitor monitor =
                         SplitBrainMonitor.start(fixture.servers().servers())) {
-            SandboxServer ahead = fixture.server("replica2");
-            FailoverFixture.stopReceiving(fixture.server("replica1"));
+            SandboxServer mostAdvancedReplica = fixture.server("replica2");
+            FailoverFixture.stopIoThread(fixture.server("replica1"));
             SandboxServer primary = fixture.primary();
             RecoveryRecord recovery;
-            try (Connection lockHolder = ahead.connect();
+            try (Connection lockHolder = mostAdvancedReplica.connect();
                     Statement statement = lockHolder.createStatement()) {
-                receiveWithoutApplying(fixture, ahead, statement);
+                receiveWithoutApplying(fixture, mostAdvancedReplica, statement);
                 primary.kill();
                 fixture.server("replica1").replication().start();
-                awaitIoThreadStopped(ahead);
+                awaitIoThreadStopped(mostAdvancedReplica);
                 primary.start();
 
                 recovery = fixture.awaitRecovery();
@@ -102,7 +103,7 @@ class DuringRecoveryIT {
         fixture.assertReplicasUntouched();
         fixture.servers()
                 .replicas()
-                .forEach(replica -> FailoverFixture.waiting(replica + " replicates from the restarted primary")
+                .forEach(replica -> FailoverFixture.awaitThat(replica + " replicates from the restarted primary")
                         .until(() -> replica.replication().isRunning()));
         assertThat(fixture.writableServers()).containsExactly(fixture.primary());
     }
@@ -111,16 +112,16 @@ class DuringRecoveryIT {
     private static void receiveWithoutApplying(FailoverFixture fixture, SandboxServer replica, Statement lockHolder)
             throws SQLException {
         lockHolder.execute("LOCK TABLES " + WriteLoad.TABLE + " READ");
-        fixture.awaitRows(30);
+        fixture.awaitMoreRows(30);
         fixture.load().stop();
-        FailoverFixture.waiting("the rows are received")
+        FailoverFixture.awaitThat("the rows are received")
                 .until(() -> ServerInspector.of(replica)
                         .receivedGtids()
                         .contains(ServerInspector.of(fixture.primary()).executedGtids()));
     }
 
     private static void awaitIoThreadStopped(SandboxServer replica) {
-        FailoverFixture.waiting("the recovery has stopped the replica's I/O thread")
+        FailoverFixture.awaitThat("the recovery has stopped the replica's I/O thread")
                 .until(() -> {
                     String column = replica.distribution().isMariaDb() ? "Slave_IO_Running" : "Replica_IO_Running";
                     return replica.replication().status(column).equals(Optional.of("No"));
@@ -136,22 +137,24 @@ class DuringRecoveryIT {
                 builder ->
                         builder.replica(ReplicaSpec.named("best").behindLink()).replicas(2),
                 Map.of("PreFailoverProcesses", List.of(gate.command())))) {
-            SandboxServer best = fixture.server("best");
-            List<SandboxServer> others = List.of(fixture.server("replica2"), fixture.server("replica3"));
-            others.forEach(FailoverFixture::stopReceiving);
-            fixture.awaitRows(20);
+            SandboxServer bestCandidate = fixture.server("best");
+            List<SandboxServer> otherReplicas = List.of(fixture.server("replica2"), fixture.server("replica3"));
+            otherReplicas.forEach(FailoverFixture::stopIoThread);
+            fixture.awaitMoreRows(20);
             fixture.load().stop();
-            SandboxTopology.awaitCaughtUp(best, fixture.primary(), TIMEOUT);
+            SandboxTopology.awaitCaughtUp(bestCandidate, fixture.primary(), TIMEOUT);
             fixture.primary().kill();
-            others.forEach(replica -> replica.replication().start());
+            otherReplicas.forEach(replica -> replica.replication().start());
             gate.awaitStarted();
 
-            best.link().orElseThrow().stall();
+            bestCandidate.link().orElseThrow().stall();
             gate.open();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            assertThat(recovery.result().orElseThrow().lostReplicas()).contains(best.key());
-            fixture.assertThatRecovery(recovery).replicatesTo(others).hasDowntimed(fixture.primary(), best);
+            assertThat(recovery.result().orElseThrow().lostReplicas()).contains(bestCandidate.key());
+            fixture.assertThatRecovery(recovery)
+                    .replicatesTo(otherReplicas)
+                    .hasDowntimed(fixture.primary(), bestCandidate);
         }
     }
 
@@ -164,17 +167,17 @@ class DuringRecoveryIT {
                 distribution,
                 builder -> builder.replicas(3),
                 Map.of("PreFailoverProcesses", List.of(gate.command())))) {
-            SandboxServer ahead = fixture.server("replica2");
-            List<SandboxServer> others = List.of(fixture.server("replica1"), fixture.server("replica3"));
-            others.forEach(FailoverFixture::stopReceiving);
-            try (Connection lockHolder = ahead.connect();
+            SandboxServer mostAdvancedReplica = fixture.server("replica2");
+            List<SandboxServer> otherReplicas = List.of(fixture.server("replica1"), fixture.server("replica3"));
+            otherReplicas.forEach(FailoverFixture::stopIoThread);
+            try (Connection lockHolder = mostAdvancedReplica.connect();
                     Statement statement = lockHolder.createStatement()) {
-                receiveWithoutApplying(fixture, ahead, statement);
+                receiveWithoutApplying(fixture, mostAdvancedReplica, statement);
                 fixture.primary().kill();
-                others.forEach(replica -> replica.replication().start());
+                otherReplicas.forEach(replica -> replica.replication().start());
                 gate.awaitStarted();
                 gate.open();
-                awaitIoThreadStopped(ahead);
+                awaitIoThreadStopped(mostAdvancedReplica);
                 assertThat(fixture.writableServers()).isEmpty();
             }
 

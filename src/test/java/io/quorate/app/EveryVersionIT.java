@@ -15,7 +15,7 @@ class EveryVersionIT {
 
     @ParameterizedTest
     @EnumSource
-    void operatesUnderLoad(ServerDistribution distribution) {
+    void topologyOperationsKeepReplicasConsistentUnderLoad(ServerDistribution distribution) {
         try (RelocationFixture fixture = RelocationFixture.start(distribution, builder -> builder.replicas(3))) {
             fixture.command("relocate/%s/%s", "replica1", "replica2");
             assertThat(fixture.sourceOf("replica1")).isEqualTo("replica2");
@@ -54,38 +54,38 @@ class EveryVersionIT {
     }
 
     /** Returns a replica that has no replicas of its own. The errant GTID repair deletes that replica's binary logs. */
-    private static String leaf(RelocationFixture fixture) {
+    private static String leafReplica(RelocationFixture fixture) {
         return fixture.sourceOf("replica1").equals("primary") ? "replica2" : "replica1";
     }
 
     private static void repairErrantTransactions(RelocationFixture fixture) {
-        String leaf = leaf(fixture);
-        ServerOperationsIT.writeErrantTransactions(fixture, leaf);
-        fixture.command("gtid-errant-reset-master/%s", leaf);
-        assertThat(fixture.expectRefusal("locate-gtid-errant/%s", leaf)).contains("no errant transactions");
-        fixture.server(leaf)
+        String leafReplica = leafReplica(fixture);
+        ServerOperationsIT.writeErrantTransactions(fixture, leafReplica);
+        fixture.command("gtid-errant-reset-master/%s", leafReplica);
+        assertThat(fixture.expectRefusal("locate-gtid-errant/%s", leafReplica)).contains("no errant transactions");
+        fixture.server(leafReplica)
                 .execute(
                         "SET GLOBAL super_read_only = 0",
-                        "DROP DATABASE only_on_" + leaf,
+                        "DROP DATABASE only_on_" + leafReplica,
                         "SET GLOBAL super_read_only = 1");
-        fixture.command("gtid-errant-inject-empty/%s", leaf);
+        fixture.command("gtid-errant-inject-empty/%s", leafReplica);
         // The leaf is compared with its direct source, which must first replicate the empty transactions.
         fixture.assertConsistent();
-        assertThat(fixture.expectRefusal("locate-gtid-errant/%s", leaf)).contains("no errant transactions");
+        assertThat(fixture.expectRefusal("locate-gtid-errant/%s", leafReplica)).contains("no errant transactions");
     }
 
     private static void detachAndReattach(RelocationFixture fixture) {
-        String leaf = leaf(fixture);
-        String source = fixture.sourceOf(leaf);
-        fixture.command("detach-replica/%s", leaf);
-        assertThat(fixture.sourceOf(leaf)).startsWith("//");
-        fixture.command("reattach-replica/%s", leaf);
-        assertThat(fixture.sourceOf(leaf)).isEqualTo(source);
+        String leafReplica = leafReplica(fixture);
+        String source = fixture.sourceOf(leafReplica);
+        fixture.command("detach-replica/%s", leafReplica);
+        assertThat(fixture.sourceOf(leafReplica)).startsWith("//");
+        fixture.command("reattach-replica/%s", leafReplica);
+        assertThat(fixture.sourceOf(leafReplica)).isEqualTo(source);
         fixture.assertConsistent();
     }
 
     private static void makeCoPrimary(RelocationFixture fixture) {
-        String directReplica = leaf(fixture).equals("replica2") ? "replica1" : fixture.sourceOf("replica1");
+        String directReplica = leafReplica(fixture).equals("replica2") ? "replica1" : fixture.sourceOf("replica1");
         fixture.command("make-co-master/%s", directReplica);
         assertThat(fixture.sourceOf("primary")).isEqualTo(directReplica);
         assertThat(fixture.server("primary").replication().isRunning()).isTrue();

@@ -131,7 +131,7 @@ final class FailoverFixture implements AutoCloseable {
 
     SandboxServer server(InstanceKey key) {
         return servers.servers().stream()
-                .filter(s -> s.key().equals(key))
+                .filter(server -> server.key().equals(key))
                 .findFirst()
                 .orElseThrow();
     }
@@ -165,12 +165,12 @@ final class FailoverFixture implements AutoCloseable {
     /** Stops replication on these replicas and waits until the node has seen that. */
     void stopReplicas(List<SandboxServer> replicas) {
         replicas.forEach(replica -> replica.replication().stop());
-        replicas.forEach(replica -> waiting("the node sees that " + replica + " is stopped")
+        replicas.forEach(replica -> awaitThat("the node sees that " + replica + " is stopped")
                 .until(() -> !member(replica).isReplicating()));
     }
 
     /** Stops the I/O thread. The replica still applies its relay log. */
-    static void stopReceiving(SandboxServer replica) {
+    static void stopIoThread(SandboxServer replica) {
         boolean usesReplicaKeyword = !replica.distribution().isMariaDb() && replica.version() >= 80_022;
         replica.execute("STOP " + (usesReplicaKeyword ? "REPLICA" : "SLAVE") + " IO_THREAD");
     }
@@ -181,35 +181,36 @@ final class FailoverFixture implements AutoCloseable {
 
     /** Makes this replica and the primary replicate from each other, and waits until the node sees the pair. */
     SandboxServer makeCoPrimary(String replica) {
-        SandboxServer other = server(replica);
-        operator().command("make-co-master/" + other.key().host() + "/" + other.port());
+        SandboxServer coPrimary = server(replica);
+        operator().command("make-co-master/" + coPrimary.key().host() + "/" + coPrimary.port());
         awaitView(
                 "the node sees both co-primaries",
-                view -> view.member(other.key()).filter(Member::isCoPrimary).isPresent()
+                view -> view.member(coPrimary.key()).filter(Member::isCoPrimary).isPresent()
                         && view.member(originalPrimary)
                                 .filter(Member::isCoPrimary)
                                 .isPresent());
-        return other;
+        return coPrimary;
     }
 
     // ---- replica contents
 
     /** The GTIDs that each replica has received. Call this after their source has died. */
     Map<SandboxServer, GtidSet> receivedGtids(List<SandboxServer> replicas) {
-        Map<SandboxServer, GtidSet> all = new HashMap<>();
-        replicas.forEach(replica -> all.put(replica, ServerInspector.of(replica).receivedGtids()));
-        return all;
+        Map<SandboxServer, GtidSet> gtidsByReplica = new HashMap<>();
+        replicas.forEach(replica ->
+                gtidsByReplica.put(replica, ServerInspector.of(replica).receivedGtids()));
+        return gtidsByReplica;
     }
 
     /** Waits until the load has written this many more rows. */
-    void awaitRows(int count) {
+    void awaitMoreRows(int count) {
         long target = load.lastAcknowledgedRow() + count;
-        waiting("the load writes " + count + " rows").until(() -> load.lastAcknowledgedRow() >= target);
+        awaitThat("the load writes " + count + " rows").until(() -> load.lastAcknowledgedRow() >= target);
     }
 
     // ---- the node's view and recoveries
 
-    static ConditionFactory waiting(String description) {
+    static ConditionFactory awaitThat(String description) {
         return await(description).atMost(TIMEOUT).pollInterval(Duration.ofMillis(25));
     }
 
@@ -219,7 +220,7 @@ final class FailoverFixture implements AutoCloseable {
     }
 
     void awaitView(String description, Predicate<ClusterView> condition) {
-        waiting(description).until(() -> view().filter(condition).isPresent());
+        awaitThat(description).until(() -> view().filter(condition).isPresent());
     }
 
     Member member(SandboxServer server) {
@@ -235,11 +236,11 @@ final class FailoverFixture implements AutoCloseable {
     }
 
     /** Waits for the nth recovery to end. On timeout, the error lists the diagnoses and the recovery steps. */
-    RecoveryRecord awaitRecovery(int nth) {
+    RecoveryRecord awaitRecovery(int recoveryNumber) {
         try {
-            waiting("recovery " + nth + " ends")
-                    .until(() -> recoveries().size() >= nth
-                            && !recoveries().get(nth - 1).isRunning());
+            awaitThat("recovery " + recoveryNumber + " ends")
+                    .until(() -> recoveries().size() >= recoveryNumber
+                            && !recoveries().get(recoveryNumber - 1).isRunning());
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(
                     "%s; diagnoses %s; recoveries %s"
@@ -249,7 +250,7 @@ final class FailoverFixture implements AutoCloseable {
                                     recoveries().stream().map(this::steps).toList()),
                     e);
         }
-        return recoveries().get(nth - 1);
+        return recoveries().get(recoveryNumber - 1);
     }
 
     RecoveryRecord awaitRecovery() {
@@ -258,8 +259,8 @@ final class FailoverFixture implements AutoCloseable {
 
     /** Waits until the recovery's hooks have run and its last step is recorded, and returns the final record. */
     RecoveryRecord awaitHooksFinished(RecoveryRecord recovery) {
-        waiting("the hooks of recovery " + recovery.id() + " have finished")
-                .until(() -> !currentRecord(recovery).owesHooks()
+        awaitThat("the hooks of recovery " + recovery.id() + " have finished")
+                .until(() -> !currentRecord(recovery).hasPendingHooks()
                         && steps(recovery).stream().anyMatch(step -> step.startsWith("recovery finished")));
         return currentRecord(recovery);
     }
@@ -280,7 +281,7 @@ final class FailoverFixture implements AutoCloseable {
 
     /** Waits until the server has this diagnosis and the reason for acting or not acting contains the given text. */
     void awaitDiagnosis(SandboxServer server, String code, String reason) {
-        waiting(server + " is diagnosed " + code)
+        awaitThat(server + " is diagnosed " + code)
                 .untilAsserted(() -> assertThat(diagnoses()).anySatisfy(diagnosis -> {
                     assertThat(diagnosis.key()).isEqualTo(server.key());
                     assertThat(diagnosis.code().apiName()).isEqualTo(code);
@@ -296,7 +297,7 @@ final class FailoverFixture implements AutoCloseable {
 
     /** Waits for a log line that contains all these parts. */
     void awaitLogged(String... parts) {
-        waiting("the expected line is logged")
+        awaitThat("the expected line is logged")
                 .untilAsserted(() -> assertThat(log.lines())
                         .anySatisfy(line -> assertThat(line).contains(parts)));
     }
@@ -308,15 +309,15 @@ final class FailoverFixture implements AutoCloseable {
     /** Waits until each server has been probed this many more times, successfully or not. */
     void awaitProbeRounds(int rounds) {
         ProbeRoundCounter counter = new ProbeRoundCounter();
-        waiting(rounds + " rounds of probes have passed").until(() -> {
+        awaitThat(rounds + " rounds of probes have passed").until(() -> {
             view().ifPresent(counter::observe);
             return counter.rounds() >= rounds;
         });
     }
 
     /** Waits until the node sees this server as reachable, with this many reachable and replicating replicas. */
-    void awaitHealthy(SandboxServer primary, int replicas) {
-        waiting(primary + " is seen with " + replicas + " replicas")
+    void awaitHealthy(SandboxServer primary, int replicaCount) {
+        awaitThat(primary + " is seen with " + replicaCount + " replicas")
                 .until(() -> node.readModel()
                         .view()
                         .clusterOf(primary.key())
@@ -328,7 +329,7 @@ final class FailoverFixture implements AutoCloseable {
                                         .filter(Member::isLastCheckValid)
                                         .filter(Member::isReplicating)
                                         .count()
-                                == replicas)
+                                == replicaCount)
                         .isPresent());
     }
 
@@ -337,7 +338,7 @@ final class FailoverFixture implements AutoCloseable {
      * than the node needs for a diagnosis.
      */
     void awaitFailingFor(SandboxServer server, Duration duration) {
-        waiting("probes of " + server + " fail for " + duration).until(() -> {
+        awaitThat("probes of " + server + " fail for " + duration).until(() -> {
             Observation observation = member(server).observation();
             return observation.failingSince().isPresent()
                     && observation.lastChecked().isPresent()

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 /** A failover requires a replica that confirms the primary's failure (docs/internals/adr/0003). */
 class FailureConfirmationIT {
 
-    private static final int ROUNDS = 2;
+    private static final int PROBE_ROUNDS = 2;
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(6);
 
     @EachVersion
@@ -27,7 +27,7 @@ class FailureConfirmationIT {
             fixture.primary().kill();
 
             fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "No replica confirms the failure: 2 stopped");
-            fixture.awaitProbeRounds(ROUNDS);
+            fixture.awaitProbeRounds(PROBE_ROUNDS);
             fixture.awaitFailingFor(fixture.primary(), OBSERVATION_PERIOD);
             fixture.assertNothingWasDone();
 
@@ -52,7 +52,7 @@ class FailureConfirmationIT {
             fixture.primary().link().orElseThrow().stall();
 
             fixture.awaitDiagnosis(fixture.primary(), "DeadMaster", "No replica confirms the failure: 2 stopped");
-            fixture.awaitProbeRounds(ROUNDS);
+            fixture.awaitProbeRounds(PROBE_ROUNDS);
             fixture.awaitFailingFor(fixture.primary(), OBSERVATION_PERIOD);
             fixture.assertNothingWasDone();
         }
@@ -67,14 +67,14 @@ class FailureConfirmationIT {
             fixture.primary().link().orElseThrow().stallAllBut("repl");
 
             fixture.awaitDiagnosis(fixture.primary(), "UnreachableMaster", "");
-            fixture.awaitProbeRounds(ROUNDS);
+            fixture.awaitProbeRounds(PROBE_ROUNDS);
             fixture.awaitFailingFor(fixture.primary(), OBSERVATION_PERIOD);
             fixture.assertNothingWasDone();
 
             long lastRowBefore = fixture.load().lastAcknowledgedRow();
-            fixture.awaitRows(10);
+            fixture.awaitMoreRows(10);
             SandboxServer replica = fixture.server("replica1");
-            FailoverFixture.waiting("the replica still replicates")
+            FailoverFixture.awaitThat("the replica still replicates")
                     .until(() -> ServerInspector.of(replica).hasRow(lastRowBefore + 1));
         }
     }
@@ -83,23 +83,23 @@ class FailureConfirmationIT {
     @Tag("long") // Also covered in the simulation by sim.cases.FailureConfirmationTest
     void aDeadPrimaryIsReplacedWhenOneOfItsReplicasHadBeenStopped(ServerDistribution distribution) {
         try (FailoverFixture fixture = FailoverFixture.start(distribution, builder -> builder.replicas(3))) {
-            SandboxServer stopped = fixture.server("replica2");
-            fixture.stopReplicas(List.of(stopped));
+            SandboxServer stoppedReplica = fixture.server("replica2");
+            fixture.stopReplicas(List.of(stoppedReplica));
 
             fixture.primary().kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
-            List<SandboxServer> others = fixture.servers().replicas().stream()
-                    .filter(replica -> replica != stopped)
+            List<SandboxServer> otherReplicas = fixture.servers().replicas().stream()
+                    .filter(replica -> replica != stoppedReplica)
                     .toList();
             RecoveryAssertions assertions = fixture.assertThatRecovery(recovery)
                     .isRecordedAs(fixture.primary().key(), "DeadMaster")
-                    .replicatesTo(others);
-            SandboxServer promoted = assertions.promoted();
-            assertThat(promoted).isNotEqualTo(stopped);
-            FailoverFixture.waiting("the stopped replica is pointed to the new primary")
-                    .until(() -> stopped.replication().source().equals(Optional.of(promoted.key())));
-            stopped.replication().start();
+                    .replicatesTo(otherReplicas);
+            SandboxServer promotedServer = assertions.promotedServer();
+            assertThat(promotedServer).isNotEqualTo(stoppedReplica);
+            FailoverFixture.awaitThat("the stopped replica is pointed to the new primary")
+                    .until(() -> stoppedReplica.replication().source().equals(Optional.of(promotedServer.key())));
+            stoppedReplica.replication().start();
             assertions.replicatesToAllReplicas();
         }
     }

@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.PromotionRule;
@@ -34,103 +34,106 @@ class FencingIT {
     @Test
     void theOldPrimaryStaysFencedAndWithoutTheAliasUntilReleased() {
         try (FailoverFixture fixture = start(Map.of("InstancePollSeconds", 1))) {
-            SandboxServer a = fixture.primary();
-            SandboxServer b = fixture.server("replica1");
-            SandboxServer c = fixture.server("replica2");
-            awaitPrimary(fixture, a);
-            c.kill();
-            waiting("replica2 is unreachable").until(() -> !fixture.member(c).isLastCheckValid());
-            a.kill();
+            SandboxServer originalPrimary = fixture.primary();
+            SandboxServer replica1 = fixture.server("replica1");
+            SandboxServer replica2 = fixture.server("replica2");
+            awaitPrimary(fixture, originalPrimary);
+            replica2.kill();
+            awaitThat("replica2 is unreachable")
+                    .until(() -> !fixture.member(replica2).isLastCheckValid());
+            originalPrimary.kill();
             fixture.awaitHooksFinished(fixture.awaitRecovery());
             fixture.operator().acknowledgeAllRecoveries();
-            fixture.operator().command("end-downtime/" + path(a));
-            fixture.operator().command("end-downtime/" + path(c));
+            fixture.operator().command("end-downtime/" + path(originalPrimary));
+            fixture.operator().command("end-downtime/" + path(replica2));
 
-            a.start();
-            c.start();
-            fixture.awaitHealthy(a, 1);
-            waiting("the original primary is fenced").until(a::isSeenReadOnly);
+            originalPrimary.start();
+            replica2.start();
+            fixture.awaitHealthy(originalPrimary, 1);
+            awaitThat("the original primary is fenced").until(originalPrimary::reportsReadOnly);
             for (int round = 0; round < 3; round++) {
-                assertPrimary(fixture, b);
+                assertPrimary(fixture, replica1);
                 fixture.awaitProbeRounds(1);
             }
 
-            a.kill();
-            fixture.awaitFailingFor(a, Duration.ofSeconds(2));
-            assertThat(fixture.recoveries()).as("the fenced primary is not failed over to replica2").hasSize(1);
+            originalPrimary.kill();
+            fixture.awaitFailingFor(originalPrimary, Duration.ofSeconds(2));
+            assertThat(fixture.recoveries())
+                    .as("the fenced primary is not failed over to replica2")
+                    .hasSize(1);
             fixture.node().restart();
-            a.start();
-            waiting("the original primary is fenced after its restart").until(a::isSeenReadOnly);
-            a.execute("SET GLOBAL read_only = 0");
-            waiting("the original primary is fenced again").until(a::isSeenReadOnly);
+            originalPrimary.start();
+            awaitThat("the original primary is fenced after its restart").until(originalPrimary::reportsReadOnly);
+            originalPrimary.execute("SET GLOBAL read_only = 0");
+            awaitThat("the original primary is fenced again").until(originalPrimary::reportsReadOnly);
             assertThat(fixture.operator().read("v2/fences").findValuesAsText("instance"))
-                    .containsExactly(a.key().toString());
+                    .containsExactly(originalPrimary.key().toString());
 
-            fixture.operator().command("release-fence/" + path(a));
-            a.execute("SET GLOBAL read_only = 0");
+            fixture.operator().command("release-fence/" + path(originalPrimary));
+            originalPrimary.execute("SET GLOBAL read_only = 0");
             fixture.awaitProbeRounds(7);
-            assertThat(a.isSeenReadOnly()).isFalse();
+            assertThat(originalPrimary.reportsReadOnly()).isFalse();
             assertThat(fixture.operator().read("v2/fences").path("items")).isEmpty();
-            assertPrimary(fixture, b);
+            assertPrimary(fixture, replica1);
         }
     }
 
     /** Which of the manual topology changes the node has seen when the reinstated original primary dies. */
     private enum ObservedChanges {
         EVERYTHING,
-        ONLY_B,
-        ONLY_A_AS_REPLICA,
+        ONLY_REPLICA1,
+        ONLY_ORIGINAL_PRIMARY_AS_REPLICA,
         NOTHING
     }
 
     @Test
     void aTopologyRestoredBySqlFailsOverToThePreferredReplica() {
         try (FailoverFixture fixture = start(Map.of())) {
-            SandboxServer a = fixture.primary();
-            SandboxServer b = fixture.server("replica1");
-            SandboxServer c = fixture.server("replica2");
-            awaitPrimary(fixture, a);
+            SandboxServer originalPrimary = fixture.primary();
+            SandboxServer replica1 = fixture.server("replica1");
+            SandboxServer replica2 = fixture.server("replica2");
+            awaitPrimary(fixture, originalPrimary);
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
-            a.kill();
+            originalPrimary.kill();
             fixture.awaitHooksFinished(fixture.awaitRecovery());
             fixture.setPromotionRule("replica1", PromotionRule.NEUTRAL);
             fixture.setPromotionRule("replica2", PromotionRule.PREFER);
 
             int round = 0;
-            for (ObservedChanges observed : ObservedChanges.values()) {
+            for (ObservedChanges observedChanges : ObservedChanges.values()) {
                 round++;
                 RecoveryRecord previousRecovery = fixture.awaitRecovery(round);
-                a.start();
-                waiting("the recovery has fenced the original primary")
+                originalPrimary.start();
+                awaitThat("the recovery has fenced the original primary")
                         .until(() -> fixture.steps(previousRecovery).stream()
-                                .anyMatch(step -> step.startsWith(a.key() + ": disconnect")));
-                fixture.operator().command("refresh/" + path(a));
-                if (observed == ObservedChanges.ONLY_A_AS_REPLICA) {
-                    a.replication().follow(c, ReplicationLink.standard());
-                    fixture.operator().command("refresh/" + path(a));
-                    fixture.awaitHealthy(c, 2);
-                    a.replication().stop();
-                    a.replication().reset();
+                                .anyMatch(step -> step.startsWith(originalPrimary.key() + ": disconnect")));
+                fixture.operator().command("refresh/" + path(originalPrimary));
+                if (observedChanges == ObservedChanges.ONLY_ORIGINAL_PRIMARY_AS_REPLICA) {
+                    originalPrimary.replication().replicateFrom(replica2, ReplicationLink.standard());
+                    fixture.operator().command("refresh/" + path(originalPrimary));
+                    fixture.awaitHealthy(replica2, 2);
+                    originalPrimary.replication().stop();
+                    originalPrimary.replication().reset();
                 }
-                restoreTopology(a, List.of(b, c));
+                restoreTopology(originalPrimary, List.of(replica1, replica2));
                 fixture.operator().acknowledgeAllRecoveries();
-                if (observed == ObservedChanges.ONLY_B) {
-                    fixture.operator().command("refresh/" + path(b));
-                } else if (observed == ObservedChanges.EVERYTHING) {
-                    awaitPrimary(fixture, a);
-                    assertThat(fixture.writableServers()).containsExactly(a);
+                if (observedChanges == ObservedChanges.ONLY_REPLICA1) {
+                    fixture.operator().command("refresh/" + path(replica1));
+                } else if (observedChanges == ObservedChanges.EVERYTHING) {
+                    awaitPrimary(fixture, originalPrimary);
+                    assertThat(fixture.writableServers()).containsExactly(originalPrimary);
                 }
-                a.kill();
+                originalPrimary.kill();
 
                 RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery(round + 1));
                 assertThat(recovery.successor())
-                        .as("%s: %s", observed, fixture.steps(recovery))
-                        .contains(c.key());
+                        .as("%s: %s", observedChanges, fixture.steps(recovery))
+                        .contains(replica2.key());
                 assertThat(recovery.kind()).isEqualTo(RecoveryKind.PRIMARY);
-                awaitPrimary(fixture, c);
-                assertThat(b.replication().source())
-                        .as("%s: %s", observed, fixture.steps(recovery))
-                        .contains(c.key());
+                awaitPrimary(fixture, replica2);
+                assertThat(replica1.replication().source())
+                        .as("%s: %s", observedChanges, fixture.steps(recovery))
+                        .contains(replica2.key());
             }
         }
     }
@@ -138,11 +141,11 @@ class FencingIT {
     @Test
     void aWritableReplicaIsSetReadOnlyOnlyIfConfigured() throws IOException {
         try (FailoverFixture fixture = start(Map.of("InstancePollSeconds", 1))) {
-            SandboxServer b = fixture.server("replica1");
-            b.execute("SET GLOBAL read_only = 0");
+            SandboxServer replica1 = fixture.server("replica1");
+            replica1.execute("SET GLOBAL read_only = 0");
             fixture.awaitProbeRounds(4);
             assertThat(fixture.operator().diagnoses())
-                    .filteredOn(diagnosis -> diagnosis.key().equals(b.key()))
+                    .filteredOn(diagnosis -> diagnosis.key().equals(replica1.key()))
                     .extracting(OperatorClient.Diagnosis::code)
                     .contains("WriteableReplica");
             assertThat(fixture.operator()
@@ -150,12 +153,12 @@ class FencingIT {
                             .findValues("warnings")
                             .toString())
                     .containsPattern("writable[-_]replica");
-            assertThat(b.isSeenReadOnly()).isFalse();
+            assertThat(replica1.reportsReadOnly()).isFalse();
 
             fixture.node().editConfiguration(Map.of("RecoverWritableReplicas", true));
             fixture.node().reload();
 
-            waiting("replica1 is read-only").until(b::isSeenReadOnly);
+            awaitThat("replica1 is read-only").until(replica1::reportsReadOnly);
             assertThat(fixture.writableServers()).containsExactly(fixture.primary());
         }
     }
@@ -166,11 +169,11 @@ class FencingIT {
             replica.replication().stop();
         }
         primary.execute("SET GLOBAL read_only = 0");
-        replicas.forEach(replica -> replica.replication().follow(primary, ReplicationLink.standard()));
+        replicas.forEach(replica -> replica.replication().replicateFrom(primary, ReplicationLink.standard()));
     }
 
     private static void awaitPrimary(FailoverFixture fixture, SandboxServer primary) {
-        waiting(primary + " is the primary of shop")
+        awaitThat(primary + " is the primary of shop")
                 .pollInterval(Duration.ofMillis(100))
                 .untilAsserted(() -> assertPrimary(fixture, primary));
     }

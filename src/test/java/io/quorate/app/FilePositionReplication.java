@@ -28,8 +28,8 @@ final class FilePositionReplication {
         replica.replication().stop();
         boolean usesSourceKeyword = !replica.distribution().isMariaDb() && replica.version() >= 80_023;
         String keyword = usesSourceKeyword ? "Source" : "Master";
-        String file = column(replica, "Relay_" + keyword + "_Log_File");
-        String position = column(replica, "Exec_" + keyword + "_Log_Pos");
+        String file = replicaStatusColumn(replica, "Relay_" + keyword + "_Log_File");
+        String position = replicaStatusColumn(replica, "Exec_" + keyword + "_Log_Pos");
         String disableGtid =
                 replica.distribution().isMariaDb() ? "MASTER_USE_GTID = no" : keyword + "_AUTO_POSITION = 0";
         replica.execute((usesSourceKeyword ? "CHANGE REPLICATION SOURCE TO " : "CHANGE MASTER TO ") + disableGtid + ", "
@@ -37,7 +37,7 @@ final class FilePositionReplication {
         replica.replication().start();
     }
 
-    private static String column(SandboxServer replica, String name) {
+    private static String replicaStatusColumn(SandboxServer replica, String name) {
         return replica.replication().status(name).orElseThrow();
     }
 }

@@ -30,20 +30,21 @@ class GroupMemberIT {
     @Test
     void movesTheReplicaOfADeadGroupMemberToAnotherMember() throws Exception {
         Sandbox sandbox = TestServers.sandbox(ServerDistribution.MYSQL_9);
-        try (SandboxServer first = start(sandbox);
-                SandboxServer second = start(sandbox);
+        try (SandboxServer firstMember = start(sandbox);
+                SandboxServer secondMember = start(sandbox);
                 SandboxServer replica = start(sandbox)) {
-            int firstPort = FreePort.take();
+            int firstPort = FreePort.allocate();
             String seeds = "127.0.0.1:" + firstPort;
-            joinGroup(first, firstPort, seeds, true);
-            joinGroup(second, FreePort.take(), seeds, false);
+            joinGroup(firstMember, firstPort, seeds, true);
+            joinGroup(secondMember, FreePort.allocate(), seeds, false);
             await("the second member is online")
                     .atMost(TIMEOUT)
-                    .until(() -> second.queryOne("SELECT MEMBER_STATE FROM performance_schema.replication_group_members"
-                                    + " WHERE MEMBER_PORT = " + second.port())
+                    .until(() -> secondMember
+                            .queryOne("SELECT MEMBER_STATE FROM performance_schema.replication_group_members"
+                                    + " WHERE MEMBER_PORT = " + secondMember.port())
                             .equals(Optional.of("ONLINE")));
             replica.execute("SET GLOBAL super_read_only = 1");
-            replica.replication().follow(second, ReplicationLink.standard());
+            replica.replication().replicateFrom(secondMember, ReplicationLink.standard());
             try (LocalNode node = LocalNode.withSeeds(
                     List.of(replica.key()), Map.of("RecoverIntermediateMasterClusterFilters", List.of("*")))) {
                 await("the node sees all three servers")
@@ -55,44 +56,44 @@ class GroupMemberIT {
                                         && cluster.topology().members().stream()
                                                 .allMatch(member -> member.isLastCheckValid()))
                                 .isPresent());
-                JsonNode readiness = node.operator().forecast("readiness", second.key());
+                JsonNode readiness = node.operator().forecast("readiness", secondMember.key());
                 assertThat(readiness.path("isRepaired").asBoolean())
                         .as("%s", readiness)
                         .isTrue();
                 assertThat(readiness.path("successor").asText())
-                        .isEqualTo(first.key().toString());
+                        .isEqualTo(firstMember.key().toString());
                 node.operator().disableRecoveries();
-                second.kill();
+                secondMember.kill();
                 await("the /why endpoint names the global recovery switch as the obstacle")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> {
-                            JsonNode explanation = node.operator().forecast("why", second.key());
+                            JsonNode explanation = node.operator().forecast("why", secondMember.key());
                             assertThat(explanation.path("obstacle").asText())
                                     .as("%s", explanation)
                                     .isEqualTo("global_switch");
                             assertThat(explanation.path("successor").asText())
                                     .as("%s", explanation)
-                                    .isEqualTo(first.key().toString());
+                                    .isEqualTo(firstMember.key().toString());
                         });
                 node.operator().enableRecoveries();
                 await("the recovery ends")
                         .atMost(TIMEOUT)
-                        .until(() -> recoveries(node).stream().anyMatch(r -> !r.isRunning()));
+                        .until(() -> recoveries(node).stream().anyMatch(record -> !record.isRunning()));
                 RecoveryRecord recovery = recoveries(node).get(0);
                 assertThat(recovery.kind()).isEqualTo(RecoveryKind.GROUP_MEMBER);
                 assertThat(recovery.failure().analysis()).isEqualTo("DeadReplicationGroupMemberWithReplicas");
                 assertThat(recovery.successor())
                         .as("%s", node.readModel().state().recoveries().stepsOf(recovery.uid()))
-                        .contains(first.key());
+                        .contains(firstMember.key());
                 await("the node still reports the dead member as unreachable")
                         .atMost(TIMEOUT)
                         .untilAsserted(
-                                () -> assertThat(node.operator().remarks(second.key()))
+                                () -> assertThat(node.operator().remarks(secondMember.key()))
                                         .contains(
-                                                second.key()
+                                                secondMember.key()
                                                         + " is unreachable; its replication group continues if a majority of members remains"));
             }
-            assertThat(replica.replication().source()).contains(first.key());
+            assertThat(replica.replication().source()).contains(firstMember.key());
             await("the replica is connected to the other member")
                     .atMost(TIMEOUT)
                     .until(() -> replica.replication().isRunning());

@@ -17,103 +17,107 @@ class GtidPositionsIT {
     private static final String ROWS_QUERY = "SELECT GROUP_CONCAT(id, '=', v ORDER BY id) FROM app.t";
 
     @Test
-    void aDemotedPrimaryKeepsTheDomainsThatItsBinaryLogLacks() {
+    void aDemotedPrimaryKeepsItsPositionInGtidDomainsMissingFromItsBinaryLog() {
         try (FailoverFixture fixture = startWithTwoDomains(1)) {
-            SandboxServer a = fixture.primary();
-            SandboxServer b = fixture.server("replica1");
-            b.execute("RESET MASTER");
+            SandboxServer originalPrimary = fixture.primary();
+            SandboxServer replica1 = fixture.server("replica1");
+            replica1.execute("RESET MASTER");
 
-            a.execute("INSERT INTO app.t VALUES (3, 0)");
-            takeOver(fixture, a, b, 1);
-            takeOver(fixture, b, a, 1);
+            originalPrimary.execute("INSERT INTO app.t VALUES (3, 0)");
+            takeOver(fixture, originalPrimary, replica1, 1);
+            takeOver(fixture, replica1, originalPrimary, 1);
 
-            assertReplicatesRows(b, a, "1=2,2=0,3=0");
+            assertReplicatesRows(replica1, originalPrimary, "1=2,2=0,3=0");
         }
     }
 
     @Test
     void writesReplicateAfterATakeoverByAServerWithAResetBinaryLog() {
         try (FailoverFixture fixture = startWithTwoDomains(1)) {
-            SandboxServer a = fixture.primary();
-            SandboxServer b = fixture.server("replica1");
-            b.execute("RESET MASTER");
+            SandboxServer originalPrimary = fixture.primary();
+            SandboxServer replica1 = fixture.server("replica1");
+            replica1.execute("RESET MASTER");
 
-            fixture.operator().command("graceful-master-takeover/" + path(a) + "/" + path(b));
-            b.execute("SET SESSION gtid_domain_id = 1", "INSERT INTO app.t VALUES (3, 0)");
-            b.execute("INSERT INTO app.t VALUES (4, 0)");
-            a.replication().start();
+            fixture.operator().command("graceful-master-takeover/" + path(originalPrimary) + "/" + path(replica1));
+            replica1.execute("SET SESSION gtid_domain_id = 1", "INSERT INTO app.t VALUES (3, 0)");
+            replica1.execute("INSERT INTO app.t VALUES (4, 0)");
+            originalPrimary.replication().start();
 
-            assertReplicatesRows(a, b, "1=2,2=0,3=0,4=0");
+            assertReplicatesRows(originalPrimary, replica1, "1=2,2=0,3=0,4=0");
         }
     }
 
     @Test
     void writesReplicateAfterAFailoverToAServerWithAResetBinaryLog() {
         try (FailoverFixture fixture = startWithTwoDomains(2)) {
-            SandboxServer b = fixture.server("replica1");
-            SandboxServer c = fixture.server("replica2");
-            b.execute("RESET MASTER");
-            fixture.operator().setPromotionRule(c.key(), "must_not");
+            SandboxServer replica1 = fixture.server("replica1");
+            SandboxServer replica2 = fixture.server("replica2");
+            replica1.execute("RESET MASTER");
+            fixture.operator().setPromotionRule(replica2.key(), "must_not");
             fixture.primary().kill();
-            assertThat(fixture.awaitRecovery().successor()).contains(b.key());
-            fixture.awaitHealthy(b, 1);
+            assertThat(fixture.awaitRecovery().successor()).contains(replica1.key());
+            fixture.awaitHealthy(replica1, 1);
 
-            c.replication().stop();
-            b.execute("INSERT INTO app.t VALUES (3, 0)");
-            c.replication().start();
+            replica2.replication().stop();
+            replica1.execute("INSERT INTO app.t VALUES (3, 0)");
+            replica2.replication().start();
 
-            assertReplicatesRows(c, b, "1=2,2=0,3=0");
+            assertReplicatesRows(replica2, replica1, "1=2,2=0,3=0");
         }
     }
 
     @Test
-    void aReplicaThatUsesCurrentPosIsMovedWithoutReplaying() {
+    void aReplicaThatUsesCurrentPosIsMovedWithoutReplayingTransactions() {
         try (FailoverFixture fixture = startWithTwoDomains(2)) {
-            SandboxServer a = fixture.primary();
-            SandboxServer b = fixture.server("replica1");
-            SandboxServer c = fixture.server("replica2");
-            takeOver(fixture, a, b, 2);
+            SandboxServer originalPrimary = fixture.primary();
+            SandboxServer replica1 = fixture.server("replica1");
+            SandboxServer replica2 = fixture.server("replica2");
+            takeOver(fixture, originalPrimary, replica1, 2);
             // As after a manual switchover: only the former primary's binary log records its position.
-            a.execute(
+            originalPrimary.execute(
                     "STOP SLAVE",
                     "SET GLOBAL gtid_strict_mode = OFF",
                     "SET GLOBAL gtid_slave_pos = ''",
                     "SET GLOBAL gtid_strict_mode = ON",
                     "CHANGE MASTER TO MASTER_USE_GTID = current_pos",
                     "START SLAVE");
-            SandboxTopology.awaitReplicating(a, TIMEOUT);
-            c.execute("FLUSH BINARY LOGS");
-            FailoverFixture.waiting("the old binary logs are purged").until(() -> {
-                String newest = c.queryOne("SHOW MASTER STATUS").orElseThrow();
-                c.execute("SET GLOBAL slave_connections_needed_for_purge = 0", "PURGE BINARY LOGS TO '" + newest + "'");
-                return c.queryOne("SHOW BINARY LOGS").orElseThrow().equals(newest);
+            SandboxTopology.awaitReplicating(originalPrimary, TIMEOUT);
+            replica2.execute("FLUSH BINARY LOGS");
+            FailoverFixture.awaitThat("the old binary logs are purged").until(() -> {
+                String newestBinaryLog = replica2.queryOne("SHOW MASTER STATUS").orElseThrow();
+                replica2.execute(
+                        "SET GLOBAL slave_connections_needed_for_purge = 0",
+                        "PURGE BINARY LOGS TO '" + newestBinaryLog + "'");
+                return replica2.queryOne("SHOW BINARY LOGS").orElseThrow().equals(newestBinaryLog);
             });
 
-            String relocate = "relocate/" + path(a) + "/" + path(c);
-            JsonNode preview = fixture.operator().command(relocate + "?dryRun=true");
-            fixture.operator().command(relocate);
+            String relocatePath = "relocate/" + path(originalPrimary) + "/" + path(replica2);
+            JsonNode preview = fixture.operator().command(relocatePath + "?dryRun=true");
+            fixture.operator().command(relocatePath);
 
-            assertReplicatesRows(a, b, "1=2,2=0");
-            assertThat(a.replication().source()).contains(c.key());
-            assertThat(a.replication().status("Using_Gtid")).contains("Current_Pos");
-            assertThat(preview.toString()).contains("MASTER_PORT = " + c.port()).doesNotContain("MASTER_USE_GTID");
+            assertReplicatesRows(originalPrimary, replica1, "1=2,2=0");
+            assertThat(originalPrimary.replication().source()).contains(replica2.key());
+            assertThat(originalPrimary.replication().status("Using_Gtid")).contains("Current_Pos");
+            assertThat(preview.toString())
+                    .contains("MASTER_PORT = " + replica2.port())
+                    .doesNotContain("MASTER_USE_GTID");
         }
     }
 
     @Test
     void enablingGtidContinuesAtTheAppliedCoordinates() {
         try (FailoverFixture fixture = startWithTwoDomains(1)) {
-            SandboxServer a = fixture.primary();
-            SandboxServer b = fixture.server("replica1");
-            fixture.operator().command("disable-gtid/" + path(b));
+            SandboxServer originalPrimary = fixture.primary();
+            SandboxServer replica1 = fixture.server("replica1");
+            fixture.operator().command("disable-gtid/" + path(replica1));
             // As after restoring a dump that carries only coordinates: gtid_slave_pos lacks the idle domain.
-            String domain0 = a.replication().position().replaceAll(",1-.*", "");
-            b.execute("STOP SLAVE", "RESET MASTER", "SET GLOBAL gtid_slave_pos = '" + domain0 + "'");
+            String domain0Position = originalPrimary.replication().position().replaceAll(",1-.*", "");
+            replica1.execute("STOP SLAVE", "RESET MASTER", "SET GLOBAL gtid_slave_pos = '" + domain0Position + "'");
 
-            fixture.operator().command("enable-gtid/" + path(b));
-            b.replication().start();
+            fixture.operator().command("enable-gtid/" + path(replica1));
+            replica1.replication().start();
 
-            assertReplicatesRows(b, a, "1=2,2=0");
+            assertReplicatesRows(replica1, originalPrimary, "1=2,2=0");
         }
     }
 
@@ -123,7 +127,7 @@ class GtidPositionsIT {
                 ServerDistribution.MARIADB_11_4,
                 builder -> builder.replicas(replicas),
                 Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"));
-        fixture.awaitRows(1);
+        fixture.awaitMoreRows(1);
         fixture.load().stop();
         fixture.primary()
                 .execute(
@@ -146,7 +150,7 @@ class GtidPositionsIT {
     private static void assertReplicatesRows(SandboxServer replica, SandboxServer primary, String expectedRows) {
         SandboxTopology.awaitReplicating(replica, TIMEOUT);
         primary.execute("INSERT INTO app.t VALUES (2, 0)");
-        FailoverFixture.waiting("the replica has row 2 or has stopped")
+        FailoverFixture.awaitThat("the replica has row 2 or has stopped")
                 .until(() ->
                         replica.queryOne("SELECT 1 FROM app.t WHERE id = 2").isPresent()
                                 || !replica.replication().isRunning());

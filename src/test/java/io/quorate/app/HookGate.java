@@ -23,7 +23,7 @@ final class HookGate {
     }
 
     void awaitStarted() {
-        FailoverFixture.waiting("the hook has started").until(() -> Files.exists(startedFile));
+        FailoverFixture.awaitThat("the hook has started").until(() -> Files.exists(startedFile));
     }
 
     void open() {

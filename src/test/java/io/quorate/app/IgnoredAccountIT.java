@@ -24,18 +24,18 @@ class IgnoredAccountIT {
                 LocalNode node = LocalNode.withSeeds(
                         List.of(servers.replicas().get(0).key()),
                         Map.of("DiscoveryIgnoreReplicationUsernameFilters", List.of("^etl_")))) {
-            InstanceKey ignored = servers.server("warehouse").key();
-            FailoverFixture.waiting("the node has probed and forgotten the ignored replica")
+            InstanceKey ignoredReplica = servers.server("warehouse").key();
+            FailoverFixture.awaitThat("the node has probed and forgotten the ignored replica")
                     .until(() -> node.readModel()
                             .view()
                             .state()
                             .fleet()
-                            .isForgottenAt(ignored, Instant.now().plusSeconds(600)));
+                            .isForgottenAt(ignoredReplica, Instant.now().plusSeconds(600)));
 
             assertThat(node.readModel().view().state().fleet().known())
                     .containsExactlyInAnyOrder(
                             servers.primary().key(), servers.server("replica1").key());
-            assertThat(node.readModel().view().clusterOf(ignored)).isEmpty();
+            assertThat(node.readModel().view().clusterOf(ignoredReplica)).isEmpty();
         }
     }
 }

@@ -24,8 +24,8 @@ class IntermediateIT {
         return addIntermediateSource(builder, ReplicaSpec.named("middle"));
     }
 
-    private static TopologyBuilder addIntermediateSource(TopologyBuilder builder, ReplicaSpec middle) {
-        builder.replica(middle);
+    private static TopologyBuilder addIntermediateSource(TopologyBuilder builder, ReplicaSpec intermediateSource) {
+        builder.replica(intermediateSource);
         LEAF_REPLICAS.forEach(name -> builder.replica(ReplicaSpec.named(name).below("middle")));
         return builder;
     }
@@ -37,20 +37,20 @@ class IntermediateIT {
                 SETTINGS);
     }
 
-    private static void assertReplicateFrom(FailoverFixture fixture, List<String> names, SandboxServer source) {
-        fixture.awaitRows(20);
+    private static void assertAllReplicateFrom(FailoverFixture fixture, List<String> names, SandboxServer source) {
+        fixture.awaitMoreRows(20);
         long lastRow = fixture.load().lastAcknowledgedRow();
         for (String name : names) {
             SandboxServer server = fixture.server(name);
             assertThat(server.replication().source()).as("source of " + name).contains(source.key());
-            FailoverFixture.waiting(name + " has all rows up to " + lastRow)
+            FailoverFixture.awaitThat(name + " has all rows up to " + lastRow)
                     .until(() -> ServerInspector.of(server).countRowsUpTo(lastRow) == lastRow);
             assertThat(server.replication().isRunning()).as(name).isTrue();
             assertThat(ServerInspector.of(server).isReadOnly()).as(name).isTrue();
         }
     }
 
-    private static List<SandboxServer> allButMiddle(FailoverFixture fixture) {
+    private static List<SandboxServer> replicasExceptIntermediateSource(FailoverFixture fixture) {
         return fixture.servers().replicas().stream()
                 .filter(server -> server != fixture.server("middle"))
                 .toList();
@@ -68,7 +68,7 @@ class IntermediateIT {
     @EachVersion
     void movesAllReplicasToASiblingOfTheDeadSource(ServerDistribution distribution) {
         try (FailoverFixture fixture = start(distribution, true)) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             fixture.server("middle").kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
@@ -76,7 +76,7 @@ class IntermediateIT {
             assertThat(result.successor()).contains(fixture.server("sibling").key());
             assertThat(result.lostReplicas()).isEmpty();
             assertThat(result.errors()).isEmpty();
-            assertReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
+            assertAllReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
             assertThat(fixture.writableServers()).containsExactly(fixture.primary());
         }
     }
@@ -88,9 +88,9 @@ class IntermediateIT {
             fixture.server("middle").pause();
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertSucceeded(fixture, recovery, "DeadIntermediateMaster");
-            assertReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
+            assertAllReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
             fixture.server("middle").resume();
-            assertReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
+            assertAllReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
         }
     }
 
@@ -107,18 +107,18 @@ class IntermediateIT {
                         List.of("*"),
                         "PostponeReplicaRecoveryOnLagMinutes",
                         5))) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             fixture.server("middle").kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertSucceeded(fixture, recovery, "DeadIntermediateMaster");
-            assertReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
-            String late = fixture.server("late").key().toString();
-            List<String> moved = fixture.steps(recovery).stream()
+            assertAllReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
+            String delayedReplicaKey = fixture.server("late").key().toString();
+            List<String> movedReplicaKeys = fixture.steps(recovery).stream()
                     .filter(step -> step.contains(": replicate from "))
                     .map(step -> step.substring(0, step.indexOf(": ")))
                     .toList();
-            assertThat(moved).hasSize(LEAF_REPLICAS.size() + 1).endsWith(late);
+            assertThat(movedReplicaKeys).hasSize(LEAF_REPLICAS.size() + 1).endsWith(delayedReplicaKey);
         }
     }
 
@@ -132,14 +132,14 @@ class IntermediateIT {
                         builder.replica(ReplicaSpec.named("sibling")),
                         ReplicaSpec.named("middle").behindLink()),
                 Map.of("RecoverIntermediateMasterClusterFilters", List.of("*"), "InstancePollSeconds", 1))) {
-            fixture.awaitRows(20);
-            SandboxServer middle = fixture.server("middle");
-            middle.link().orElseThrow().reject("repl");
+            fixture.awaitMoreRows(20);
+            SandboxServer intermediateSource = fixture.server("middle");
+            intermediateSource.link().orElseThrow().reject("repl");
 
             assertSucceeded(fixture, fixture.awaitRecovery(), "AllIntermediateMasterReplicasFailingToConnectOrDead");
-            assertReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
-            assertThat(middle.replication().isRunning()).isTrue();
-            assertThat(fixture.member(middle).isLastCheckValid()).isTrue();
+            assertAllReplicateFrom(fixture, LEAF_REPLICAS, fixture.server("sibling"));
+            assertThat(intermediateSource.replication().isRunning()).isTrue();
+            assertThat(fixture.member(intermediateSource).isLastCheckValid()).isTrue();
             assertThat(fixture.writableServers()).containsExactly(fixture.primary());
         }
     }
@@ -148,29 +148,30 @@ class IntermediateIT {
     @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void withoutASiblingPromotesAReplicaAndLeavesAStoppedReplicaStopped() {
         try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, false)) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             fixture.stopReplicas(List.of(fixture.server("low3")));
             fixture.server("middle").kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             RecoveryRecord.Result result = assertSucceeded(fixture, recovery, "DeadIntermediateMaster");
             SandboxServer successor = fixture.server(result.successor().orElseThrow());
-            SandboxServer other = successor == fixture.server("low1") ? fixture.server("low2") : fixture.server("low1");
+            SandboxServer otherReplica =
+                    successor == fixture.server("low1") ? fixture.server("low2") : fixture.server("low1");
             assertThat(successor.replication().source())
                     .contains(fixture.primary().key());
-            assertThat(other.replication().source()).contains(successor.key());
-            SandboxServer stopped = fixture.server("low3");
-            assertThat(stopped.replication().source()).contains(successor.key());
-            assertThat(stopped.replication().isRunning()).isFalse();
-            fixture.awaitRows(20);
+            assertThat(otherReplica.replication().source()).contains(successor.key());
+            SandboxServer stoppedReplica = fixture.server("low3");
+            assertThat(stoppedReplica.replication().source()).contains(successor.key());
+            assertThat(stoppedReplica.replication().isRunning()).isFalse();
+            fixture.awaitMoreRows(20);
             long lastRow = fixture.load().lastAcknowledgedRow();
-            for (SandboxServer server : List.of(successor, other)) {
-                FailoverFixture.waiting(server + " has all rows")
+            for (SandboxServer server : List.of(successor, otherReplica)) {
+                FailoverFixture.awaitThat(server + " has all rows")
                         .until(() -> ServerInspector.of(server).countRowsUpTo(lastRow) == lastRow);
             }
-            stopped.replication().start();
-            FailoverFixture.waiting("the restarted replica has all rows")
-                    .until(() -> ServerInspector.of(stopped).countRowsUpTo(lastRow) == lastRow);
+            stoppedReplica.replication().start();
+            FailoverFixture.awaitThat("the restarted replica has all rows")
+                    .until(() -> ServerInspector.of(stoppedReplica).countRowsUpTo(lastRow) == lastRow);
         }
     }
 
@@ -178,14 +179,14 @@ class IntermediateIT {
     @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void replacesAPrimaryThatDiesRightAfterAnIntermediateRecovery() {
         try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, true)) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             fixture.server("middle").kill();
             assertSucceeded(fixture, fixture.awaitRecovery(), "DeadIntermediateMaster");
             fixture.primary().kill();
-            RecoveryRecord second = fixture.awaitRecovery(2);
-            assertThat(second.failure().analysis()).isEqualTo("DeadMasterAndSomeReplicas");
-            fixture.assertThatRecovery(second)
-                    .replicatesTo(allButMiddle(fixture))
+            RecoveryRecord primaryRecovery = fixture.awaitRecovery(2);
+            assertThat(primaryRecovery.failure().analysis()).isEqualTo("DeadMasterAndSomeReplicas");
+            fixture.assertThatRecovery(primaryRecovery)
+                    .replicatesTo(replicasExceptIntermediateSource(fixture))
                     .hasDowntimed(fixture.primary());
         }
     }
@@ -201,21 +202,23 @@ class IntermediateIT {
                         List.of("*"),
                         "PreFailoverProcesses",
                         List.of("case {failureType} in DeadIntermediate*) sleep 45;; esac")))) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             fixture.server("middle").kill();
-            FailoverFixture.waiting("the intermediate recovery has started")
+            FailoverFixture.awaitThat("the intermediate recovery has started")
                     .until(() -> fixture.recoveries().size() == 1);
             fixture.primary().kill();
 
-            RecoveryRecord first = fixture.awaitRecovery();
-            assertThat(first.result().orElseThrow().isSuccessful()).isFalse();
-            assertThat(first.result().orElseThrow().errors())
+            RecoveryRecord intermediateRecovery = fixture.awaitRecovery();
+            assertThat(intermediateRecovery.result().orElseThrow().isSuccessful())
+                    .isFalse();
+            assertThat(intermediateRecovery.result().orElseThrow().errors())
                     .anySatisfy(error -> assertThat(error).contains("cancelled", "takes priority"));
-            RecoveryRecord second = fixture.awaitRecovery(2);
-            assertThat(second.kind()).isEqualTo(RecoveryKind.PRIMARY);
-            assertThat(Duration.between(second.startedAt(), second.ended().orElseThrow()))
+            RecoveryRecord primaryRecovery = fixture.awaitRecovery(2);
+            assertThat(primaryRecovery.kind()).isEqualTo(RecoveryKind.PRIMARY);
+            assertThat(Duration.between(
+                            primaryRecovery.startedAt(), primaryRecovery.ended().orElseThrow()))
                     .isLessThan(Duration.ofSeconds(40));
-            fixture.assertThatRecovery(second).replicatesTo(allButMiddle(fixture));
+            fixture.assertThatRecovery(primaryRecovery).replicatesTo(replicasExceptIntermediateSource(fixture));
         }
     }
 
@@ -223,13 +226,13 @@ class IntermediateIT {
     @Tag("long") // Also covered in the simulation by sim.cases.IntermediateTest
     void recoversAnIntermediateSourceThatDiesWithOneOfItsReplicas() {
         try (FailoverFixture fixture = start(ServerDistribution.MYSQL_8_0, true)) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             fixture.server("low2").kill();
             fixture.server("middle").kill();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             assertSucceeded(fixture, recovery, "DeadIntermediateMasterAndSomeReplicas");
-            assertReplicateFrom(fixture, List.of("low1", "low3"), fixture.server("sibling"));
+            assertAllReplicateFrom(fixture, List.of("low1", "low3"), fixture.server("sibling"));
         }
     }
 
@@ -242,12 +245,12 @@ class IntermediateIT {
                         .replica(ReplicaSpec.named("middle"))
                         .replica(ReplicaSpec.named("low1").below("middle")),
                 SETTINGS)) {
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
             fixture.server("middle").kill();
 
             assertSucceeded(
                     fixture, fixture.awaitRecovery(), "DeadIntermediateMasterWithSingleReplicaFailingToConnect");
-            assertReplicateFrom(fixture, List.of("low1"), fixture.server("sibling"));
+            assertAllReplicateFrom(fixture, List.of("low1"), fixture.server("sibling"));
         }
     }
 }

@@ -70,7 +70,7 @@ class InterruptedDemoIT {
 
         interruptWhen(() -> isRunning("tar "));
 
-        assertNothingIsLeft();
+        assertNoProcessesOrFilesRemain();
         assertThat(incompleteCacheEntries(workFolder.resolve("cache"))).isEmpty();
     }
 
@@ -80,7 +80,7 @@ class InterruptedDemoIT {
 
         interruptWhen(() -> isRunning("--initialize"));
 
-        assertNothingIsLeft();
+        assertNoProcessesOrFilesRemain();
         assertThat(incompleteCacheEntries(workFolder.resolve("cache"))).isEmpty();
     }
 
@@ -90,7 +90,7 @@ class InterruptedDemoIT {
 
         interruptWhen(() -> isRunning("--server-id"));
 
-        assertNothingIsLeft();
+        assertNoProcessesOrFilesRemain();
     }
 
     @Test
@@ -100,7 +100,7 @@ class InterruptedDemoIT {
 
         interruptWhen(() -> hasPrinted("Ctrl-C stops"));
 
-        assertNothingIsLeft();
+        assertNoProcessesOrFilesRemain();
         assertThat(output).content().doesNotContain(" INFO ");
     }
 
@@ -110,7 +110,7 @@ class InterruptedDemoIT {
 
         interruptWhen(() -> hasPrinted(" started on "));
 
-        assertNothingIsLeft();
+        assertNoProcessesOrFilesRemain();
         assertThat(output).content().doesNotContain(" INFO ").doesNotContain(" WARN ");
     }
 
@@ -119,7 +119,7 @@ class InterruptedDemoIT {
                 Stream.concat(NEW_PROCESS_GROUP.stream(), Stream.of("true")).toList();
         try {
             return new ProcessBuilder(command).start().waitFor() == 0;
-        } catch (IOException missing) {
+        } catch (IOException e) {
             return false;
         }
     }
@@ -127,11 +127,11 @@ class InterruptedDemoIT {
     /** Creates a cache that holds only the shared libraries, which might otherwise have to be downloaded. */
     private Path emptyCache() throws IOException {
         Path libraries = sharedCache().resolve("servers/lib");
-        Path copies = Files.createDirectories(workFolder.resolve("cache/servers/lib"));
+        Path targetFolder = Files.createDirectories(workFolder.resolve("cache/servers/lib"));
         if (Files.isDirectory(libraries)) {
             try (Stream<Path> files = Files.list(libraries)) {
                 for (Path file : files.toList()) {
-                    Files.copy(file, copies.resolve(file.getFileName()));
+                    Files.copy(file, targetFolder.resolve(file.getFileName()));
                 }
             }
         }
@@ -157,7 +157,7 @@ class InterruptedDemoIT {
                 .doesNotContain(" WARN ");
     }
 
-    private void start(String option, String... arguments) throws IOException {
+    private void start(String jvmOption, String... arguments) throws IOException {
         List<String> command = Stream.of(
                         NEW_PROCESS_GROUP,
                         List.of(
@@ -167,7 +167,7 @@ class InterruptedDemoIT {
                                 "-XX:TieredStopAtLevel=1",
                                 "-Djava.io.tmpdir=" + workFolder.resolve("tmp"),
                                 "-Dlogback.configurationFile=" + Path.of("src/main/resources/logback.xml"),
-                                option),
+                                jvmOption),
                         NodeClassPath.options(),
                         List.of(Main.class.getName(), "demo"),
                         List.of(arguments))
@@ -198,7 +198,7 @@ class InterruptedDemoIT {
                 .isTrue();
     }
 
-    private void assertNothingIsLeft() throws IOException {
+    private void assertNoProcessesOrFilesRemain() throws IOException {
         assertThat(demo().exitValue()).isEqualTo(128 + 2);
         assertThat(spawnedCommandLines().toList()).isEmpty();
         assertThat(remainingTempFiles())
@@ -215,8 +215,8 @@ class InterruptedDemoIT {
         }
     }
 
-    private boolean isRunning(String word) {
-        return spawnedCommandLines().anyMatch(command -> command.contains(word));
+    private boolean isRunning(String commandFragment) {
+        return spawnedCommandLines().anyMatch(command -> command.contains(commandFragment));
     }
 
     /** The command lines of all processes that name the work directory, except the demo itself. */
@@ -228,15 +228,15 @@ class InterruptedDemoIT {
     }
 
     private List<Path> remainingTempFiles() throws IOException {
-        try (Stream<Path> all = Files.walk(workFolder.resolve("tmp"))) {
-            return all.skip(1).toList();
+        try (Stream<Path> paths = Files.walk(workFolder.resolve("tmp"))) {
+            return paths.skip(1).toList();
         }
     }
 
     /** Finds incomplete cache entries, whose names end in {@code unpack} and a number, or in {@code .new}. */
     private static List<Path> incompleteCacheEntries(Path cache) throws IOException {
-        try (Stream<Path> all = Files.walk(cache, 3)) {
-            return all.filter(file -> file.getFileName().toString().matches(".*(unpack\\d+|\\.new)"))
+        try (Stream<Path> paths = Files.walk(cache, 3)) {
+            return paths.filter(file -> file.getFileName().toString().matches(".*(unpack\\d+|\\.new)"))
                     .toList();
         }
     }

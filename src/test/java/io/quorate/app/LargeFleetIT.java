@@ -12,26 +12,26 @@ import org.junit.jupiter.api.Test;
 
 /** Runs a node with the real JDBC driver against many simulated servers. */
 class LargeFleetIT {
-    private static final int CLUSTERS = 30;
-    private static final int SERVERS = CLUSTERS * SimulatedFleet.CLUSTER_SIZE;
+    private static final int CLUSTER_COUNT = 30;
+    private static final int SERVER_COUNT = CLUSTER_COUNT * SimulatedFleet.CLUSTER_SIZE;
 
     @Test
     void failsOverManyClustersAfterARestartWhileOtherClustersHang() throws IOException {
-        try (SimulatedFleet fleet = new SimulatedFleet(CLUSTERS);
+        try (SimulatedFleet fleet = new SimulatedFleet(CLUSTER_COUNT);
                 LocalNode node =
                         LocalNode.withSeeds(fleet.primaries(cluster -> true), Map.of("MaxPingsPerSecond", 10))) {
-            await(() -> countReachable(node) == SERVERS
-                    && node.readModel().state().clusters().byName().size() == CLUSTERS);
+            await(() -> countReachable(node) == SERVER_COUNT
+                    && node.readModel().state().clusters().byName().size() == CLUSTER_COUNT);
             node.restart();
-            await(() -> countReachable(node) == SERVERS);
+            await(() -> countReachable(node) == SERVER_COUNT);
 
             fleet.makeUnresponsive(fleet.servers(cluster -> cluster % 3 == 0));
             fleet.kill(fleet.primaries(cluster -> cluster % 3 == 1));
 
-            await(() -> fleet.repointed() == 20
+            await(() -> fleet.repointedCount() == 20
                     && node.readModel().state().recoveries().running().isEmpty());
-            assertThat(fleet.promoted()).isEqualTo(10);
-            assertThat(fleet.writable()).isEqualTo(20);
+            assertThat(fleet.promotedCount()).isEqualTo(10);
+            assertThat(fleet.writableCount()).isEqualTo(20);
             assertThat(node.readModel().state().recoveries().recoveries())
                     .filteredOn(recovery -> recovery.successor().isPresent())
                     .extracting(recovery -> recovery.failure().key())

@@ -22,21 +22,21 @@ final class LargeTransaction {
         fixture.load().stop();
         fixture.primary().execute("CREATE TABLE app.large (id INT PRIMARY KEY, content LONGTEXT)");
         LargeTransaction transaction = new LargeTransaction(fixture.primary());
-        long end = transaction.binaryLogPosition();
-        FailoverFixture.waiting("the table is replicated")
-                .until(() -> replicas.stream().allMatch(replica -> position(replica, "Exec") == end));
+        long endPosition = transaction.binaryLogPosition();
+        FailoverFixture.awaitThat("the table is replicated")
+                .until(() -> replicas.stream().allMatch(replica -> sourceLogPosition(replica, "Exec") == endPosition));
         return transaction;
     }
 
     /** Kills the primary when this replica has received some of the rows. Sending all rows would take a minute. */
     void killWhileSendingTo(SandboxServer replica) {
         StallableLink link = primary.link().orElseThrow();
-        long start = binaryLogPosition();
+        long startPosition = binaryLogPosition();
         link.slowBy(Duration.ofMillis(50));
         primary.execute("INSERT INTO app.large WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
                 + " WHERE i < 1000) SELECT i, REPEAT('x', 20000) FROM n");
-        FailoverFixture.waiting("the replica has received part of the transaction")
-                .until(() -> position(replica, "Read") > start + 50_000);
+        FailoverFixture.awaitThat("the replica has received part of the transaction")
+                .until(() -> sourceLogPosition(replica, "Read") > startPosition + 50_000);
         primary.kill();
         link.cut();
     }
@@ -46,7 +46,7 @@ final class LargeTransaction {
                 primary.queryColumn("SHOW MASTER STATUS", "Position").orElseThrow());
     }
 
-    private static long position(SandboxServer replica, String columnPrefix) {
+    private static long sourceLogPosition(SandboxServer replica, String columnPrefix) {
         return Long.parseLong(
                 replica.replication().status(columnPrefix + "_Source_Log_Pos").orElseThrow());
     }

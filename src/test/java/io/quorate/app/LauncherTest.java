@@ -41,8 +41,8 @@ class LauncherTest {
         "echo 12, server, '',",
         "exit 127, server, '',"
     })
-    void turnsTheOptimisingCompilerOffOnSmallHosts(String nprocScript, String command, String options, String level)
-            throws IOException {
+    void turnsTheOptimisingCompilerOffOnSmallHosts(
+            String nprocScript, String command, String options, String expectedTierLevel) throws IOException {
         install(true, nprocScript);
 
         List<String> arguments = launch(command, options);
@@ -51,26 +51,26 @@ class LauncherTest {
         assertThat(arguments.stream()
                         .filter(argument -> argument.startsWith(TIER_OPTION))
                         .reduce((earlier, later) -> later))
-                .isEqualTo(Optional.ofNullable(level).map(TIER_OPTION::concat));
+                .isEqualTo(Optional.ofNullable(expectedTierLevel).map(TIER_OPTION::concat));
     }
 
     /** The JVM would load a stale CDS archive, silently reject it, and never release the memory that it used. */
     @ParameterizedTest
     @CsvSource({"true, lib", "false, target"})
-    void replacesTheArchiveWhenTheJarHasAnotherModificationTime(boolean isPackage, String jarFolder)
+    void replacesTheCdsArchiveWhenTheJarsModificationTimeChanges(boolean isPackagedInstall, String jarFolder)
             throws IOException {
-        install(isPackage, "echo 2");
-        Path first = launchAndGetArchive();
-        Files.writeString(first, "kept");
+        install(isPackagedInstall, "echo 2");
+        Path firstArchive = launchAndGetArchive();
+        Files.writeString(firstArchive, "kept");
         assertThat(launchAndGetArchive()).hasContent("kept");
 
         Files.setLastModifiedTime(
                 home.resolve(jarFolder).resolve("quorate.jar"), FileTime.fromMillis(1_000_000_000_000L));
 
-        Path second = launchAndGetArchive();
-        assertThat(second).hasContent("new");
-        try (Stream<Path> files = Files.list(second.getParent())) {
-            assertThat(files.filter(file -> file.toString().endsWith(".jsa"))).containsExactly(second);
+        Path secondArchive = launchAndGetArchive();
+        assertThat(secondArchive).hasContent("new");
+        try (Stream<Path> files = Files.list(secondArchive.getParent())) {
+            assertThat(files.filter(file -> file.toString().endsWith(".jsa"))).containsExactly(secondArchive);
         }
     }
 
@@ -82,12 +82,12 @@ class LauncherTest {
                 .orElseThrow();
     }
 
-    private void install(boolean isPackage, String nprocScript) throws IOException {
+    private void install(boolean isPackagedInstall, String nprocScript) throws IOException {
         for (String script : List.of("bin/quorate", "bin/lib/java.sh", "bin/lib/layout.sh", "bin/lib/build.sh")) {
             write(script, Files.readString(Path.of(script)));
         }
-        write(isPackage ? "lib/build-id" : "target/lib/library.jar", "test\n");
-        write(isPackage ? "lib/quorate.jar" : "target/quorate.jar", "");
+        write(isPackagedInstall ? "lib/build-id" : "target/lib/library.jar", "test\n");
+        write(isPackagedInstall ? "lib/quorate.jar" : "target/quorate.jar", "");
         write("jdk/release", "JAVA_VERSION=\"17.0.1\"\n");
         write("jdk/bin/java", FAKE_JAVA_SCRIPT);
         write("path/nproc", "#!/bin/sh\n" + nprocScript + "\n");

@@ -83,8 +83,8 @@ public final class LocalNode implements AutoCloseable {
     }
 
     /** Writes these settings to the configuration file. They take effect at the next reload or restart. */
-    public void editConfiguration(Map<String, ?> changed) throws IOException {
-        settings.putAll(changed);
+    public void editConfiguration(Map<String, ?> changedSettings) throws IOException {
+        settings.putAll(changedSettings);
         JSON.writeValue(configFile().toFile(), settings);
     }
 
@@ -113,9 +113,9 @@ public final class LocalNode implements AutoCloseable {
     }
 
     /** Restarts the node on the same database, with these changed settings and without discovery seeds. */
-    public void restart(Map<String, ?> changed) {
+    public void restart(Map<String, ?> changedSettings) {
         node.close();
-        settings.putAll(changed);
+        settings.putAll(changedSettings);
         settings.remove("DiscoverySeeds");
         try {
             node = start();

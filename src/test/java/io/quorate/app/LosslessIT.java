@@ -24,8 +24,8 @@ class LosslessIT {
                 builder -> builder.replicas(3).with(LosslessSemiSync.options(distribution)),
                 Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'", "PrimaryStallSeconds", 3600));
         LosslessSemiSync.setSourceEnabled(fixture.primary(), true);
-        fixture.awaitRows(20);
-        FailoverFixture.waiting("the node knows that the primary waits for acknowledgements")
+        fixture.awaitMoreRows(20);
+        FailoverFixture.awaitThat("the node knows that the primary waits for acknowledgements")
                 .until(() -> fixture.member(fixture.primary())
                         .instance()
                         .filter(instance -> instance.semiSync().sourceActive())
@@ -52,16 +52,18 @@ class LosslessIT {
             SandboxServer formerPrimary = fixture.primary();
             try (Connection client = formerPrimary.connect()) {
                 formerPrimary.pause();
-                CompletableFuture<Boolean> acknowledged = insertAsync(client, 2_000_000_000);
+                CompletableFuture<Boolean> wasAcknowledged = insertAsync(client, 2_000_000_000);
                 RecoveryRecord recovery = fixture.awaitRecovery();
-                SandboxServer promoted = fixture.server(recovery.successor().orElseThrow());
-                assertThat(LosslessSemiSync.isSourceEnabled(promoted)).isTrue();
+                SandboxServer promotedServer =
+                        fixture.server(recovery.successor().orElseThrow());
+                assertThat(LosslessSemiSync.isSourceEnabled(promotedServer)).isTrue();
 
                 formerPrimary.resume();
-                FailoverFixture.waiting("the former primary is read-only, although a commit is waiting on it")
-                        .until(formerPrimary::isSeenReadOnly);
-                assertThat(acknowledged.join()).isFalse();
-                assertThat(ServerInspector.of(promoted).hasRow(2_000_000_000)).isFalse();
+                FailoverFixture.awaitThat("the former primary is read-only, although a commit is waiting on it")
+                        .until(formerPrimary::reportsReadOnly);
+                assertThat(wasAcknowledged.join()).isFalse();
+                assertThat(ServerInspector.of(promotedServer).hasRow(2_000_000_000))
+                        .isFalse();
             }
         }
     }
@@ -78,17 +80,17 @@ class LosslessIT {
             fixture.load().stop();
             formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
-            SandboxServer promoted = fixture.server(recovery.successor().orElseThrow());
+            SandboxServer promotedServer = fixture.server(recovery.successor().orElseThrow());
             formerPrimary.start();
-            FailoverFixture.waiting("a recovery step reports that the former primary is back")
+            FailoverFixture.awaitThat("a recovery step reports that the former primary is back")
                     .untilAsserted(() -> assertThat(fixture.steps(recovery))
                             .anyMatch(step -> step.startsWith(formerPrimary.key() + " came back")));
             LosslessSemiSync.setSourceEnabled(formerPrimary, true);
             fixture.operator()
                     .command("rejoin/" + formerPrimary.key().host() + "/"
                             + formerPrimary.key().port());
-            promoted.execute("CREATE DATABASE later");
-            FailoverFixture.waiting("the former primary replicates from the new primary")
+            promotedServer.execute("CREATE DATABASE later");
+            FailoverFixture.awaitThat("the former primary replicates from the new primary")
                     .until(() -> formerPrimary
                             .queryOne("SHOW DATABASES LIKE 'later'")
                             .isPresent());

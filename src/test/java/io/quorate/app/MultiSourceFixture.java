@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Instance;
@@ -40,7 +40,7 @@ final class MultiSourceFixture implements AutoCloseable {
 
     final SandboxTopology shop;
     final SandboxTopology users;
-    final SandboxServer multiSource;
+    final SandboxServer multiSourceReplica;
     final LocalNode node;
     private final boolean isMariaDb;
     private final Map<String, Integer> rowCounts = new HashMap<>();
@@ -56,7 +56,7 @@ final class MultiSourceFixture implements AutoCloseable {
                 .with("loose-gtid-domain-id=2")
                 .replicas(1)
                 .start();
-        multiSource = shop.server("both");
+        multiSourceReplica = shop.server("both");
         createSchema(SHOP_CHANNEL, shop);
         createSchema(USERS_CHANNEL, users);
         attachUsersChannel(users.server(usersSource).key());
@@ -88,10 +88,10 @@ final class MultiSourceFixture implements AutoCloseable {
         String options = "MASTER_HOST='%s', MASTER_PORT=%d, MASTER_USER='repl', MASTER_PASSWORD='repl', MASTER_SSL=0"
                 .formatted(source.host(), source.port());
         if (isMariaDb) {
-            multiSource.execute(
+            multiSourceReplica.execute(
                     "CHANGE MASTER 'users' TO " + options + ", MASTER_USE_GTID=slave_pos", "START SLAVE 'users'");
         } else {
-            multiSource.execute(
+            multiSourceReplica.execute(
                     "CHANGE REPLICATION SOURCE TO " + options.replace("MASTER_", "SOURCE_")
                             + ", SOURCE_AUTO_POSITION=1, GET_SOURCE_PUBLIC_KEY=1 FOR CHANNEL 'users'",
                     "START REPLICA FOR CHANNEL 'users'");
@@ -108,7 +108,7 @@ final class MultiSourceFixture implements AutoCloseable {
 
     /** Waits until the server has every row that was written in the cluster of this channel. */
     void awaitRows(String channel, SandboxServer server) {
-        waiting(server + " has all rows of " + schema(channel))
+        awaitThat(server + " has all rows of " + schema(channel))
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(server.queryOne("SELECT COUNT(*) FROM " + schema(channel) + ".t"))
                         .contains(String.valueOf(rowCounts.get(channel))));
@@ -121,7 +121,7 @@ final class MultiSourceFixture implements AutoCloseable {
     Optional<Channel> channel(String name) {
         String sourcePrefix = isMariaDb ? "Master_" : "Source_";
         String replicaPrefix = isMariaDb ? "Slave_" : "Replica_";
-        try (Connection connection = multiSource.connect();
+        try (Connection connection = multiSourceReplica.connect();
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(isMariaDb ? "SHOW ALL SLAVES STATUS" : "SHOW REPLICA STATUS")) {
             while (row.next()) {
@@ -141,12 +141,12 @@ final class MultiSourceFixture implements AutoCloseable {
 
     /** Waits until new rows of this primary arrive over the channel, which must read from the given source. */
     Channel awaitReplicationOver(String channel, SandboxServer primary, SandboxServer source) {
-        waiting("channel '" + channel + "' reads from " + source)
+        awaitThat("channel '" + channel + "' reads from " + source)
                 .untilAsserted(() -> assertThat(channel(channel).map(Channel::source))
                         .as("%s", recoverySteps())
                         .contains(source.key()));
         write(channel, primary);
-        awaitRows(channel, multiSource);
+        awaitRows(channel, multiSourceReplica);
         return channel(channel).orElseThrow();
     }
 
@@ -157,7 +157,7 @@ final class MultiSourceFixture implements AutoCloseable {
     /** Waits until the node shows this many servers in the primary's cluster, all of them healthy. */
     ClusterView awaitHealthy(SandboxServer primary, int serverCount) {
         String name = primary.key().toString();
-        waiting(name + " is healthy").untilAsserted(() -> {
+        awaitThat(name + " is healthy").untilAsserted(() -> {
             assertThat(view().cluster(name)).as("%s", recoverySteps()).isPresent();
             ClusterView cluster = view().cluster(name).orElseThrow();
             assertThat(cluster.id()).isPresent();
@@ -171,18 +171,19 @@ final class MultiSourceFixture implements AutoCloseable {
         return view().cluster(name).orElseThrow();
     }
 
-    RecoveryRecord.Result awaitRecoveryOf(SandboxServer failed) {
-        waiting("the recovery of " + failed + " ends")
-                .untilAsserted(() ->
-                        assertThat(resultFor(failed)).as("%s", recoverySteps()).isPresent());
-        RecoveryRecord.Result result = resultFor(failed).orElseThrow();
+    RecoveryRecord.Result awaitRecoveryOf(SandboxServer failedServer) {
+        awaitThat("the recovery of " + failedServer + " ends")
+                .untilAsserted(() -> assertThat(resultFor(failedServer))
+                        .as("%s", recoverySteps())
+                        .isPresent());
+        RecoveryRecord.Result result = resultFor(failedServer).orElseThrow();
         assertThat(result.isSuccessful()).as("%s", recoverySteps()).isTrue();
         return result;
     }
 
-    private Optional<RecoveryRecord.Result> resultFor(SandboxServer failed) {
+    private Optional<RecoveryRecord.Result> resultFor(SandboxServer failedServer) {
         return view().state().recoveries().recoveries().stream()
-                .filter(recovery -> recovery.failure().key().equals(failed.key()))
+                .filter(recovery -> recovery.failure().key().equals(failedServer.key()))
                 .flatMap(recovery -> recovery.result().stream())
                 .findFirst();
     }

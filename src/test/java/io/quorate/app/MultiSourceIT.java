@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static io.quorate.app.MultiSourceFixture.SHOP_CHANNEL;
 import static io.quorate.app.MultiSourceFixture.USERS_CHANNEL;
 import static io.quorate.sandbox.SandboxTopology.PRIMARY;
@@ -44,12 +44,13 @@ class MultiSourceIT {
         try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, PRIMARY)) {
             SandboxServer usersSuccessor = fixture.users.server("replica1");
             SandboxServer shopSuccessor = fixture.shop.server("replica1");
-            Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
+            Channel shopChannel =
+                    fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
             fixture.awaitReplicationOver(USERS_CHANNEL, fixture.users.primary(), fixture.users.primary());
             fixture.awaitRows(USERS_CHANNEL, usersSuccessor);
-            waiting("the node has discovered the replica of the users primary")
+            awaitThat("the node has discovered the replica of the users primary")
                     .until(() -> fixture.view().member(usersSuccessor.key()).isPresent());
-            fixture.node.operator().setPromotionRule(fixture.multiSource.key(), "prefer");
+            fixture.node.operator().setPromotionRule(fixture.multiSourceReplica.key(), "prefer");
 
             fixture.users.primary().kill();
 
@@ -57,8 +58,8 @@ class MultiSourceIT {
             assertThat(result.successor()).contains(usersSuccessor.key());
             assertThat(result.lostReplicas()).isEmpty();
             assertThat(result.errors()).isEmpty();
-            Channel users = fixture.awaitReplicationOver(USERS_CHANNEL, usersSuccessor, usersSuccessor);
-            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shop);
+            Channel usersChannel = fixture.awaitReplicationOver(USERS_CHANNEL, usersSuccessor, usersSuccessor);
+            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shopChannel);
             fixture.awaitHealthy(usersSuccessor, 2);
             fixture.awaitHealthy(fixture.shop.primary(), 3);
 
@@ -68,44 +69,45 @@ class MultiSourceIT {
             assertThat(result.successor()).contains(shopSuccessor.key());
             assertThat(result.lostReplicas()).isEmpty();
             fixture.awaitReplicationOver(SHOP_CHANNEL, shopSuccessor, shopSuccessor);
-            assertThat(fixture.channel(USERS_CHANNEL)).contains(users);
+            assertThat(fixture.channel(USERS_CHANNEL)).contains(usersChannel);
             assertThat(fixture.hasSchemaOf(SHOP_CHANNEL, usersSuccessor)).isFalse();
             assertThat(fixture.hasSchemaOf(USERS_CHANNEL, shopSuccessor)).isFalse();
         }
     }
 
     @Test
-    void plannedChangesAndADeadIntermediateSourceMoveOnlyTheirChannel() {
+    void takeoverRelocationAndIntermediateRecoveryRepointOnlyTheAffectedChannel() {
         assertTopologyChangesMoveOnlyTheirChannel(MARIADB_11_4);
     }
 
     @Test
     @Tag("long")
-    void plannedChangesAndADeadIntermediateSourceMoveOnlyTheirChannelOnMySql() {
+    void takeoverRelocationAndIntermediateRecoveryRepointOnlyTheAffectedChannelOnMySql() {
         assertTopologyChangesMoveOnlyTheirChannel(MYSQL_8_4);
     }
 
     private static void assertTopologyChangesMoveOnlyTheirChannel(ServerDistribution distribution) {
         try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, PRIMARY)) {
-            SandboxServer first = fixture.users.primary();
-            SandboxServer second = fixture.users.server("replica1");
+            SandboxServer originalUsersPrimary = fixture.users.primary();
+            SandboxServer newUsersPrimary = fixture.users.server("replica1");
             OperatorClient operatorClient = fixture.node.operator();
-            Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
-            fixture.awaitReplicationOver(USERS_CHANNEL, first, first);
+            Channel shopChannel =
+                    fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
+            fixture.awaitReplicationOver(USERS_CHANNEL, originalUsersPrimary, originalUsersPrimary);
             assertInBothClustersAndCountedOnce(fixture);
-            operatorClient.setPromotionRule(fixture.multiSource.key(), "prefer");
+            operatorClient.setPromotionRule(fixture.multiSourceReplica.key(), "prefer");
 
-            operatorClient.command("graceful-master-takeover-auto/" + path(first));
-            fixture.awaitReplicationOver(USERS_CHANNEL, second, second);
-            fixture.awaitHealthy(second, 3);
+            operatorClient.command("graceful-master-takeover-auto/" + path(originalUsersPrimary));
+            fixture.awaitReplicationOver(USERS_CHANNEL, newUsersPrimary, newUsersPrimary);
+            fixture.awaitHealthy(newUsersPrimary, 3);
 
-            operatorClient.command("relocate/" + path(fixture.multiSource) + "/" + path(first));
-            fixture.awaitReplicationOver(USERS_CHANNEL, second, first);
-            fixture.awaitHealthy(second, 3);
+            operatorClient.command("relocate/" + path(fixture.multiSourceReplica) + "/" + path(originalUsersPrimary));
+            fixture.awaitReplicationOver(USERS_CHANNEL, newUsersPrimary, originalUsersPrimary);
+            fixture.awaitHealthy(newUsersPrimary, 3);
 
-            first.kill();
-            fixture.awaitReplicationOver(USERS_CHANNEL, second, second);
-            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shop);
+            originalUsersPrimary.kill();
+            fixture.awaitReplicationOver(USERS_CHANNEL, newUsersPrimary, newUsersPrimary);
+            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shopChannel);
         }
     }
 
@@ -115,19 +117,19 @@ class MultiSourceIT {
             ClusterView cluster = fixture.awaitHealthy(primary, 3);
             assertThat(cluster.diagnoses()).allMatch(diagnosis -> diagnosis.code() == DiagnosisCode.NO_PROBLEM);
             assertThat(operatorClient.read("cluster/" + primary.key()))
-                    .filteredOn(server -> server.at("/Key/Port").asInt() == fixture.multiSource.port())
+                    .filteredOn(server -> server.at("/Key/Port").asInt() == fixture.multiSourceReplica.port())
                     .extracting(server -> server.at("/MasterKey/Port").asInt())
                     .containsExactly(primary.port());
         }
         assertThat(operatorClient.read("all-instances")).hasSize(5);
         assertThat(operatorClient.read("v2/instances").path("items")).hasSize(5);
-        JsonNode server = operatorClient.read("instance/" + path(fixture.multiSource));
+        JsonNode server = operatorClient.read("instance/" + path(fixture.multiSourceReplica));
         assertThat(server.path("ClusterName").asText())
                 .isEqualTo(fixture.shop.primary().key().toString());
-        GtidSet executedGtids = ServerInspector.of(fixture.multiSource).executedGtids();
-        waiting("the GTIDs of both clusters are shown")
+        GtidSet executedGtids = ServerInspector.of(fixture.multiSourceReplica).executedGtids();
+        awaitThat("the GTIDs of both clusters are shown")
                 .until(() -> GtidSet.parse(operatorClient
-                                .read("instance/" + path(fixture.multiSource))
+                                .read("instance/" + path(fixture.multiSourceReplica))
                                 .path("ExecutedGtidSet")
                                 .asText())
                         .contains(executedGtids));
@@ -139,17 +141,18 @@ class MultiSourceIT {
     void aReplicaThatHangsDuringTheFailoverIsRepointedLater(ServerDistribution distribution) {
         try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, PRIMARY)) {
             SandboxServer successor = fixture.users.server("replica1");
-            Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
+            Channel shopChannel =
+                    fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
             fixture.awaitHealthy(fixture.users.primary(), 3);
-            fixture.multiSource.pause();
+            fixture.multiSourceReplica.pause();
             fixture.users.primary().kill();
             assertThat(fixture.awaitRecoveryOf(fixture.users.primary()).successor())
                     .contains(successor.key());
 
-            fixture.multiSource.resume();
+            fixture.multiSourceReplica.resume();
 
             fixture.awaitReplicationOver(USERS_CHANNEL, successor, successor);
-            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shop);
+            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shopChannel);
         }
     }
 
@@ -162,13 +165,14 @@ class MultiSourceIT {
     @Tag("long")
     void aHungSourceIsConfirmedByReconnectingOnlyItsChannel(ServerDistribution distribution) {
         try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, "replica1")) {
-            Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
+            Channel shopChannel =
+                    fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
             fixture.awaitHealthy(fixture.users.primary(), 3);
 
             fixture.users.server("replica1").pause();
 
             fixture.awaitReplicationOver(USERS_CHANNEL, fixture.users.primary(), fixture.users.primary());
-            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shop);
+            assertThat(fixture.channel(SHOP_CHANNEL)).contains(shopChannel);
         }
     }
 
@@ -187,34 +191,36 @@ class MultiSourceIT {
     private static void assertPromotionKeepsTheOtherChannel(ServerDistribution distribution, String command) {
         try (MultiSourceFixture fixture = new MultiSourceFixture(distribution, PRIMARY)) {
             SandboxServer replica = fixture.users.server("replica1");
-            Channel shop = fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
+            Channel shopChannel =
+                    fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary());
             var shopId = fixture.awaitHealthy(fixture.shop.primary(), 3).id();
             var usersId = fixture.awaitHealthy(fixture.users.primary(), 3).id();
-            waiting("the multi-source replica is recorded as a member of both clusters")
+            awaitThat("the multi-source replica is recorded as a member of both clusters")
                     .until(() -> fixture.view().state().clusters().byName().values().stream()
                             .allMatch(entry -> entry.members().size() == 3));
 
             fixture.node
                     .operator()
-                    .command(command + "/" + path(fixture.users.primary()) + "/" + path(fixture.multiSource));
+                    .command(command + "/" + path(fixture.users.primary()) + "/" + path(fixture.multiSourceReplica));
 
-            fixture.write(USERS_CHANNEL, fixture.multiSource);
+            fixture.write(USERS_CHANNEL, fixture.multiSourceReplica);
             fixture.awaitRows(USERS_CHANNEL, replica);
             assertThat(fixture.channel(USERS_CHANNEL)).isEmpty();
             assertThat(fixture.awaitReplicationOver(SHOP_CHANNEL, fixture.shop.primary(), fixture.shop.primary()))
-                    .isEqualTo(shop);
-            waiting("the multi-source replica is the primary of one cluster and a replica in the other")
+                    .isEqualTo(shopChannel);
+            awaitThat("the multi-source replica is the primary of one cluster and a replica in the other")
                     .untilAsserted(() -> {
                         assertThat(fixture.view().clusterOf(replica.key()).flatMap(ClusterView::id))
                                 .isEqualTo(usersId);
                         assertThat(fixture.view()
-                                        .clusterOf(fixture.multiSource.key())
+                                        .clusterOf(fixture.multiSourceReplica.key())
                                         .map(ClusterView::name))
-                                .contains(fixture.multiSource.key().toString());
-                        ClusterView other =
+                                .contains(fixture.multiSourceReplica.key().toString());
+                        ClusterView shopCluster =
                                 fixture.view().clusterById(shopId.orElseThrow()).orElseThrow();
-                        assertThat(other.topology().members()).hasSize(3);
-                        assertThat(other.member(fixture.multiSource.key())).isPresent();
+                        assertThat(shopCluster.topology().members()).hasSize(3);
+                        assertThat(shopCluster.member(fixture.multiSourceReplica.key()))
+                                .isPresent();
                     });
         }
     }

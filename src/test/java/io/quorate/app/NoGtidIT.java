@@ -28,7 +28,7 @@ class NoGtidIT {
 
     /** Waits until the node sees Pseudo-GTID in use and finds an entry on every running server. */
     private static void awaitPseudoGtidEntries(FailoverFixture fixture, SandboxServer primary) {
-        FailoverFixture.waiting("every binary log has a Pseudo-GTID entry")
+        FailoverFixture.awaitThat("every binary log has a Pseudo-GTID entry")
                 .until(() -> fixture.servers().servers().stream()
                         .filter(SandboxServer::isRunning)
                         .allMatch(server -> hasPseudoGtidEntry(fixture, server)));
@@ -51,40 +51,42 @@ class NoGtidIT {
                 Map.of("AutoPseudoGTID", true, "RecoveryPeriodBlockSeconds", 1))) {
             fixture.primary().execute("GRANT DROP ON `_pseudo_gtid_`.* TO 'quorate'@'%'");
             awaitPseudoGtidEntries(fixture, fixture.primary());
-            SandboxServer behind = fixture.server("replica1");
-            FailoverFixture.stopReceiving(behind);
-            fixture.awaitRows(50);
+            SandboxServer laggingReplica = fixture.server("replica1");
+            FailoverFixture.stopIoThread(laggingReplica);
+            fixture.awaitMoreRows(50);
             fixture.primary().kill();
 
             RecoveryRecord firstFailover = fixture.awaitRecovery();
             assertThat(firstFailover.result().orElseThrow().method()).isEqualTo("MasterRecoveryPseudoGTID");
             assertThat(firstFailover.result().orElseThrow().lostReplicas()).isEmpty();
-            behind.replication().start();
+            laggingReplica.replication().start();
             long lastRow = highestRowIds(fixture).max().orElseThrow();
             SandboxServer primary = fixture.assertThatRecovery(firstFailover)
                     .replicatesToAllReplicas()
                     .hasRowsUpTo(lastRow)
-                    .promoted();
-            assertThat(ServerInspector.of(behind).countRowsUpTo(lastRow)).isEqualTo(lastRow);
+                    .promotedServer();
+            assertThat(ServerInspector.of(laggingReplica).countRowsUpTo(lastRow))
+                    .isEqualTo(lastRow);
 
             fixture.awaitHealthy(primary, 3);
             awaitPseudoGtidEntries(fixture, primary);
-            SandboxServer preferred = Stream.of("replica1", "replica2")
+            SandboxServer preferredReplica = Stream.of("replica1", "replica2")
                     .map(fixture::server)
                     .filter(server -> server != primary)
                     .findFirst()
                     .orElseThrow();
-            fixture.operator().setPromotionRule(preferred.key(), PromotionRule.PREFER.apiName());
-            FailoverFixture.stopReceiving(preferred);
+            fixture.operator().setPromotionRule(preferredReplica.key(), PromotionRule.PREFER.apiName());
+            FailoverFixture.stopIoThread(preferredReplica);
             primary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1), (-2)");
-            FailoverFixture.waiting("three running replicas have row -2").until(() -> countReplicasWithRow(fixture, -2) == 3);
+            FailoverFixture.awaitThat("three running replicas have row -2")
+                    .until(() -> countReplicasWithRow(fixture, -2) == 3);
             primary.kill();
 
             RecoveryRecord secondFailover = fixture.awaitRecovery(2);
             assertThat(secondFailover.successor())
                     .as("%s", fixture.steps(secondFailover))
-                    .contains(preferred.key());
-            assertThat(ServerInspector.of(preferred).hasRow(-2)).isTrue();
+                    .contains(preferredReplica.key());
+            assertThat(ServerInspector.of(preferredReplica).hasRow(-2)).isTrue();
             fixture.assertThatRecovery(secondFailover)
                     .replicatesTo(fixture.servers().replicas().stream()
                             .filter(SandboxServer::isRunning)
@@ -99,10 +101,10 @@ class NoGtidIT {
                                 .orElseThrow()));
     }
 
-    private static long countReplicasWithRow(FailoverFixture fixture, long number) {
+    private static long countReplicasWithRow(FailoverFixture fixture, long rowId) {
         return fixture.servers().replicas().stream()
                 .filter(SandboxServer::isRunning)
-                .filter(replica -> ServerInspector.of(replica).hasRow(number))
+                .filter(replica -> ServerInspector.of(replica).hasRow(rowId))
                 .count();
     }
 
@@ -113,22 +115,22 @@ class NoGtidIT {
                 ServerDistribution.MYSQL_8_0,
                 builder -> builder.primary(ServerSpec::behindLink).replicas(3),
                 Map.of())) {
-            SandboxServer behind = fixture.server("replica1");
-            FailoverFixture.stopReceiving(behind);
-            fixture.awaitRows(20);
-            List<SandboxServer> others = List.of(fixture.server("replica2"), fixture.server("replica3"));
-            LargeTransaction.prepare(fixture, others).killWhileSendingTo(others.get(0));
+            SandboxServer laggingReplica = fixture.server("replica1");
+            FailoverFixture.stopIoThread(laggingReplica);
+            fixture.awaitMoreRows(20);
+            List<SandboxServer> otherReplicas = List.of(fixture.server("replica2"), fixture.server("replica3"));
+            LargeTransaction.prepare(fixture, otherReplicas).killWhileSendingTo(otherReplicas.get(0));
             long lastRow = fixture.load().lastAcknowledgedRow();
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery)
-                    .replicatesTo(others)
+                    .replicatesTo(otherReplicas)
                     .hasRowsUpTo(lastRow)
-                    .hasDowntimed(fixture.primary(), behind);
-            assertThat(recovery.result().orElseThrow().lostReplicas()).containsExactly(behind.key());
+                    .hasDowntimed(fixture.primary(), laggingReplica);
+            assertThat(recovery.result().orElseThrow().lostReplicas()).containsExactly(laggingReplica.key());
             assertThat(fixture.steps(recovery))
                     .anySatisfy(step -> assertThat(step)
-                            .startsWith("lost: " + behind.key() + ": it is at ")
+                            .startsWith("lost: " + laggingReplica.key() + ": it is at ")
                             .endsWith("(AutoPseudoGTID)"));
         }
     }
@@ -141,16 +143,16 @@ class NoGtidIT {
                 builder -> builder.primary(ServerSpec::behindLink).replicas(2),
                 Map.of())) {
             SandboxServer candidate = fixture.server("replica1");
-            SandboxServer other = fixture.server("replica2");
-            LargeTransaction transaction = LargeTransaction.prepare(fixture, List.of(candidate, other));
-            FailoverFixture.stopReceiving(other);
+            SandboxServer otherReplica = fixture.server("replica2");
+            LargeTransaction transaction = LargeTransaction.prepare(fixture, List.of(candidate, otherReplica));
+            FailoverFixture.stopIoThread(otherReplica);
             try (Connection lockHolder = candidate.connect();
                     Statement lock = lockHolder.createStatement()) {
                 lock.execute("LOCK TABLES app.large READ");
                 transaction.killWhileSendingTo(candidate);
-                FailoverFixture.waiting("a candidate is chosen")
+                FailoverFixture.awaitThat("a candidate is chosen")
                         .until(() -> fixture.recoveries().stream()
-                                .flatMap(recovery -> recovery.undertaking().stream())
+                                .flatMap(recovery -> recovery.intent().stream())
                                 .anyMatch(intent -> intent.successor().isPresent()));
             }
 
@@ -161,11 +163,11 @@ class NoGtidIT {
                     .as("%s", fixture.steps(recovery))
                     .isEmpty();
             assertThat(recovery.result().orElseThrow().isSuccessful()).isTrue();
-            other.replication().start();
+            otherReplica.replication().start();
             fixture.assertThatRecovery(recovery)
                     .replicatesToAllReplicas()
                     .hasRowsUpTo(fixture.load().lastAcknowledgedRow());
-            assertThat(List.of(candidate, other))
+            assertThat(List.of(candidate, otherReplica))
                     .allSatisfy(server -> assertThat(server.queryOne("SELECT COUNT(*) FROM app.large"))
                             .contains("0"));
         }

@@ -20,7 +20,7 @@ class NodeRestartIT {
 
             fixture.node().restart(Map.of("RecoverMasterClusterFilters", List.of("*")));
 
-            FailoverFixture.waiting("a recovery starts before the replicas' next connection retry")
+            FailoverFixture.awaitThat("a recovery starts before the replicas' next connection retry")
                     .atMost(Duration.ofSeconds(40))
                     .until(() -> !fixture.recoveries().isEmpty());
             fixture.assertThatRecovery(fixture.awaitRecovery())

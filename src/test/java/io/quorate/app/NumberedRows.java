@@ -45,23 +45,23 @@ final class NumberedRows {
         return "INSERT INTO " + TABLE + " VALUES (" + ++lastNumber + ")";
     }
 
-    boolean areOn(SandboxServer server) {
-        return contents(server).equals(expected());
+    boolean areAllPresentOn(SandboxServer server) {
+        return contents(server).equals(expectedContents());
     }
 
     /** Asserts that the server has every row exactly once, and no other row. */
-    void assertOn(SandboxServer server) {
+    void assertAllPresentOn(SandboxServer server) {
         assertThat(contents(server))
                 .as(() -> "rows of " + ServerInspector.of(server).describeReplication())
-                .isEqualTo(expected());
+                .isEqualTo(expectedContents());
     }
 
-    void awaitOn(SandboxServer... servers) {
+    void awaitAllPresentOn(SandboxServer... servers) {
         for (SandboxServer server : servers) {
-            FailoverFixture.waiting(server + " has all rows")
+            FailoverFixture.awaitThat(server + " has all rows")
                     .atMost(Duration.ofSeconds(40))
                     .pollInterval(Duration.ofMillis(200))
-                    .untilAsserted(() -> assertOn(server));
+                    .untilAsserted(() -> assertAllPresentOn(server));
         }
     }
 
@@ -70,7 +70,7 @@ final class NumberedRows {
                 .orElse("");
     }
 
-    private String expected() {
+    private String expectedContents() {
         return IntStream.rangeClosed(1, lastNumber).mapToObj(Integer::toString).collect(Collectors.joining(","));
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,13 +56,13 @@ class ObserveOnlyIT {
     }
 
     private void assertObserveOnlyChangesNothing(ServerDistribution distribution) throws Exception {
-        HttpServer consul = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        consul.createContext("/", exchange -> {
+        HttpServer fakeConsul = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        fakeConsul.createContext("/", exchange -> {
             consulRequests.incrementAndGet();
             exchange.sendResponseHeaders(503, -1);
             exchange.close();
         });
-        consul.start();
+        fakeConsul.start();
         Path hookOutput = folder.resolve("hook");
         try (FailoverFixture fixture =
                 FailoverFixture.startWithSettingsFor(distribution, builder -> builder.replicas(2), servers -> {
@@ -83,7 +83,7 @@ class ObserveOnlyIT {
                             "OnFailureDetectionProcesses",
                             List.of("touch " + hookOutput),
                             "ConsulAddress",
-                            "127.0.0.1:" + consul.getAddress().getPort());
+                            "127.0.0.1:" + fakeConsul.getAddress().getPort());
                 })) {
             try {
                 assertChangesAreRefused(fixture);
@@ -105,7 +105,7 @@ class ObserveOnlyIT {
                         .successor()
                         .orElseThrow());
                 assertThat(statements(successor)).anyMatch(sql -> !sql.matches(READ_ONLY_SQL));
-                waiting("the hook runs and keys are published")
+                awaitThat("the hook runs and keys are published")
                         .until(() -> Files.exists(hookOutput) && consulRequests.get() > 0);
 
                 assertFenceIsNotEnforced(fixture);
@@ -118,7 +118,7 @@ class ObserveOnlyIT {
                         });
             }
         } finally {
-            consul.stop(0);
+            fakeConsul.stop(0);
         }
     }
 
@@ -158,11 +158,16 @@ class ObserveOnlyIT {
     private void assertFenceIsNotEnforced(FailoverFixture fixture) {
         SandboxServer oldPrimary = fixture.primary();
         fixture.node().restart(Map.of("ObserveOnly", true));
-        assertThat(fixture.node().readModel().state().recoveries().servers().isFenced(oldPrimary.key()))
+        assertThat(fixture.node()
+                        .readModel()
+                        .state()
+                        .recoveries()
+                        .serverStatuses()
+                        .isFenced(oldPrimary.key()))
                 .isTrue();
         oldPrimary.start();
         oldPrimary.execute("SET GLOBAL read_only = 0");
-        waiting("the fenced server is probed")
+        awaitThat("the fenced server is probed")
                 .ignoreExceptions()
                 .until(() -> fixture.member(oldPrimary).isLastCheckValid());
         fixture.awaitProbeRounds(2);
@@ -174,7 +179,7 @@ class ObserveOnlyIT {
     }
 
     private static void awaitAudit(FailoverFixture fixture, String type) {
-        waiting(type)
+        awaitThat(type)
                 .until(() -> fixture.operator()
                         .read("audit")
                         .findValuesAsText("AuditType")

@@ -12,23 +12,24 @@ import org.junit.jupiter.api.Test;
 class OlderPrimaryTakeoverIT {
 
     @Test
-    void theTakeoverIsAllowedIfTheOldPrimaryStaysStopped() {
+    void theTakeoverIsAllowedOnlyIfTheOldPrimaryDoesNotStartReplicating() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_5_7,
-                builder -> builder.replica(ReplicaSpec.named("upgraded").of(ServerDistribution.MYSQL_8_0)))) {
+                builder -> builder.replica(
+                        ReplicaSpec.named("upgraded").withDistribution(ServerDistribution.MYSQL_8_0)))) {
             SandboxServer oldPrimary = fixture.primary();
-            SandboxServer upgraded = fixture.server("upgraded");
-            String serverPath = "/127.0.0.1/" + oldPrimary.port() + "/127.0.0.1/" + upgraded.port();
+            SandboxServer upgradedReplica = fixture.server("upgraded");
+            String serverPath = "/127.0.0.1/" + oldPrimary.port() + "/127.0.0.1/" + upgradedReplica.port();
 
-            JsonNode refused = fixture.operator().read("graceful-master-takeover-auto" + serverPath);
-            assertThat(refused.path("Code").asText()).isEqualTo("ERROR");
+            JsonNode refusalResponse = fixture.operator().read("graceful-master-takeover-auto" + serverPath);
+            assertThat(refusalResponse.path("Code").asText()).isEqualTo("ERROR");
 
             fixture.operator().command("graceful-master-takeover" + serverPath);
 
-            assertThat(refused.path("Message").asText()).contains("LowerReplicaVersionAllowed");
+            assertThat(refusalResponse.path("Message").asText()).contains("LowerReplicaVersionAllowed");
             assertThat(fixture.awaitRecovery().result().orElseThrow().errors()).isEmpty();
-            assertThat(fixture.writableServers()).containsExactly(upgraded);
-            assertThat(oldPrimary.replication().source()).contains(upgraded.key());
+            assertThat(fixture.writableServers()).containsExactly(upgradedReplica);
+            assertThat(oldPrimary.replication().source()).contains(upgradedReplica.key());
             assertThat(oldPrimary.replication().isRunning()).isFalse();
         }
     }

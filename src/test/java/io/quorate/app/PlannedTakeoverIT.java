@@ -37,7 +37,7 @@ class PlannedTakeoverIT {
             try (RetryingWriter writer = prepareAndStartWriter(fixture)) {
                 JsonNode response = fixture.operator()
                         .command("graceful-master-takeover-auto/" + path(oldPrimary) + "/" + path(target));
-                Duration outage = writer.takeLongestGap();
+                Duration outage = writer.getAndResetLongestGap();
                 awaitRows(writer, 100);
                 writer.stop();
 
@@ -57,12 +57,12 @@ class PlannedTakeoverIT {
                             .as("source of " + replica)
                             .contains(target.key());
                     SandboxTopology.awaitCaughtUp(replica, target, TIMEOUT);
-                    assertThat(writer.missingOn(replica))
+                    assertThat(writer.rowsMissingOn(replica))
                             .as("rows missing on " + replica)
                             .isEmpty();
                 }
                 assertThat(target.replication().source()).isEmpty();
-                assertThat(writer.missingOn(target)).isEmpty();
+                assertThat(writer.rowsMissingOn(target)).isEmpty();
                 RecoveryRecord record = latestRecovery(fixture);
                 assertThat(record.kind()).isEqualTo(RecoveryKind.TAKEOVER);
                 assertThat(record.successor()).contains(target.key());
@@ -74,7 +74,7 @@ class PlannedTakeoverIT {
 
     /** The second takeover needs the replication credentials again. */
     @EachVersion
-    void aSecondTakeoverReturnsTheRoleWithoutLosingRows(ServerDistribution distribution) {
+    void aSecondTakeoverRestoresTheOriginalPrimaryWithoutLosingRows(ServerDistribution distribution) {
         try (FailoverFixture fixture =
                 FailoverFixture.start(distribution, builder -> builder.replicas(1), CREDENTIALS_QUERY)) {
             SandboxServer originalPrimary = fixture.primary();
@@ -89,9 +89,9 @@ class PlannedTakeoverIT {
                 writer.stop();
                 assertThat(fixture.writableServers()).containsExactly(originalPrimary);
                 assertThat(replica.replication().isRunning()).isTrue();
-                assertThat(writer.missingOn(originalPrimary)).isEmpty();
+                assertThat(writer.rowsMissingOn(originalPrimary)).isEmpty();
                 SandboxTopology.awaitCaughtUp(replica, originalPrimary, TIMEOUT);
-                assertThat(writer.missingOn(replica)).isEmpty();
+                assertThat(writer.rowsMissingOn(replica)).isEmpty();
             }
         }
     }
@@ -123,17 +123,17 @@ class PlannedTakeoverIT {
             fixture.awaitView(
                     "the node sees the replica replicate by file and position",
                     cluster -> cluster.member(target.key())
-                            .flatMap(m -> m.instance())
-                            .filter(i -> !i.usesOracleGtid() && i.isReplicating())
+                            .flatMap(member -> member.instance())
+                            .filter(instance -> !instance.usesOracleGtid() && instance.isReplicating())
                             .isPresent());
             try (RetryingWriter writer = startWriter(fixture)) {
                 fixture.operator().command("graceful-master-takeover-auto/" + path(oldPrimary));
                 awaitRows(writer, 100);
                 writer.stop();
                 assertThat(fixture.writableServers()).containsExactly(target);
-                assertThat(writer.missingOn(target)).isEmpty();
-                FailoverFixture.waiting("the old primary has all rows")
-                        .until(() -> writer.missingOn(oldPrimary).isEmpty());
+                assertThat(writer.rowsMissingOn(target)).isEmpty();
+                FailoverFixture.awaitThat("the old primary has all rows")
+                        .until(() -> writer.rowsMissingOn(oldPrimary).isEmpty());
             }
         }
     }
@@ -153,11 +153,12 @@ class PlannedTakeoverIT {
             SandboxServer primary = fixture.primary();
             try (RetryingWriter writer = prepareAndStartWriter(fixture)) {
                 CompletableFuture<Void> slowInsert = new CompletableFuture<>();
-                CountDownLatch started = new CountDownLatch(1);
-                Thread insertThread = new Thread(() -> runSlowInsert(primary, started, slowInsert), "slow-statement");
+                CountDownLatch insertStarting = new CountDownLatch(1);
+                Thread insertThread =
+                        new Thread(() -> runSlowInsert(primary, insertStarting, slowInsert), "slow-statement");
                 insertThread.start();
-                started.await();
-                FailoverFixture.waiting("the slow insert is running").until(() -> isSlowInsertRunning(primary));
+                insertStarting.await();
+                FailoverFixture.awaitThat("the slow insert is running").until(() -> isSlowInsertRunning(primary));
 
                 JsonNode response = fixture.operator()
                         .read("graceful-master-takeover-auto/" + path(primary) + "/"
@@ -169,27 +170,28 @@ class PlannedTakeoverIT {
                         .contains("is writable again");
                 assertThat(fixture.writableServers()).containsExactly(primary);
                 slowInsert.get();
-                fixture.awaitRows(50);
+                fixture.awaitMoreRows(50);
                 awaitRows(writer, 50);
                 assertThat(fixture.writableServers()).containsExactly(primary);
                 fixture.assertReplicasUntouched();
                 writer.stop();
-                assertThat(writer.missingOn(primary)).isEmpty();
+                assertThat(writer.rowsMissingOn(primary)).isEmpty();
             }
             fixture.awaitHealthy(primary, 2);
         }
     }
 
-    private static void runSlowInsert(SandboxServer primary, CountDownLatch started, CompletableFuture<Void> ended) {
+    private static void runSlowInsert(
+            SandboxServer primary, CountDownLatch insertStarting, CompletableFuture<Void> insertFinished) {
         try (Connection connection = primary.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE app.slow (id INT)");
-            started.countDown();
+            insertStarting.countDown();
             statement.execute("INSERT INTO app.slow SELECT SLEEP(8)");
-            ended.complete(null);
+            insertFinished.complete(null);
         } catch (SQLException e) {
-            started.countDown();
-            ended.completeExceptionally(e);
+            insertStarting.countDown();
+            insertFinished.completeExceptionally(e);
         }
     }
 
@@ -206,11 +208,11 @@ class PlannedTakeoverIT {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MARIADB_11_4, builder -> builder.replicas(1), CREDENTIALS_QUERY)) {
             SandboxServer primary = fixture.primary();
-            fixture.awaitRows(10);
+            fixture.awaitMoreRows(10);
             JsonNode response = fixture.operator().read("graceful-master-takeover-auto/" + path(primary));
             assertThat(response.path("Message").asText()).contains("exempt from read_only", "is writable again");
             assertThat(fixture.writableServers()).containsExactly(primary);
-            fixture.awaitRows(10);
+            fixture.awaitMoreRows(10);
             fixture.assertReplicasUntouched();
         }
     }
@@ -228,10 +230,10 @@ class PlannedTakeoverIT {
                     Connection connection = target.connect();
                     Statement lock = connection.createStatement()) {
                 lock.execute("LOCK TABLES " + RetryingWriter.TABLE + " READ");
-                long refusalsBefore = writer.refusals();
+                long refusalsBefore = writer.refusalCount();
                 JsonNode response =
                         fixture.operator().read("graceful-master-takeover-auto/" + path(primary) + "/" + path(target));
-                assertThat(writer.refusals()).isEqualTo(refusalsBefore);
+                assertThat(writer.refusalCount()).isEqualTo(refusalsBefore);
                 lock.execute("UNLOCK TABLES");
                 assertThat(response.path("Message").asText()).containsAnyOf("writes were not stopped", "lags by");
                 assertThat(fixture.writableServers()).containsExactly(primary);
@@ -247,7 +249,7 @@ class PlannedTakeoverIT {
                 builder -> builder.with("performance-schema-max-metadata-locks=1000")
                         .replicas(1))) {
             SandboxServer primary = fixture.primary();
-            fixture.awaitRows(1);
+            fixture.awaitMoreRows(1);
             try (Connection connection = primary.connect();
                     Statement lock = connection.createStatement()) {
                 lock.execute("LOCK TABLES " + WriteLoad.TABLE + " WRITE");
@@ -269,7 +271,7 @@ class PlannedTakeoverIT {
                 builder -> builder.replicas(2),
                 Map.of("GracefulTakeoverWindowMilliseconds", 1000))) {
             SandboxServer primary = fixture.primary();
-            fixture.awaitRows(1);
+            fixture.awaitMoreRows(1);
             try (Connection connection = primary.connect();
                     Statement lock = connection.createStatement()) {
                 lock.execute("LOCK TABLES " + WriteLoad.TABLE + " WRITE");
@@ -281,7 +283,7 @@ class PlannedTakeoverIT {
                         .containsAnyOf("holds table locks", "Lock wait timeout exceeded");
             }
             assertThat(fixture.writableServers()).containsExactly(primary);
-            fixture.awaitRows(50);
+            fixture.awaitMoreRows(50);
             fixture.assertReplicasUntouched();
         }
     }
@@ -321,19 +323,19 @@ class PlannedTakeoverIT {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
             SandboxServer primary = fixture.primary();
-            JsonNode takeover = fixture.operator()
+            JsonNode takeoverPlan = fixture.operator()
                     .command("graceful-master-takeover-auto/" + path(primary) + "?dryRun=true")
                     .path("Details");
-            assertThat(takeover.path("Operation").asText()).contains("takes over from " + primary.key());
-            assertThat(takeover.path("Steps").toString())
+            assertThat(takeoverPlan.path("Operation").asText()).contains("takes over from " + primary.key());
+            assertThat(takeoverPlan.path("Steps").toString())
                     .contains("SET GLOBAL super_read_only = 1", "CHANGE REPLICATION SOURCE TO");
-            JsonNode failover = fixture.operator()
+            JsonNode failoverPlan = fixture.operator()
                     .command("recover/" + path(primary) + "?dryRun=true")
                     .path("Details");
-            assertThat(failover.path("Operation").asText()).contains("would promote");
+            assertThat(failoverPlan.path("Operation").asText()).contains("would promote");
             fixture.assertNothingWasDone();
 
-            String planIdQuery = "?planId=" + takeover.path("PlanId").asText();
+            String planIdQuery = "?planId=" + takeoverPlan.path("PlanId").asText();
             assertThat(fixture.operator()
                             .read("graceful-master-takeover-auto/" + path(primary) + "?planId=0123456789abcdef")
                             .path("Message")
@@ -354,7 +356,7 @@ class PlannedTakeoverIT {
                 awaitRows(writer, 50);
                 writer.stop();
                 assertThat(fixture.writableServers()).containsExactly(target);
-                assertThat(writer.missingOn(target)).isEmpty();
+                assertThat(writer.rowsMissingOn(target)).isEmpty();
                 assertThat(fixture.server("replica1").replication().source()).contains(target.key());
             }
         }
@@ -370,7 +372,7 @@ class PlannedTakeoverIT {
     private static void prepareWriter(FailoverFixture fixture) {
         if (fixture.primary().distribution().isMariaDb()) {
             // On MariaDB, the write load's account bypasses read_only.
-            fixture.awaitRows(1);
+            fixture.awaitMoreRows(1);
             fixture.load().stop();
         }
         RetryingWriter.prepare(fixture.primary());
@@ -382,14 +384,14 @@ class PlannedTakeoverIT {
     private static RetryingWriter startWriter(FailoverFixture fixture) {
         RetryingWriter writer = RetryingWriter.start(fixture.servers().servers());
         awaitRows(writer, 100);
-        writer.takeLongestGap();
+        writer.getAndResetLongestGap();
         return writer;
     }
 
     private static void awaitRows(RetryingWriter writer, int count) {
-        long target = writer.acknowledgedCount() + count;
-        FailoverFixture.waiting("the writer writes " + count + " rows")
-                .until(() -> writer.acknowledgedCount() >= target);
+        long targetRowCount = writer.acknowledgedCount() + count;
+        FailoverFixture.awaitThat("the writer writes " + count + " rows")
+                .until(() -> writer.acknowledgedCount() >= targetRowCount);
     }
 
     private static RecoveryRecord latestRecovery(FailoverFixture fixture) {

@@ -19,7 +19,7 @@ class PositionMoveIT {
 
     @ParameterizedTest
     @MethodSource("versions")
-    void movesReplicas(ServerDistribution distribution) {
+    void movesReplicasByFileAndPositionWithoutLosingRows(ServerDistribution distribution) {
         try (RelocationFixture fixture = RelocationFixture.startWithoutGtid(
                 distribution,
                 builder -> builder.replicas(3).replica(ReplicaSpec.named("low").below("replica3")))) {

@@ -28,7 +28,7 @@ class PrimaryRoleIT {
         boolean isMariaDb = version.isMariaDb();
         Map<String, ?> settings =
                 isMariaDb ? Map.of("ReplicationCredentialsQuery", "SELECT 'odd', " + PASSWORD) : Map.of();
-        try (FailoverFixture fixture = startIdle(version, 1, settings)) {
+        try (FailoverFixture fixture = startWithoutLoad(version, 1, settings)) {
             SandboxServer oldPrimary = fixture.primary();
             SandboxServer target = fixture.server("replica1");
             oldPrimary.execute(
@@ -60,7 +60,7 @@ class PrimaryRoleIT {
                             .filter(channel -> channel.name().equals("shop") && channel.isReplicating())
                             .isPresent());
 
-            takeOverCleanly(fixture);
+            assertTakeoverSucceeds(fixture);
 
             target.execute("CREATE TABLE app.later (id INT)");
             SandboxTopology.awaitCaughtUp(oldPrimary, target, TIMEOUT);
@@ -95,9 +95,9 @@ class PrimaryRoleIT {
             target.execute("FLUSH LOCAL PRIVILEGES");
             oldPrimary.execute(
                     "SET GLOBAL rpl_semi_sync_source_timeout = 3600000", "SET GLOBAL rpl_semi_sync_source_enabled = 1");
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
 
-            takeOverCleanly(fixture);
+            assertTakeoverSucceeds(fixture);
 
             fixture.awaitHealthy(target, 2);
             assertThat(target.queryOne(
@@ -110,9 +110,9 @@ class PrimaryRoleIT {
     }
 
     @Test
-    void badCredentialsRefuseATakeoverOrReportAnErrorIfTheyBreakMidway(@TempDir Path folder) {
+    void badCredentialsCauseARefusalBeforeATakeoverAndAnErrorDuringIt(@TempDir Path folder) {
         HookGate gate = new HookGate(folder);
-        try (FailoverFixture fixture = startIdle(
+        try (FailoverFixture fixture = startWithoutLoad(
                 ServerDistribution.MYSQL_8_0,
                 1,
                 Map.of(
@@ -169,7 +169,7 @@ class PrimaryRoleIT {
     @EachVersion
     void enabledEventsFollowTakeoverFailoverAndRejoin(ServerDistribution version) {
         try (FailoverFixture fixture =
-                startIdle(version, 2, Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
+                startWithoutLoad(version, 2, Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
             SandboxServer firstPrimary = fixture.primary();
             SandboxServer secondPrimary = fixture.server("replica1");
             // MariaDB does not let an account with the documented grants start the event scheduler.
@@ -191,7 +191,7 @@ class PrimaryRoleIT {
             String events = enabledEvents(firstPrimary);
             fixture.servers().awaitCaughtUp(TIMEOUT);
 
-            takeOverCleanly(fixture);
+            assertTakeoverSucceeds(fixture);
 
             assertThat(enabledEvents(secondPrimary)).isEqualTo(events);
             assertThat(enabledEvents(firstPrimary)).isEmpty();
@@ -209,8 +209,8 @@ class PrimaryRoleIT {
             assertThat(enabledEvents(thirdPrimary)).isEqualTo(events);
 
             secondPrimary.start();
-            FailoverFixture.waiting("the old primary is fenced")
-                    .until(() -> secondPrimary.isSeenReadOnly()
+            FailoverFixture.awaitThat("the old primary is fenced")
+                    .until(() -> secondPrimary.reportsReadOnly()
                             && fixture.member(secondPrimary).isLastCheckValid());
             fixture.operator().command("rejoin/" + path(secondPrimary));
 
@@ -221,7 +221,7 @@ class PrimaryRoleIT {
     }
 
     private static void awaitEventRun(SandboxServer server) {
-        FailoverFixture.waiting("the event runs on " + server)
+        FailoverFixture.awaitThat("the event runs on " + server)
                 .until(() -> server.queryOne("SELECT 1 FROM app.ticks WHERE server = @@server_id")
                         .isPresent());
     }
@@ -232,9 +232,9 @@ class PrimaryRoleIT {
                 .orElse("");
     }
 
-    private static FailoverFixture startIdle(ServerDistribution version, int replicas, Map<String, ?> settings) {
+    private static FailoverFixture startWithoutLoad(ServerDistribution version, int replicas, Map<String, ?> settings) {
         FailoverFixture fixture = FailoverFixture.start(version, builder -> builder.replicas(replicas), settings);
-        fixture.awaitRows(1);
+        fixture.awaitMoreRows(1);
         fixture.load().stop();
         return fixture;
     }
@@ -245,7 +245,7 @@ class PrimaryRoleIT {
                         + path(fixture.server("replica1")));
     }
 
-    private static void takeOverCleanly(FailoverFixture fixture) {
+    private static void assertTakeoverSucceeds(FailoverFixture fixture) {
         JsonNode response = takeOver(fixture);
         assertThat(response.path("Code").asText())
                 .as(response.path("Message").asText())

@@ -63,24 +63,24 @@ class PromotionChecksIT {
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
             fixture.load().stop();
             fixture.primary().kill();
-            SandboxServer promoted = fixture.assertThatRecovery(fixture.awaitRecovery())
+            SandboxServer promotedServer = fixture.assertThatRecovery(fixture.awaitRecovery())
                     .replicatesToAllReplicas()
-                    .promoted();
+                    .promotedServer();
 
             String dumpThreadQuery =
                     "SELECT MAX(id) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
-            Optional<String> firstDumpThread = promoted.queryOne(dumpThreadQuery);
+            Optional<String> firstDumpThread = promotedServer.queryOne(dumpThreadQuery);
             String secondDumpThread = Awaitility.await()
                     .atMost(TIMEOUT)
                     .until(
-                            () -> promoted.queryOne(dumpThreadQuery),
+                            () -> promotedServer.queryOne(dumpThreadQuery),
                             id -> id.isPresent() && !id.equals(firstDumpThread))
                     .orElseThrow();
             Awaitility.await()
                     .pollDelay(Duration.ofSeconds(ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS + 2))
                     .atMost(TIMEOUT)
-                    .untilAsserted(
-                            () -> assertThat(promoted.queryOne(dumpThreadQuery)).contains(secondDumpThread));
+                    .untilAsserted(() ->
+                            assertThat(promotedServer.queryOne(dumpThreadQuery)).contains(secondDumpThread));
         }
     }
 
@@ -91,14 +91,14 @@ class PromotionChecksIT {
             StallableLink link = fixture.primary().link().orElseThrow();
             SandboxServer replica = fixture.server("replica1");
             link.reject("repl");
-            FailoverFixture.waiting("the replica has failed to reconnect")
+            FailoverFixture.awaitThat("the replica has failed to reconnect")
                     .during(Duration.ofSeconds(1))
                     .until(() -> !replica.replication().status("Last_IO_Errno").equals(Optional.of("0")));
 
             link.reject("quorate");
 
-            FailoverFixture.waiting("the replica reconnects or is promoted")
-                    .until(() -> replica.replication().isRunning() || !replica.isSeenReadOnly());
+            FailoverFixture.awaitThat("the replica reconnects or is promoted")
+                    .until(() -> replica.replication().isRunning() || !replica.reportsReadOnly());
             fixture.assertReplicasUntouched();
         }
     }
@@ -107,7 +107,7 @@ class PromotionChecksIT {
     void theLeaderCleansUpAForcedReconnectThatACrashInterrupted(ServerDistribution version) {
         try (FailoverFixture fixture = FailoverFixture.start(version, builder -> builder.replicas(1))) {
             SandboxServer replica = fixture.server("replica1");
-            FailoverFixture.stopReceiving(replica);
+            FailoverFixture.stopIoThread(replica);
             replica.execute("SET GLOBAL slave_net_timeout = 1");
 
             fixture.operator()

@@ -25,7 +25,7 @@ class PseudoGtidIT {
         return List.of(ServerDistribution.MYSQL_8_0, ServerDistribution.MARIADB_11_4, ServerDistribution.MYSQL_5_7);
     }
 
-    static List<ServerDistribution> versionsOfProfile() {
+    static List<ServerDistribution> versionsForMavenProfile() {
         return Boolean.getBoolean("quorate.fullMatrix") ? versions() : List.of(ServerDistribution.MYSQL_8_0);
     }
 
@@ -58,7 +58,7 @@ class PseudoGtidIT {
 
     @ParameterizedTest
     @MethodSource("versions")
-    void movesReplicas(ServerDistribution distribution) {
+    void movesReplicasByPseudoGtidWithoutLosingRows(ServerDistribution distribution) {
         try (RelocationFixture fixture = startWithPseudoGtid(distribution)) {
             JsonNode preview = fixture.command("match/%s/%s?dryRun=true", "low", "replica1")
                     .path("Details");
@@ -77,8 +77,8 @@ class PseudoGtidIT {
             fixture.assertConsistent();
 
             fixture.command("rematch/%s", "replica2");
-            JsonNode movedUp = fixture.command("match-up-replicas/%s", "replica1");
-            assertThat(movedUp.path("Details").path("Port").asInt())
+            JsonNode moveUpResponse = fixture.command("match-up-replicas/%s", "replica1");
+            assertThat(moveUpResponse.path("Details").path("Port").asInt())
                     .isEqualTo(fixture.server("primary").port());
             assertThat(fixture.sourceOf("replica2")).isEqualTo("primary");
             assertThat(fixture.sourceOf("low")).isEqualTo("primary");
@@ -90,7 +90,7 @@ class PseudoGtidIT {
     /** Statement-based logging adds context to the log: user variables, generated values and temporary tables. */
     @ParameterizedTest
     @CsvSource({"MYSQL_8_0, STATEMENT", "MARIADB_11_4, STATEMENT"})
-    void movesReplicasThatLogStatements(ServerDistribution distribution, String format) {
+    void movesReplicasWithStatementBasedLogging(ServerDistribution distribution, String format) {
         try (RelocationFixture fixture = startWithPseudoGtid(distribution, "binlog-format=" + format)) {
             fixture.server("primary")
                     .execute(
@@ -146,12 +146,12 @@ class PseudoGtidIT {
     }
 
     @ParameterizedTest
-    @MethodSource("versionsOfProfile")
+    @MethodSource("versionsForMavenProfile")
     void movesManyReplicas(ServerDistribution distribution) {
         try (RelocationFixture fixture = startWithPseudoGtid(distribution)) {
-            JsonNode moved = fixture.command("relocate-replicas/%s/%s", "primary", "replica1");
-            assertThat(moved.path("Details")).as("%s", moved).hasSize(2);
-            assertThat(moved.path("Message").asText()).endsWith("; 0 errors: []");
+            JsonNode moveResponse = fixture.command("relocate-replicas/%s/%s", "primary", "replica1");
+            assertThat(moveResponse.path("Details")).as("%s", moveResponse).hasSize(2);
+            assertThat(moveResponse.path("Message").asText()).endsWith("; 0 errors: []");
             fixture.assertConsistent();
             fixture.command("match-replicas/%s/%s", "replica3", "replica2");
             assertThat(fixture.sourceOf("low")).isEqualTo("replica2");
@@ -164,7 +164,7 @@ class PseudoGtidIT {
     }
 
     @ParameterizedTest
-    @MethodSource("versionsOfProfile")
+    @MethodSource("versionsForMavenProfile")
     void refusesToMatchAReplicaWithLocalTransactions(ServerDistribution distribution) {
         try (RelocationFixture fixture = startWithPseudoGtid(distribution)) {
             String makeWritable =
@@ -186,7 +186,7 @@ class PseudoGtidIT {
     }
 
     @ParameterizedTest
-    @MethodSource("versionsOfProfile")
+    @MethodSource("versionsForMavenProfile")
     void findsAndCorrelatesBinaryAndRelayLogEntries(ServerDistribution distribution) {
         try (RelocationFixture fixture = startWithPseudoGtid(distribution)) {
             await("a Pseudo-GTID entry correlates between two binary logs")
@@ -207,12 +207,14 @@ class PseudoGtidIT {
         String text = entry.path("Details").asText();
         assertThat(text).startsWith("drop view if exists `_pseudo_gtid_`.`_asc:");
         String coordinates = entry.path("Message").asText();
-        JsonNode correlated = fixture.request(
+        JsonNode correlationResponse = fixture.request(
                 "correlate-binlog-pos/%s/%s?binlog="
                         + URLEncoder.encode(coordinates, StandardCharsets.UTF_8).replace("%", "%%"),
                 "low",
                 "replica1");
-        assertThat(correlated.path("Code").asText()).as("%s", correlated).isEqualTo("OK");
+        assertThat(correlationResponse.path("Code").asText())
+                .as("%s", correlationResponse)
+                .isEqualTo("OK");
         String foundCoordinates = fixture.request(
                         "find-binlog-entry/%s?pattern="
                                 + URLEncoder.encode(text, StandardCharsets.UTF_8)
@@ -222,7 +224,7 @@ class PseudoGtidIT {
                 .asText();
         // The correlated position is the start of the entry's transaction, at most one event before the entry's text.
         assertThat(position(foundCoordinates)
-                        - position(correlated.path("Details").asText()))
+                        - position(correlationResponse.path("Details").asText()))
                 .isBetween(0L, 120L);
     }
 
@@ -231,8 +233,10 @@ class PseudoGtidIT {
         assertThat(lastRelayEntry.path("Code").asText())
                 .as("%s", lastRelayEntry)
                 .isEqualTo("OK");
-        JsonNode correlated = fixture.request("correlate-relaylog-pos/%s/%s", "replica1", "replica2");
-        assertThat(correlated.path("Details").asText()).as("%s", correlated).matches("\\S+:\\d+;\\S+:\\d+;\\S+:\\d+");
+        JsonNode correlationResponse = fixture.request("correlate-relaylog-pos/%s/%s", "replica1", "replica2");
+        assertThat(correlationResponse.path("Details").asText())
+                .as("%s", correlationResponse)
+                .matches("\\S+:\\d+;\\S+:\\d+;\\S+:\\d+");
     }
 
     private static long position(String coordinates) {

@@ -47,7 +47,7 @@ class PublishedFailoverIT {
                             List.of("curl -s " + consul.uri() + "/v1/kv/" + PRIMARY_KV_KEY + "/port?recurse=true > "
                                     + hookOutput));
             try (FailoverFixture fixture =
-                    FailoverFixture.start(ServerDistribution.MYSQL_8_0, b -> b.replicas(2), settings)) {
+                    FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2), settings)) {
                 SandboxServer oldPrimary = fixture.primary();
                 String oldPrimaryAddress = oldPrimary.key().toString();
                 awaitPublished(

@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -60,7 +60,7 @@ class ReadinessAssumptionsIT {
             replica.execute(DISABLE_BINLOG, "DROP TABLE beat.heartbeat");
             awaitSummary(fixture, "state", "not_ready");
             fixture.primary().kill();
-            waiting("the recovery starts").until(() -> !fixture.recoveries().isEmpty());
+            awaitThat("the recovery starts").until(() -> !fixture.recoveries().isEmpty());
             replica.execute(DISABLE_BINLOG, CREATE_HEARTBEAT_TABLE);
             Files.createFile(releaseHookFile);
 
@@ -77,39 +77,40 @@ class ReadinessAssumptionsIT {
                 builder -> builder.with(LosslessSemiSync.options(MARIADB))
                         .replica(ReplicaSpec.named("acknowledging"))
                         .replica(ReplicaSpec.named("async").with("rpl_semi_sync_slave_enabled=OFF")))) {
-            SandboxServer acknowledging = fixture.server("acknowledging");
-            SandboxServer async = fixture.server("async");
+            SandboxServer semiSyncReplica = fixture.server("acknowledging");
+            SandboxServer asyncReplica = fixture.server("async");
             LosslessSemiSync.setSourceEnabled(fixture.primary(), true);
             awaitSummary(fixture, "maxLoss", "none");
             fixture.setPromotionRule("async", PromotionRule.PREFER);
             fixture.operator().command("disable-global-recoveries");
-            FailoverFixture.stopReceiving(async);
-            try (Connection connection = acknowledging.connect();
+            FailoverFixture.stopIoThread(asyncReplica);
+            try (Connection connection = semiSyncReplica.connect();
                     Statement statement = connection.createStatement()) {
                 statement.execute("FLUSH TABLES WITH READ LOCK");
-                fixture.awaitRows(5);
+                fixture.awaitMoreRows(5);
                 fixture.load().stop();
                 fixture.primary().kill();
-                acknowledging.kill();
+                semiSyncReplica.kill();
             }
-            acknowledging.start();
+            semiSyncReplica.start();
             fixture.awaitProbeRounds(2);
             fixture.operator().command("enable-global-recoveries");
 
             RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
 
-            SandboxServer promoted = fixture.server(result.successor().orElseThrow());
-            assertThat(promoted.queryOne("SELECT COUNT(*) FROM " + WriteLoad.TABLE)
+            SandboxServer promotedServer = fixture.server(result.successor().orElseThrow());
+            assertThat(promotedServer
+                            .queryOne("SELECT COUNT(*) FROM " + WriteLoad.TABLE)
                             .map(Long::parseLong))
                     .hasValueSatisfying(
                             rows -> assertThat(rows).isLessThan(fixture.load().lastAcknowledgedRow()));
             assertThat(result.isSuccessful()).as("%s", result.errors()).isFalse();
-            assertThat(result.errors()).anyMatch(error -> error.contains(acknowledging.key() + " restarted"));
+            assertThat(result.errors()).anyMatch(error -> error.contains(semiSyncReplica.key() + " restarted"));
         }
     }
 
     @Test
-    void readinessNamesAPersistedSettingAnUnstoredAccountAndSkippedChanges() {
+    void readinessWarnsOfPersistedSettingsMissingCredentialsAndIdempotentMode() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 MYSQL, builder -> builder.with(LosslessSemiSync.options(MYSQL)).replicas(2))) {
             SandboxServer replica = fixture.server("replica2");
@@ -170,14 +171,14 @@ class ReadinessAssumptionsIT {
     }
 
     private static void awaitSummary(FailoverFixture fixture, String field, String value) {
-        waiting(field + " is " + value).untilAsserted(() -> {
+        awaitThat(field + " is " + value).untilAsserted(() -> {
             JsonNode summary = readinessSummary(fixture);
             assertThat(summary.path(field).asText()).as("%s", summary).isEqualTo(value);
         });
     }
 
     private static void awaitWarning(FailoverFixture fixture, String kind, SandboxServer server, String expectedText) {
-        waiting("readiness reports the warning " + kind)
+        awaitThat("readiness reports the warning " + kind)
                 .untilAsserted(() -> assertThat(readinessSummary(fixture).path("warnings"))
                         .anySatisfy(warning -> {
                             assertThat(warning.path("kind").asText()).isEqualTo(kind);

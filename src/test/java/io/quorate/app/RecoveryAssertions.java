@@ -26,7 +26,7 @@ final class RecoveryAssertions {
 
     private final FailoverFixture fixture;
     private final RecoveryRecord recovery;
-    private final SandboxServer promoted;
+    private final SandboxServer promotedServer;
 
     RecoveryAssertions(FailoverFixture fixture, RecoveryRecord recovery) {
         assertThat(recovery.result())
@@ -35,11 +35,11 @@ final class RecoveryAssertions {
                         .isTrue());
         this.fixture = fixture;
         this.recovery = recovery;
-        this.promoted = fixture.server(recovery.successor().orElseThrow());
+        this.promotedServer = fixture.server(recovery.successor().orElseThrow());
     }
 
-    SandboxServer promoted() {
-        return promoted;
+    SandboxServer promotedServer() {
+        return promotedServer;
     }
 
     /**
@@ -47,16 +47,18 @@ final class RecoveryAssertions {
      * replicas.
      */
     RecoveryAssertions replicatesTo(List<SandboxServer> replicas) {
-        ServerInspector inspector = ServerInspector.of(promoted);
-        assertThat(inspector.isReadOnly()).as("read_only of " + promoted).isFalse();
+        ServerInspector inspector = ServerInspector.of(promotedServer);
+        assertThat(inspector.isReadOnly()).as("read_only of " + promotedServer).isFalse();
         assertThat(inspector.isSuperReadOnly())
-                .as("super_read_only of " + promoted)
+                .as("super_read_only of " + promotedServer)
                 .isFalse();
-        assertThat(promoted.replication().source()).as("source of " + promoted).isEmpty();
+        assertThat(promotedServer.replication().source())
+                .as("source of " + promotedServer)
+                .isEmpty();
         long sentinelRow = SENTINEL_ROW_IDS.incrementAndGet();
-        promoted.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + sentinelRow + ")");
+        promotedServer.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + sentinelRow + ")");
         for (SandboxServer replica : replicas) {
-            if (replica != promoted) {
+            if (replica != promotedServer) {
                 await(replica + " has the new primary's row")
                         .atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(
@@ -68,8 +70,8 @@ final class RecoveryAssertions {
             }
         }
         List<SandboxServer> expectedServers = new ArrayList<>(replicas);
-        expectedServers.remove(promoted);
-        expectedServers.add(promoted);
+        expectedServers.remove(promotedServer);
+        expectedServers.add(promotedServer);
         assertThat(TopologyCheck.awaitHealthy(expectedServers, TIMEOUT).problems())
                 .as("%s", fixture.steps(recovery))
                 .isEmpty();
@@ -82,7 +84,7 @@ final class RecoveryAssertions {
 
     /** Asserts that the new primary is still writable and that no replica replicates from the old primary. */
     RecoveryAssertions remainsPrimaryAfterReturnOf(SandboxServer oldPrimary) {
-        assertThat(ServerInspector.of(promoted).isReadOnly()).isFalse();
+        assertThat(ServerInspector.of(promotedServer).isReadOnly()).isFalse();
         fixture.servers()
                 .replicas()
                 .forEach(replica -> assertThat(replica.replication().source())
@@ -92,20 +94,20 @@ final class RecoveryAssertions {
     }
 
     /** Asserts that the new primary has executed every transaction that these replicas had received. */
-    RecoveryAssertions hasAllTransactions(Map<SandboxServer, GtidSet> received) {
-        GtidSet executed = ServerInspector.of(promoted).executedGtids();
-        received.forEach((replica, set) -> assertThat(executed.contains(set))
+    RecoveryAssertions hasAllTransactions(Map<SandboxServer, GtidSet> receivedGtids) {
+        GtidSet executedGtids = ServerInspector.of(promotedServer).executedGtids();
+        receivedGtids.forEach((replica, replicaGtids) -> assertThat(executedGtids.contains(replicaGtids))
                 .as(
                         "%s has every transaction that %s had received; missing: %s",
-                        promoted, replica, set.subtract(executed))
+                        promotedServer, replica, replicaGtids.subtract(executedGtids))
                 .isTrue());
         return this;
     }
 
     /** Asserts that the new primary has all {@link WriteLoad} rows up to this ID. */
     RecoveryAssertions hasRowsUpTo(long lastRow) {
-        assertThat(ServerInspector.of(promoted).countRowsUpTo(lastRow))
-                .as("rows of " + promoted)
+        assertThat(ServerInspector.of(promotedServer).countRowsUpTo(lastRow))
+                .as("rows of " + promotedServer)
                 .isEqualTo(lastRow);
         return this;
     }
@@ -113,7 +115,7 @@ final class RecoveryAssertions {
     /** Asserts that each server has a downtime with the reason {@link Downtime#LOST_IN_RECOVERY}. */
     RecoveryAssertions hasDowntimed(SandboxServer... servers) {
         for (SandboxServer server : servers) {
-            assertThat(fixture.node().readModel().state().notes().downtimes())
+            assertThat(fixture.node().readModel().state().metadata().downtimes())
                     .as("downtimes")
                     .hasEntrySatisfying(
                             server.key(),
@@ -123,8 +125,8 @@ final class RecoveryAssertions {
     }
 
     /** Asserts that the record names the failed server and one of these codes, and has evidence and steps. */
-    RecoveryAssertions isRecordedAs(InstanceKey failed, String... codes) {
-        assertThat(recovery.failure().key()).isEqualTo(failed);
+    RecoveryAssertions isRecordedAs(InstanceKey failedServer, String... codes) {
+        assertThat(recovery.failure().key()).isEqualTo(failedServer);
         assertThat(recovery.failure().analysis()).isIn((Object[]) codes);
         assertThat(recovery.failure().evidence()).isNotEmpty();
         assertThat(fixture.steps(recovery)).isNotEmpty();

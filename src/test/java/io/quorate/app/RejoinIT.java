@@ -34,34 +34,34 @@ class RejoinIT {
             }
             stopWrites(fixture);
             formerPrimary.kill();
-            SandboxServer promoted =
-                    fixture.assertThatRecovery(fixture.awaitRecovery()).promoted();
+            SandboxServer promotedServer =
+                    fixture.assertThatRecovery(fixture.awaitRecovery()).promotedServer();
             formerPrimary.start();
-            FailoverFixture.waiting("the node can reach the former primary again")
+            FailoverFixture.awaitThat("the node can reach the former primary again")
                     .until(() -> fixture.member(formerPrimary).isLastCheckValid());
 
             JsonNode preview = fixture.operator().command(rejoinPath(formerPrimary) + "?dryRun=true");
-            assertThat(preview.path("Details").toString()).contains("SOURCE_PORT = " + promoted.port());
+            assertThat(preview.path("Details").toString()).contains("SOURCE_PORT = " + promotedServer.port());
             assertThat(formerPrimary.replication().source()).isEmpty();
 
             fixture.operator().command(rejoinPath(formerPrimary));
             assertThat(formerPrimary.replication().isRunning()).isTrue();
-            assertThat(formerPrimary.replication().source()).contains(promoted.key());
+            assertThat(formerPrimary.replication().source()).contains(promotedServer.key());
             assertThat(formerPrimary.queryOne("SELECT @@global.read_only")).contains("1");
             assertThat(formerPrimary.replication().status("Connect_Retry"))
                     .as("Connect_Retry is copied from the other replicas")
                     .contains("7");
-            promoted.execute("CREATE DATABASE later");
-            FailoverFixture.waiting("the former primary replicates from the new primary")
+            promotedServer.execute("CREATE DATABASE later");
+            FailoverFixture.awaitThat("the former primary replicates from the new primary")
                     .until(() -> formerPrimary
                             .queryOne("SHOW DATABASES LIKE 'later'")
                             .isPresent());
-            fixture.awaitHealthy(promoted, 2);
+            fixture.awaitHealthy(promotedServer, 2);
             assertThat(fixture.operator()
                             .read(rejoinPath(formerPrimary))
                             .path("Message")
                             .asText())
-                    .contains("replicates from " + promoted.key());
+                    .contains("replicates from " + promotedServer.key());
         }
     }
 
@@ -71,22 +71,23 @@ class RejoinIT {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0, builder -> builder.replicas(3), Map.of("AutomaticRejoin", "attach"))) {
             SandboxServer formerPrimary = fixture.primary();
-            SandboxServer lost = fixture.server("replica3");
+            SandboxServer lostReplica = fixture.server("replica3");
             stopWrites(fixture);
-            lost.kill();
+            lostReplica.kill();
             formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
-            SandboxServer promoted = fixture.server(recovery.successor().orElseThrow());
-            lost.start();
+            SandboxServer promotedServer = fixture.server(recovery.successor().orElseThrow());
+            lostReplica.start();
             formerPrimary.start();
-            fixture.awaitHealthy(promoted, 3);
-            for (SandboxServer rejoined : List.of(formerPrimary, lost)) {
-                FailoverFixture.waiting("a recovery step reports the rejoin")
+            fixture.awaitHealthy(promotedServer, 3);
+            for (SandboxServer rejoinedServer : List.of(formerPrimary, lostReplica)) {
+                FailoverFixture.awaitThat("a recovery step reports the rejoin")
                         .untilAsserted(() -> assertThat(fixture.steps(recovery))
-                                .contains(rejoined.key() + " rejoined: it replicates from " + promoted.key()));
-                assertThat(rejoined.queryOne("SELECT @@global.read_only")).contains("1");
-                assertThat(fixture.node().readModel().state().notes().downtimes())
-                        .doesNotContainKey(rejoined.key());
+                                .contains(rejoinedServer.key() + " rejoined: it replicates from "
+                                        + promotedServer.key()));
+                assertThat(rejoinedServer.queryOne("SELECT @@global.read_only")).contains("1");
+                assertThat(fixture.node().readModel().state().metadata().downtimes())
+                        .doesNotContainKey(rejoinedServer.key());
             }
         }
     }
@@ -101,20 +102,20 @@ class RejoinIT {
             fixture.load().stop();
             String lastPosition =
                     formerPrimary.queryOne("SELECT @@gtid_binlog_pos").orElseThrow();
-            FailoverFixture.waiting("the replicas have the primary's last GTID")
+            FailoverFixture.awaitThat("the replicas have the primary's last GTID")
                     .until(() -> fixture.servers().replicas().stream()
-                            .allMatch(
-                                    r -> r.queryOne("SELECT @@gtid_binlog_pos").equals(Optional.of(lastPosition))));
+                            .allMatch(replica ->
+                                    replica.queryOne("SELECT @@gtid_binlog_pos").equals(Optional.of(lastPosition))));
             formerPrimary.kill();
-            SandboxServer promoted =
-                    fixture.assertThatRecovery(fixture.awaitRecovery()).promoted();
-            promoted.execute("CREATE DATABASE later");
+            SandboxServer promotedServer =
+                    fixture.assertThatRecovery(fixture.awaitRecovery()).promotedServer();
+            promotedServer.execute("CREATE DATABASE later");
             formerPrimary.start();
-            FailoverFixture.waiting("the node can reach the former primary again")
+            FailoverFixture.awaitThat("the node can reach the former primary again")
                     .until(() -> fixture.member(formerPrimary).isLastCheckValid());
             fixture.operator().command(rejoinPath(formerPrimary));
-            assertThat(formerPrimary.replication().source()).contains(promoted.key());
-            FailoverFixture.waiting("the former primary replicates from the new primary")
+            assertThat(formerPrimary.replication().source()).contains(promotedServer.key());
+            FailoverFixture.awaitThat("the former primary replicates from the new primary")
                     .until(() -> formerPrimary
                             .queryOne("SHOW DATABASES LIKE 'later'")
                             .isPresent());
@@ -129,11 +130,11 @@ class RejoinIT {
             SandboxServer formerPrimary = fixture.primary();
             formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
-            fixture.assertThatRecovery(recovery).promoted();
+            fixture.assertThatRecovery(recovery).promotedServer();
             fixture.node().restart();
             formerPrimary.start();
-            FailoverFixture.waiting("the former primary is read-only").until(formerPrimary::isSeenReadOnly);
-            FailoverFixture.waiting("a recovery step reports that the former primary came back writable")
+            FailoverFixture.awaitThat("the former primary is read-only").until(formerPrimary::reportsReadOnly);
+            FailoverFixture.awaitThat("a recovery step reports that the former primary came back writable")
                     .untilAsserted(() -> assertThat(fixture.steps(recovery))
                             .anyMatch(step -> step.contains(formerPrimary.key() + " came back writable")));
 
@@ -151,7 +152,7 @@ class RejoinIT {
             SandboxServer formerPrimary = fixture.primary();
             formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
-            SandboxServer promoted = fixture.assertThatRecovery(recovery).promoted();
+            SandboxServer promotedServer = fixture.assertThatRecovery(recovery).promotedServer();
             formerPrimary.start();
             awaitFenced(fixture, recovery, formerPrimary);
             fixture.operator().command("release-fence/" + formerPrimary.key().host() + "/" + formerPrimary.port());
@@ -163,23 +164,23 @@ class RejoinIT {
                     "INSERT INTO lonely.t (name, more) VALUES ('it''s', '{\"a\": 1}'), ('\u00e4', NULL)",
                     "UPDATE lonely.t SET name = CONCAT(name, '!')",
                     "DELETE FROM lonely.t WHERE id = 2");
-            FailoverFixture.waiting("the node can reach the former primary again")
+            FailoverFixture.awaitThat("the node can reach the former primary again")
                     .until(() -> fixture.member(formerPrimary).isLastCheckValid());
 
-            JsonNode refused = fixture.operator().read(rejoinPath(formerPrimary));
-            assertThat(refused.path("Code").asText()).isEqualTo("ERROR");
-            assertThat(refused.path("Message").asText())
+            JsonNode refusalResponse = fixture.operator().read(rejoinPath(formerPrimary));
+            assertThat(refusalResponse.path("Code").asText()).isEqualTo("ERROR");
+            assertThat(refusalResponse.path("Message").asText())
                     .contains("has transactions that", "never had")
                     .contains(formerPrimary.queryOne("SELECT @@server_uuid").orElseThrow())
                     .contains("export-transactions");
             assertThat(formerPrimary.replication().source()).isEmpty();
-            assertExportReplaysOnSuccessor(fixture, formerPrimary, promoted);
+            assertExportReplaysOnSuccessor(fixture, formerPrimary, promotedServer);
         }
     }
 
     private static void assertExportReplaysOnSuccessor(
-            FailoverFixture fixture, SandboxServer formerPrimary, SandboxServer promoted) {
-        FailoverFixture.waiting("the former primary is listed as quarantined")
+            FailoverFixture fixture, SandboxServer formerPrimary, SandboxServer promotedServer) {
+        FailoverFixture.awaitThat("the former primary is listed as quarantined")
                 .untilAsserted(() -> assertThat(
                                 fixture.operator().read("v2/quarantined").path("items"))
                         .singleElement()
@@ -202,28 +203,28 @@ class RejoinIT {
             pages++;
         }
         assertThat(pages).isEqualTo(3);
-        promoted.execute(statements.toArray(String[]::new));
+        promotedServer.execute(statements.toArray(String[]::new));
         String contentsQuery = "SELECT GROUP_CONCAT(id, name, more) FROM lonely.t";
-        assertThat(promoted.queryOne(contentsQuery)).isPresent().isEqualTo(formerPrimary.queryOne(contentsQuery));
+        assertThat(promotedServer.queryOne(contentsQuery)).isPresent().isEqualTo(formerPrimary.queryOne(contentsQuery));
     }
 
     /** No process supervisor restarts a sandbox server, so the test must restart the server after the clone. */
     @Test
-    void rejoinByCloneReplacesTheFormerPrimarysDataWithTheSuccessors() {
+    void rejoinByCloneCopiesTheSuccessorsDataToTheFormerPrimary() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_9, builder -> builder.replicas(2))) {
             SandboxServer formerPrimary = fixture.primary();
             formerPrimary.execute(
                     "GRANT BACKUP_ADMIN, REFERENCES ON *.* TO quorate@'%'",
                     "GRANT INSERT ON mysql.plugin TO quorate@'%'");
-            fixture.awaitRows(1);
+            fixture.awaitMoreRows(1);
             formerPrimary.kill();
             RecoveryRecord recovery = fixture.awaitRecovery();
-            SandboxServer promoted = fixture.assertThatRecovery(recovery).promoted();
+            SandboxServer promotedServer = fixture.assertThatRecovery(recovery).promotedServer();
             formerPrimary.start();
             awaitFenced(fixture, recovery, formerPrimary);
             formerPrimary.execute("SET GLOBAL super_read_only = 0", "CREATE DATABASE lonely");
-            FailoverFixture.waiting("the former primary is listed as quarantined")
+            FailoverFixture.awaitThat("the former primary is listed as quarantined")
                     .untilAsserted(() -> assertThat(
                                     fixture.operator().read("v2/quarantined").path("items"))
                             .hasSize(1));
@@ -240,27 +241,27 @@ class RejoinIT {
             formerPrimary.execute("SET GLOBAL super_read_only = 0", "GRANT CLONE_ADMIN ON *.* TO quorate@'%'");
             CompletableFuture<JsonNode> cloneResponse = CompletableFuture.supplyAsync(
                     () -> fixture.operator().command(rejoinPath(formerPrimary) + "?clone=true"));
-            FailoverFixture.waiting("the clone has finished and the server has shut down")
+            FailoverFixture.awaitThat("the clone has finished and the server has shut down")
                     .until(() -> cloneResponse.isDone() || !formerPrimary.isRunning());
             assertThat(cloneResponse).isNotDone();
             formerPrimary.start();
             cloneResponse.join();
-            assertThat(formerPrimary.replication().source()).contains(promoted.key());
+            assertThat(formerPrimary.replication().source()).contains(promotedServer.key());
             assertThat(isReadOnly(formerPrimary)).isTrue();
             assertThat(formerPrimary.queryOne("SHOW DATABASES LIKE 'lonely'")).isEmpty();
-            promoted.execute("CREATE DATABASE later");
-            FailoverFixture.waiting("the former primary replicates from the new primary")
+            promotedServer.execute("CREATE DATABASE later");
+            FailoverFixture.awaitThat("the former primary replicates from the new primary")
                     .until(() -> formerPrimary
                             .queryOne("SHOW DATABASES LIKE 'later'")
                             .isPresent());
-            fixture.awaitHealthy(promoted, 2);
+            fixture.awaitHealthy(promotedServer, 2);
             assertThat(fixture.operator().read("v2/quarantined").path("items")).isEmpty();
         }
     }
 
     /** Waits until the recovery has finished fencing the server and will disconnect no more clients. */
     private static void awaitFenced(FailoverFixture fixture, RecoveryRecord recovery, SandboxServer formerPrimary) {
-        FailoverFixture.waiting("the former primary is fenced")
+        FailoverFixture.awaitThat("the former primary is fenced")
                 .untilAsserted(() -> assertThat(fixture.steps(recovery))
                         .anyMatch(step -> step.startsWith(formerPrimary.key() + ": disconnect its clients: "))
                         .anyMatch(step -> step.startsWith(formerPrimary.key() + " came back")));
@@ -268,7 +269,7 @@ class RejoinIT {
 
     /** A primary that is killed under load may hold a commit that no replica received, and then cannot rejoin. */
     private static void stopWrites(FailoverFixture fixture) {
-        fixture.awaitRows(1);
+        fixture.awaitMoreRows(1);
         fixture.load().stop();
         fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
     }

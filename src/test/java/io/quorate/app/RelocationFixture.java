@@ -138,8 +138,9 @@ final class RelocationFixture implements AutoCloseable {
     /** Each request is a list of a path pattern followed by its server names. */
     List<JsonNode> requestConcurrently(List<List<String>> requests) {
         List<CompletableFuture<JsonNode>> responses = requests.stream()
-                .map(r -> CompletableFuture.supplyAsync(
-                        () -> request(r.get(0), r.subList(1, r.size()).toArray(String[]::new))))
+                .map(patternAndNames -> CompletableFuture.supplyAsync(() -> request(
+                        patternAndNames.get(0),
+                        patternAndNames.subList(1, patternAndNames.size()).toArray(String[]::new))))
                 .toList();
         return responses.stream().map(CompletableFuture::join).toList();
     }
@@ -162,7 +163,7 @@ final class RelocationFixture implements AutoCloseable {
     private Optional<SandboxServer> find(String name) {
         try {
             return Optional.of(servers.server(name));
-        } catch (SandboxException unknown) {
+        } catch (SandboxException e) {
             return Optional.empty();
         }
     }

@@ -28,8 +28,12 @@ class RelocationIT {
 
             String applyPlanPath =
                     "relocate/%s/%s?planId=" + preview.path("PlanId").asText();
-            JsonNode moved = fixture.command(applyPlanPath, "replica1", "replica2");
-            assertThat(moved.path("Details").path("MasterKey").path("Port").asInt())
+            JsonNode moveResponse = fixture.command(applyPlanPath, "replica1", "replica2");
+            assertThat(moveResponse
+                            .path("Details")
+                            .path("MasterKey")
+                            .path("Port")
+                            .asInt())
                     .isEqualTo(fixture.server("replica2").port());
             assertThat(fixture.sourceOf("replica1")).isEqualTo("replica2");
             fixture.assertConsistent();
@@ -67,9 +71,9 @@ class RelocationIT {
     void movesManyReplicas() {
         try (RelocationFixture fixture =
                 RelocationFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(7))) {
-            JsonNode moved = fixture.command("relocate-replicas/%s/%s", "primary", "replica1");
-            assertThat(moved.path("Details")).hasSize(6);
-            assertThat(moved.path("Message").asText()).endsWith("; 0 errors: []");
+            JsonNode moveResponse = fixture.command("relocate-replicas/%s/%s", "primary", "replica1");
+            assertThat(moveResponse.path("Details")).hasSize(6);
+            assertThat(moveResponse.path("Message").asText()).endsWith("; 0 errors: []");
             for (int i = 2; i <= 7; i++) {
                 assertThat(fixture.sourceOf("replica" + i)).isEqualTo("replica1");
             }
@@ -89,8 +93,8 @@ class RelocationIT {
             fixture.assertConsistent();
 
             fixture.command("relocate-replicas/%s/%s", "replica3", "primary");
-            JsonNode regrouped = fixture.command("regroup-replicas/%s", "primary");
-            assertThat(regrouped.path("Details").path("Port").asInt()).isPositive();
+            JsonNode regroupResponse = fixture.command("regroup-replicas/%s", "primary");
+            assertThat(regroupResponse.path("Details").path("Port").asInt()).isPositive();
             fixture.assertConsistent();
             fixture.assertChecksumsMatch();
         }
@@ -108,7 +112,9 @@ class RelocationIT {
                             "ALTER USER 'lowly'@'%' ACCOUNT LOCK",
                             "SET GLOBAL super_read_only = 1");
             String message = fixture.expectRefusal("relocate/%s/%s", "low", "replica1");
-            assertThat(message).contains("verify replication").contains("; rollback: stop replication, replicate from ");
+            assertThat(message)
+                    .contains("verify replication")
+                    .contains("; rollback: stop replication, replicate from ");
             assertThat(fixture.sourceOf("low")).isEqualTo("primary");
             fixture.assertConsistent();
             fixture.assertChecksumsMatch();
@@ -147,7 +153,8 @@ class RelocationIT {
             List<JsonNode> responses = fixture.requestConcurrently(List.of(
                     List.of("relocate-replicas/%s/%s", "primary", "replica1"),
                     List.of("relocate-replicas/%s/%s", "primary", "replica2")));
-            assertThat(responses).anyMatch(a -> a.path("Code").asText().equals("OK"));
+            assertThat(responses)
+                    .anyMatch(response -> response.path("Code").asText().equals("OK"));
             fixture.assertConsistent();
             fixture.assertChecksumsMatch();
         }

@@ -28,12 +28,12 @@ class RepeatedFailureIT {
             RecoveryRecord firstFailover = fixture.awaitRecovery();
             SandboxServer newPrimary = fixture.assertThatRecovery(firstFailover)
                     .replicatesToAllReplicas()
-                    .promoted();
+                    .promotedServer();
             fixture.awaitHealthy(newPrimary, 2);
 
             newPrimary.kill();
 
-            FailoverFixture.waiting("the second recovery is refused")
+            FailoverFixture.awaitThat("the second recovery is refused")
                     .until(() -> !fixture.node()
                             .readModel()
                             .view()
@@ -42,21 +42,21 @@ class RepeatedFailureIT {
             fixture.awaitDiagnosis(newPrimary, "DeadMaster", "replicas confirm the failure");
             fixture.awaitLogged("DeadMaster of " + newPrimary.key() + " is not recovered", "promoted by recovery");
             fixture.awaitProbeRounds(1);
-            BlockedRecovery blocked = fixture.node()
+            BlockedRecovery blockedRecovery = fixture.node()
                     .readModel()
                     .view()
                     .blockedRecoveries(Instant.now())
                     .get(0);
-            assertThat(blocked.failed()).isEqualTo(newPrimary.key());
-            assertThat(blocked.blockingRecoveryId()).isEqualTo(firstFailover.id());
+            assertThat(blockedRecovery.failedServer()).isEqualTo(newPrimary.key());
+            assertThat(blockedRecovery.blockingRecoveryId()).isEqualTo(firstFailover.id());
             assertThat(fixture.recoveries()).hasSize(1);
 
             fixture.operator().acknowledgeAllRecoveries();
             RecoveryRecord secondFailover = fixture.awaitRecovery(2);
-            List<SandboxServer> remaining = otherReplicas(newPrimary, fixture);
+            List<SandboxServer> remainingReplicas = otherReplicas(newPrimary, fixture);
             fixture.assertThatRecovery(secondFailover)
                     .isRecordedAs(newPrimary.key(), "DeadMaster")
-                    .replicatesTo(remaining);
+                    .replicatesTo(remainingReplicas);
         }
     }
 
@@ -69,11 +69,11 @@ class RepeatedFailureIT {
             SandboxServer newPrimary = fixture.server("replica1");
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
             fixture.primary().kill();
-            List<SandboxServer> remaining = otherReplicas(newPrimary, fixture);
-            FailoverFixture.waiting("the other replicas replicate from " + newPrimary)
+            List<SandboxServer> remainingReplicas = otherReplicas(newPrimary, fixture);
+            FailoverFixture.awaitThat("the other replicas replicate from " + newPrimary)
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(1))
-                    .until(() -> remaining.stream().allMatch(server -> replicatesFrom(server, newPrimary)));
+                    .until(() -> remainingReplicas.stream().allMatch(server -> replicatesFrom(server, newPrimary)));
             assertReplacedWhenItHangs(newPrimary, fixture);
         }
     }
@@ -94,7 +94,7 @@ class RepeatedFailureIT {
             fixture.setPromotionRule("best", PromotionRule.PREFER);
             newPrimary.link().orElseThrow().slowBy(Duration.ofMillis(150));
             fixture.primary().kill();
-            FailoverFixture.waiting(newPrimary + " is promoted")
+            FailoverFixture.awaitThat(newPrimary + " is promoted")
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> fixture.recoveries().stream()
                             .flatMap(recovery -> fixture.steps(recovery).stream())
@@ -104,24 +104,24 @@ class RepeatedFailureIT {
     }
 
     /** Pauses the promoted server, acknowledges the first recovery, and asserts that a second failover replaces it. */
-    private static void assertReplacedWhenItHangs(SandboxServer promoted, FailoverFixture fixture) {
-        promoted.pause();
+    private static void assertReplacedWhenItHangs(SandboxServer promotedServer, FailoverFixture fixture) {
+        promotedServer.pause();
         try {
             RecoveryRecord firstFailover = fixture.awaitRecovery();
-            assertThat(firstFailover.successor()).contains(promoted.key());
+            assertThat(firstFailover.successor()).contains(promotedServer.key());
             fixture.operator().acknowledgeAllRecoveries();
             RecoveryRecord secondFailover = fixture.awaitRecovery(2);
             fixture.assertThatRecovery(secondFailover)
-                    .isRecordedAs(promoted.key(), "DeadMaster")
-                    .replicatesTo(otherReplicas(promoted, fixture));
+                    .isRecordedAs(promotedServer.key(), "DeadMaster")
+                    .replicatesTo(otherReplicas(promotedServer, fixture));
         } finally {
-            promoted.resume();
+            promotedServer.resume();
         }
     }
 
-    private static List<SandboxServer> otherReplicas(SandboxServer promoted, FailoverFixture fixture) {
+    private static List<SandboxServer> otherReplicas(SandboxServer promotedServer, FailoverFixture fixture) {
         return fixture.servers().replicas().stream()
-                .filter(server -> server != promoted)
+                .filter(server -> server != promotedServer)
                 .toList();
     }
 
@@ -136,9 +136,9 @@ class RepeatedFailureIT {
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
             fixture.primary().kill();
             RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
-            SandboxServer promoted = fixture.assertThatRecovery(recovery)
+            SandboxServer promotedServer = fixture.assertThatRecovery(recovery)
                     .replicatesToAllReplicas()
-                    .promoted();
+                    .promotedServer();
             List<String> steps = fixture.steps(recovery);
 
             fixture.node().restart();
@@ -146,7 +146,7 @@ class RepeatedFailureIT {
 
             assertThat(fixture.recoveries()).containsExactly(recovery);
             assertThat(fixture.steps(recovery)).containsExactlyElementsOf(steps);
-            fixture.awaitHealthy(promoted, 1);
+            fixture.awaitHealthy(promotedServer, 1);
             fixture.assertThatRecovery(recovery).hasDowntimed(fixture.primary());
             assertThat(fixture.recoveries()).hasSize(1);
         }

@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_8_4;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,7 +58,7 @@ class RestartedServersIT {
                 primary.kill();
                 primary.start();
 
-                waiting("the primary is writable after crash " + crash)
+                awaitThat("the primary is writable after crash " + crash)
                         .until(() -> primary.queryOne("SELECT @@read_only").equals(Optional.of("0")));
                 assertThat(primary.queryOne("SELECT CONCAT_WS(' ', @@rpl_semi_sync_master_enabled,"
                                 + " @@rpl_semi_sync_master_timeout, @@rpl_semi_sync_master_wait_point)"))
@@ -72,13 +72,13 @@ class RestartedServersIT {
                         .contains("1");
                 SandboxTopology.awaitCaughtUp(replica, primary, TIMEOUT);
             }
-            waiting("the primary has no tags left")
+            awaitThat("the primary has no tags left")
                     .until(() -> fixture.member(primary).annotations().tags().isEmpty());
         }
     }
 
     @Test
-    void semiSyncLostInARestartIsReportedAndRestoredByARestartedNode() {
+    void semiSyncLostInAPrimaryRestartIsReportedAndRestoredEvenAfterANodeRestart() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 MYSQL_8_4,
                 builder -> builder.replicas(1).with(LosslessSemiSync.options(MYSQL_8_4)),
@@ -92,7 +92,7 @@ class RestartedServersIT {
             primary.start();
 
             fixture.awaitDiagnosis(primary, "MasterRoleNotRestored", "");
-            waiting("the last known state of the primary shows semi-sync disabled")
+            awaitThat("the last known state of the primary shows semi-sync disabled")
                     .until(() -> !lastKnownPrimary(fixture).profile().semiSync().sourceEnabled());
             assertThat(LosslessSemiSync.isSourceEnabled(primary)).isFalse();
 
@@ -122,10 +122,10 @@ class RestartedServersIT {
             SandboxServer replica = fixture.server("replica1");
             fixture.operator().command("disable-global-recoveries");
             LosslessSemiSync.setSourceEnabled(replica, true);
-            fixture.awaitRows(20);
+            fixture.awaitMoreRows(20);
 
             fixture.awaitDiagnosis(replica, "ReplicaWaitsForSemiSync", "");
-            waiting("the evidence includes the stalled applier")
+            awaitThat("the evidence includes the stalled applier")
                     .until(() -> fixture.diagnoses().stream()
                             .filter(diagnosis -> diagnosis.key().equals(replica.key()))
                             .anyMatch(diagnosis -> diagnosis.evidence().size() > 1));
@@ -133,7 +133,7 @@ class RestartedServersIT {
 
             fixture.operator().command("enable-global-recoveries");
 
-            waiting("source-side semi-sync is off").until(() -> !LosslessSemiSync.isSourceEnabled(replica));
+            awaitThat("source-side semi-sync is off").until(() -> !LosslessSemiSync.isSourceEnabled(replica));
             fixture.load().stop();
             SandboxTopology.awaitCaughtUp(replica, fixture.primary(), TIMEOUT);
         }
@@ -157,7 +157,7 @@ class RestartedServersIT {
             fixture.servers()
                     .replicas()
                     .forEach(replica -> replica.replication().retryEvery(Duration.ofSeconds(1)));
-            fixture.awaitRows(5);
+            fixture.awaitMoreRows(5);
             fixture.load().stop();
             fixture.servers().awaitCaughtUp(TIMEOUT);
             fixture.awaitHealthy(fixture.primary(), 2);
@@ -165,7 +165,7 @@ class RestartedServersIT {
 
             fixture.primary().kill();
             for (SandboxServer replica : fixture.servers().replicas()) {
-                waiting(replica + " has used up its retries")
+                awaitThat(replica + " has used up its retries")
                         .until(() -> replica.replication().status(ioColumn).equals(Optional.of("No")));
             }
             fixture.node().restart();
@@ -187,7 +187,7 @@ class RestartedServersIT {
                 Map.of("FailureConfirmationSeconds", 300, "InstancePollSeconds", 1, "StuckReplicaSeconds", 3))) {
             SandboxServer primary = fixture.primary();
             SandboxServer replica = fixture.server("replica1");
-            fixture.awaitRows(5);
+            fixture.awaitMoreRows(5);
             fixture.load().stop();
             fixture.servers().awaitCaughtUp(TIMEOUT);
             primary.restart();
@@ -212,7 +212,7 @@ class RestartedServersIT {
     }
 
     private static void awaitRecordedSemiSync(FailoverFixture fixture) {
-        waiting("the node has recorded the primary's semi-sync settings")
+        awaitThat("the node has recorded the primary's semi-sync settings")
                 .ignoreExceptions()
                 .until(() -> lastKnownPrimary(fixture).profile().semiSync().sourceEnabled()
                         && fixture.member(fixture.primary())

@@ -27,18 +27,18 @@ class RestoredServerRejoinIT {
     Path folder;
 
     @Test
-    void mariaDbIsRefusedUntilItHasANewServerId() throws IOException {
+    void aRestoredMariaDbServerCannotRejoinUntilItsServerIdChanges() throws IOException {
         assertRefusedUntilServerIdChanges(ServerDistribution.MARIADB_11_4, false);
     }
 
     @Test
-    void mySqlWithANewUuidIsRefusedUntilItHasANewServerId() throws IOException {
+    void aRestoredMySqlServerWithANewUuidCannotRejoinUntilItsServerIdChanges() throws IOException {
         assertRefusedUntilServerIdChanges(ServerDistribution.MYSQL_5_7, true);
     }
 
     @Test
     @Tag("long")
-    void mySqlWithItsOldUuidIsRefusedUntilItHasANewServerId() throws IOException {
+    void aRestoredMySqlServerWithItsOldUuidCannotRejoinUntilItsServerIdChanges() throws IOException {
         assertRefusedUntilServerIdChanges(ServerDistribution.MYSQL_8_4, false);
     }
 
@@ -49,7 +49,7 @@ class RestoredServerRejoinIT {
                 Map.of("ReplicationCredentialsQuery", "SELECT 'repl', 'repl'"))) {
             SandboxServer formerPrimary = fixture.primary();
             SandboxServer newPrimary = fixture.server("replica1");
-            fixture.awaitRows(1);
+            fixture.awaitMoreRows(1);
             fixture.load().stop();
             fixture.operator().disableRecoveries();
             formerPrimary.execute("CREATE TABLE app.t (id INT AUTO_INCREMENT PRIMARY KEY)");
@@ -67,7 +67,7 @@ class RestoredServerRejoinIT {
             newPrimary.replication().reset();
             newPrimary.execute("SET GLOBAL read_only = OFF");
             insert(newPrimary, 5);
-            fixture.server("replica2").replication().follow(newPrimary, ReplicationLink.standard());
+            fixture.server("replica2").replication().replicateFrom(newPrimary, ReplicationLink.standard());
             fixture.awaitHealthy(newPrimary, 1);
             deleteFiles(formerPrimary.dataFolder());
             copy(backup, formerPrimary.dataFolder());
@@ -75,14 +75,16 @@ class RestoredServerRejoinIT {
                 Files.delete(formerPrimary.dataFolder().resolve("auto.cnf"));
             }
             formerPrimary.start();
-            FailoverFixture.waiting("the node can reach the restored server")
+            FailoverFixture.awaitThat("the node can reach the restored server")
                     .until(() -> fixture.member(formerPrimary).isLastCheckValid());
             String rejoinPath = "rejoin/" + path(formerPrimary) + "/" + path(newPrimary);
 
             for (String requestPath : List.of(rejoinPath, rejoinPath + "?dryRun=true")) {
-                JsonNode refused = fixture.operator().read(requestPath);
-                assertThat(refused.path("Code").asText()).as("%s", refused).isEqualTo("ERROR");
-                assertThat(refused.path("Message").asText()).contains("server_id " + formerPrimary.port());
+                JsonNode refusalResponse = fixture.operator().read(requestPath);
+                assertThat(refusalResponse.path("Code").asText())
+                        .as("%s", refusalResponse)
+                        .isEqualTo("ERROR");
+                assertThat(refusalResponse.path("Message").asText()).contains("server_id " + formerPrimary.port());
             }
             assertThat(formerPrimary.replication().source()).isEmpty();
 
@@ -111,8 +113,8 @@ class RestoredServerRejoinIT {
         }
     }
 
-    private static void deleteFiles(Path data) throws IOException {
-        try (Stream<Path> paths = Files.walk(data)) {
+    private static void deleteFiles(Path dataFolder) throws IOException {
+        try (Stream<Path> paths = Files.walk(dataFolder)) {
             for (Path file : paths.filter(Files::isRegularFile).toList()) {
                 Files.delete(file);
             }

@@ -27,11 +27,11 @@ public final class RetryingWriter implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
     private final List<Connection> connections = new ArrayList<>();
-    private final List<Long> acknowledged = new ArrayList<>();
+    private final List<Long> acknowledgedRows = new ArrayList<>();
     private final Thread thread = new Thread(this::write, "retrying-writer");
     private volatile boolean isStopped;
     private int connectionIndex;
-    private long refusals;
+    private long refusalCount;
     private long lastAcknowledgedNanos;
     private long longestGapNanos;
 
@@ -90,7 +90,7 @@ public final class RetryingWriter implements AutoCloseable {
         }
         long now = System.nanoTime();
         synchronized (this) {
-            acknowledged.add(row);
+            acknowledgedRows.add(row);
             longestGapNanos = Math.max(longestGapNanos, lastAcknowledgedNanos == 0 ? 0 : now - lastAcknowledgedNanos);
             lastAcknowledgedNanos = now;
         }
@@ -98,21 +98,21 @@ public final class RetryingWriter implements AutoCloseable {
     }
 
     private synchronized void countRefusal() {
-        refusals++;
+        refusalCount++;
     }
 
     /** The number of failed inserts so far. */
-    synchronized long refusals() {
-        return refusals;
+    synchronized long refusalCount() {
+        return refusalCount;
     }
 
     /** How many rows were acknowledged so far. */
     public synchronized long acknowledgedCount() {
-        return acknowledged.size();
+        return acknowledgedRows.size();
     }
 
     /** Returns the longest gap between two acknowledgements since the previous call. */
-    public synchronized Duration takeLongestGap() {
+    public synchronized Duration getAndResetLongestGap() {
         Duration longestGap = Duration.ofNanos(longestGapNanos);
         longestGapNanos = 0;
         return longestGap;
@@ -132,18 +132,18 @@ public final class RetryingWriter implements AutoCloseable {
     }
 
     /** The acknowledged rows that the server lacks. The writer must have stopped. */
-    public synchronized Set<Long> missingOn(SandboxServer server) {
-        Set<Long> missing = new TreeSet<>(acknowledged);
+    public synchronized Set<Long> rowsMissingOn(SandboxServer server) {
+        Set<Long> missingRows = new TreeSet<>(acknowledgedRows);
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery("SELECT id FROM " + TABLE)) {
             while (rows.next()) {
-                missing.remove(rows.getLong(1));
+                missingRows.remove(rows.getLong(1));
             }
         } catch (SQLException e) {
             throw new IllegalStateException(server + ": cannot read the writer's rows", e);
         }
-        return missing;
+        return missingRows;
     }
 
     @Override

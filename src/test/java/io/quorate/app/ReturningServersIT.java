@@ -1,11 +1,11 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.stopReceiving;
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
+import static io.quorate.app.FailoverFixture.stopIoThread;
 import static io.quorate.app.ThreeServerFixture.assertCode;
 import static io.quorate.app.ThreeServerFixture.awaitReceived;
+import static io.quorate.app.ThreeServerFixture.hostPortPath;
 import static io.quorate.app.ThreeServerFixture.isSuccessful;
-import static io.quorate.app.ThreeServerFixture.path;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_8_0;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,23 +41,23 @@ class ReturningServersIT {
 
     // https://github.com/signal18/replication-manager/issues/46
     @Test
-    void aMariaDbPrimaryWithUnsentRowsIsNotRejoinedAfterItsSuccessorOvertookIt() {
+    void aMariaDbPrimaryWithUnsentRowsCannotRejoinEvenIfItsSuccessorHasAHigherGtid() {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(
                 MARIADB_11_4, builder -> builder.with("gtid-strict-mode=OFF").behindLinks())) {
             cluster.originalPrimary.link().orElseThrow().cut();
             cluster.originalPrimary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
             cluster.originalPrimary.kill();
-            SandboxServer promoted = cluster.fixture
+            SandboxServer promotedServer = cluster.fixture
                     .assertThatRecovery(cluster.fixture.awaitRecovery())
-                    .promoted();
-            cluster.rows.write(promoted, 20);
+                    .promotedServer();
+            cluster.rows.write(promotedServer, 20);
             cluster.originalPrimary.link().orElseThrow().restore();
 
             assertCode(cluster.startAndRejoin(cluster.originalPrimary), "ERROR");
 
             assertThat(cluster.originalPrimary.replication().source()).isEmpty();
             assertThat(ServerInspector.of(cluster.originalPrimary).hasRow(-1)).isTrue();
-            assertThat(cluster.fixture.writableServers()).containsExactly(promoted);
+            assertThat(cluster.fixture.writableServers()).containsExactly(promotedServer);
         }
     }
 
@@ -66,19 +66,19 @@ class ReturningServersIT {
     void aPrimaryThatTruncatedAnUnacknowledgedCommitRejoins() {
         try (ThreeServerFixture cluster =
                 ThreeServerFixture.withLosslessSemiSync(MARIADB_11_4, TRUNCATE_AFTER_CRASH_OPTIONS)) {
-            CompletableFuture<Boolean> acknowledged = blockCommit(cluster);
+            CompletableFuture<Boolean> wasAcknowledged = blockCommit(cluster);
             cluster.originalPrimary.kill();
             cluster.replica1.replication().start();
             cluster.replica2.replication().start();
-            SandboxServer promoted = cluster.fixture
+            SandboxServer promotedServer = cluster.fixture
                     .assertThatRecovery(cluster.fixture.awaitRecovery())
-                    .promoted();
-            cluster.rows.write(promoted, 5);
+                    .promotedServer();
+            cluster.rows.write(promotedServer, 5);
 
             assertCode(cluster.startAndRejoin(cluster.originalPrimary), "OK");
 
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica1, cluster.replica2);
-            assertThat(acknowledged.join()).isFalse();
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica1, cluster.replica2);
+            assertThat(wasAcknowledged.join()).isFalse();
             assertThat(List.of(cluster.originalPrimary, cluster.replica1, cluster.replica2))
                     .noneMatch(server -> ServerInspector.of(server).hasRow(-1));
         }
@@ -92,14 +92,14 @@ class ReturningServersIT {
             cluster.fixture.operator().disableRecoveries();
             cluster.replica1.execute("SET GLOBAL rpl_semi_sync_slave_enabled = OFF");
             cluster.replica2.execute("SET GLOBAL rpl_semi_sync_slave_enabled = OFF");
-            CompletableFuture<Boolean> acknowledged = blockCommit(cluster);
+            CompletableFuture<Boolean> wasAcknowledged = blockCommit(cluster);
             for (SandboxServer replica : List.of(cluster.replica1, cluster.replica2)) {
                 replica.replication().start();
-                waiting(replica + " has the commit")
+                awaitThat(replica + " has the commit")
                         .until(() -> ServerInspector.of(replica).hasRow(-1));
             }
             cluster.originalPrimary.kill();
-            assertThat(acknowledged.join()).isFalse();
+            assertThat(wasAcknowledged.join()).isFalse();
             // The replicas are stopped while the primary reuses the GTID. They therefore mistake the new transaction
             // for the truncated transaction and report no error.
             cluster.fixture.stopReplicas(List.of(cluster.replica1, cluster.replica2));
@@ -117,22 +117,23 @@ class ReturningServersIT {
     // https://github.com/cybozu-go/moco/issues/813
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
-    void aCommitThatWaitsDuringAForcedFailoverIsNotAcknowledgedOrRejoined(ServerDistribution distribution) {
+    void anUnreplicatedCommitInAForcedFailoverIsNotAcknowledgedAndPreventsRejoin(ServerDistribution distribution) {
         try (ThreeServerFixture cluster = ThreeServerFixture.withLosslessSemiSync(distribution)) {
-            CompletableFuture<Boolean> acknowledged = blockCommit(cluster);
+            CompletableFuture<Boolean> wasAcknowledged = blockCommit(cluster);
 
-            cluster.fixture.operator().command("force-master-failover/" + path(cluster.originalPrimary));
+            cluster.fixture.operator().command("force-master-failover/" + hostPortPath(cluster.originalPrimary));
 
             RecoveryRecord recovery = cluster.fixture.awaitRecovery();
-            SandboxServer promoted = cluster.fixture.server(recovery.successor().orElseThrow());
-            cluster.rows.assertOn(promoted);
-            waiting("the old primary is read-only").until(cluster.originalPrimary::isSeenReadOnly);
-            boolean isOnSuccessor = ServerInspector.of(promoted).hasRow(-1);
-            assertThat(acknowledged.orTimeout(100, TimeUnit.SECONDS).join() && !isOnSuccessor)
+            SandboxServer promotedServer =
+                    cluster.fixture.server(recovery.successor().orElseThrow());
+            cluster.rows.assertAllPresentOn(promotedServer);
+            awaitThat("the old primary is read-only").until(cluster.originalPrimary::reportsReadOnly);
+            boolean isOnSuccessor = ServerInspector.of(promotedServer).hasRow(-1);
+            assertThat(wasAcknowledged.orTimeout(100, TimeUnit.SECONDS).join() && !isOnSuccessor)
                     .as("the commit was acknowledged but is missing on the successor")
                     .isFalse();
             assertCode(
-                    cluster.fixture.operator().read("rejoin/" + path(cluster.originalPrimary)),
+                    cluster.fixture.operator().read("rejoin/" + hostPortPath(cluster.originalPrimary)),
                     isOnSuccessor ? "OK" : "ERROR");
         }
     }
@@ -143,7 +144,7 @@ class ReturningServersIT {
         try (ThreeServerFixture cluster = ThreeServerFixture.withLosslessSemiSync(MARIADB_11_4)) {
             cluster.replica2.kill();
             cluster.rows.write(cluster.originalPrimary, 20);
-            cluster.rows.awaitOn(cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.replica1);
             cluster.fixture.awaitProbeRounds(3);
             cluster.replica1.kill();
             cluster.originalPrimary.kill();
@@ -152,7 +153,7 @@ class ReturningServersIT {
             cluster.replica2.start();
 
             RecoveryRecord recovery = cluster.fixture.awaitRecovery();
-            assertThat(cluster.rows.areOn(cluster.replica2)).isFalse();
+            assertThat(cluster.rows.areAllPresentOn(cluster.replica2)).isFalse();
             assertThat(isSuccessful(recovery))
                     .as("%s", cluster.fixture.steps(recovery))
                     .isFalse();
@@ -175,7 +176,7 @@ class ReturningServersIT {
             cluster.replica1.start();
 
             RecoveryRecord recovery = cluster.fixture.awaitRecovery();
-            assertThat(cluster.rows.areOn(cluster.replica1)).isFalse();
+            assertThat(cluster.rows.areAllPresentOn(cluster.replica1)).isFalse();
             assertThat(isSuccessful(recovery))
                     .as("%s", cluster.fixture.steps(recovery))
                     .isFalse();
@@ -197,7 +198,7 @@ class ReturningServersIT {
             }
             NumberedRows rows = NumberedRows.create(fixture);
             rows.write(primary, 1);
-            rows.awaitOn(replica);
+            rows.awaitAllPresentOn(replica);
             replica.execute("STOP REPLICA SQL_THREAD");
             rows.write(primary, 20);
             awaitReceived(replica, primary);
@@ -209,7 +210,7 @@ class ReturningServersIT {
             replica.start();
 
             RecoveryRecord.Result result = fixture.awaitRecovery().result().orElseThrow();
-            assertThat(rows.areOn(replica)).isFalse();
+            assertThat(rows.areAllPresentOn(replica)).isFalse();
             assertThat(result.loss().flatMap(RecoveryRecord.Loss::count)).contains(20L);
             // The loss makes the recovery unsuccessful only if semi-sync had guaranteed these rows.
             assertThat(result.isSuccessful()).isEqualTo(!isSemiSync);
@@ -222,13 +223,13 @@ class ReturningServersIT {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4)) {
             cluster.replica1.kill();
             cluster.rows.write(cluster.originalPrimary, 5);
-            cluster.rows.awaitOn(cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.replica2);
             cluster.rows.write(cluster.failOver(cluster.originalPrimary), 5);
 
             assertCode(cluster.startAndRejoin(cluster.replica1), "OK");
             assertCode(cluster.startAndRejoin(cluster.originalPrimary), "OK");
 
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica1);
             assertThat(cluster.replica1.replication().source()).contains(cluster.replica2.key());
             assertThat(cluster.fixture.writableServers()).containsExactly(cluster.replica2);
         }
@@ -242,14 +243,14 @@ class ReturningServersIT {
             SandboxServer secondPrimary = cluster.failOver(cluster.originalPrimary);
             SandboxServer thirdPrimary = cluster.otherReplica(secondPrimary);
             cluster.rows.write(secondPrimary, 5);
-            cluster.rows.awaitOn(thirdPrimary);
+            cluster.rows.awaitAllPresentOn(thirdPrimary);
             cluster.fixture.awaitHealthy(secondPrimary, 1);
             cluster.rows.write(cluster.failOver(secondPrimary), 5);
 
             assertCode(cluster.startAndRejoin(cluster.originalPrimary), "OK");
             assertCode(cluster.startAndRejoin(secondPrimary), "OK");
 
-            cluster.rows.awaitOn(cluster.originalPrimary, secondPrimary);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, secondPrimary);
             assertThat(cluster.fixture.writableServers()).containsExactly(thirdPrimary);
         }
     }
@@ -257,23 +258,23 @@ class ReturningServersIT {
     // https://github.com/yandex/mysync/pull/185
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
-    void aReplicaMovedBelowASourceThatIsBehindItAppliesNothingTwice(ServerDistribution distribution) {
+    void aReplicaMovedToALessAdvancedSourceAppliesNoTransactionTwice(ServerDistribution distribution) {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution)) {
-            stopReceiving(cluster.replica1);
+            stopIoThread(cluster.replica1);
             cluster.rows.write(cluster.originalPrimary, 20);
-            cluster.rows.awaitOn(cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.replica2);
             cluster.fixture.awaitProbeRounds(2);
 
             JsonNode response = cluster.fixture
                     .operator()
-                    .read("relocate/" + path(cluster.replica2) + "/" + path(cluster.replica1));
+                    .read("relocate/" + hostPortPath(cluster.replica2) + "/" + hostPortPath(cluster.replica1));
 
             SandboxServer source =
                     response.path("Code").asText().equals("OK") ? cluster.replica1 : cluster.originalPrimary;
             assertThat(cluster.replica2.replication().source()).contains(source.key());
             cluster.replica1.replication().start();
             cluster.rows.write(cluster.originalPrimary, 5);
-            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.replica1, cluster.replica2);
         }
     }
 
@@ -286,7 +287,7 @@ class ReturningServersIT {
             // The replicas get ahead of the last probe of the primary.
             link.reject("quorate");
             cluster.rows.write(cluster.originalPrimary, 20);
-            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.replica1, cluster.replica2);
             cluster.fixture.awaitProbeRounds(2);
             assertThat(cluster.readiness(cluster.originalPrimary).findValuesAsText("kind"))
                     .doesNotContain("last_resort");
@@ -296,30 +297,30 @@ class ReturningServersIT {
             cluster.fixture.assertNothingWasDone();
             cluster.takeOver(cluster.originalPrimary, cluster.replica1);
             cluster.rows.write(cluster.replica1, 5);
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica2);
         }
     }
 
     /** Stops both I/O threads, and returns once the INSERT of row -1 is waiting for a semi-sync acknowledgement. */
     private static CompletableFuture<Boolean> blockCommit(ThreeServerFixture cluster) {
-        stopReceiving(cluster.replica1);
-        stopReceiving(cluster.replica2);
-        CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
+        stopIoThread(cluster.replica1);
+        stopIoThread(cluster.replica2);
+        CompletableFuture<Boolean> wasAcknowledged = new CompletableFuture<>();
         Thread client = new Thread(() -> {
             try (Connection connection = cluster.originalPrimary.connect();
                     Statement statement = connection.createStatement()) {
                 statement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
-                acknowledged.complete(true);
+                wasAcknowledged.complete(true);
             } catch (SQLException notAcknowledged) {
-                acknowledged.complete(false);
+                wasAcknowledged.complete(false);
             }
         });
         client.setDaemon(true);
         client.start();
-        waiting("the commit waits for a semi-sync acknowledgement")
+        awaitThat("the commit waits for a semi-sync acknowledgement")
                 .until(() -> cluster.originalPrimary
                         .queryOne("SELECT id FROM information_schema.processlist WHERE state LIKE '%semi-sync ACK%'")
                         .isPresent());
-        return acknowledged;
+        return wasAcknowledged;
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.stopReceiving;
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
+import static io.quorate.app.FailoverFixture.stopIoThread;
 import static io.quorate.app.ThreeServerFixture.assertCode;
 import static io.quorate.app.ThreeServerFixture.purgeBinaryLogs;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
@@ -40,32 +40,32 @@ class RowsAfterRoleChangesIT {
             cluster.fixture.awaitHealthy(cluster.replica1, 2);
             cluster.takeOver(cluster.replica1, cluster.replica2);
             cluster.rows.write(cluster.replica2, 5);
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica1);
             cluster.fixture.awaitHealthy(cluster.replica2, 2);
 
             cluster.rows.write(cluster.failOver(cluster.replica2), 5);
 
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica1);
         }
     }
 
     // https://jira.mariadb.org/browse/MDEV-20122
     @Test
-    void aLocalTransactionUnderCurrentPosSkipsNoRows() {
+    void aReplicaUsingCurrentPosSkipsNoRowsAfterALocalTransaction() {
         try (ThreeServerFixture cluster =
                 ThreeServerFixture.of(MARIADB_11_4, builder -> builder.with("gtid-strict-mode=OFF"))) {
             for (SandboxServer replica : List.of(cluster.replica1, cluster.replica2)) {
                 replica.execute("STOP SLAVE", "CHANGE MASTER TO MASTER_USE_GTID = current_pos", "START SLAVE");
             }
             cluster.rows.write(cluster.originalPrimary, 5);
-            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.replica1, cluster.replica2);
             cluster.replica2.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
             cluster.fixture.awaitProbeRounds(2);
 
             RecoveryRecord recovery = cluster.killAndAwaitRecovery(cluster.originalPrimary);
 
-            cluster.rows.write(cluster.fixture.assertThatRecovery(recovery).promoted(), 5);
-            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            cluster.rows.write(cluster.fixture.assertThatRecovery(recovery).promotedServer(), 5);
+            cluster.rows.awaitAllPresentOn(cluster.replica1, cluster.replica2);
         }
     }
 
@@ -79,14 +79,14 @@ class RowsAfterRoleChangesIT {
             cluster.rows.write(cluster.originalPrimary, 5);
             cluster.takeOver(cluster.originalPrimary, cluster.replica1);
             cluster.rows.write(cluster.replica1, 5);
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica2);
             cluster.fixture.awaitHealthy(cluster.replica1, 2);
 
-            SandboxServer promoted = cluster.failOver(cluster.replica1);
+            SandboxServer promotedServer = cluster.failOver(cluster.replica1);
 
-            promoted.execute("XA COMMIT 'x'");
-            cluster.rows.write(promoted, 5);
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
+            promotedServer.execute("XA COMMIT 'x'");
+            cluster.rows.write(promotedServer, 5);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica2);
             assertThat(List.of(cluster.originalPrimary, cluster.replica2))
                     .allMatch(server -> ServerInspector.of(server).hasRow(-1));
         }
@@ -96,17 +96,17 @@ class RowsAfterRoleChangesIT {
     @Test
     void aPrivilegedWriterLeavesNoExtraRowsOnTheOldPrimary() {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(MYSQL_8_0)) {
-            CompletableFuture<Integer> acknowledged =
+            CompletableFuture<Integer> writerResult =
                     CompletableFuture.supplyAsync(() -> writeUntilRefused(cluster.originalPrimary));
-            waiting("the root account's rows reach the replica")
+            awaitThat("the root account's rows reach the replica")
                     .until(() -> ServerInspector.of(cluster.replica1).hasRow(-10));
 
             cluster.takeOver(cluster.originalPrimary, cluster.replica1);
 
-            int acknowledgedRows = acknowledged.orTimeout(100, TimeUnit.SECONDS).join();
+            int acknowledgedRows = writerResult.orTimeout(100, TimeUnit.SECONDS).join();
             assertThat(ServerInspector.of(cluster.replica1).countRowsUpTo(-1)).isGreaterThanOrEqualTo(acknowledgedRows);
             cluster.rows.write(cluster.replica1, 5);
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica2);
             assertThat(ServerInspector.of(cluster.originalPrimary).countRowsUpTo(-1))
                     .isEqualTo(ServerInspector.of(cluster.replica1).countRowsUpTo(-1));
         }
@@ -124,7 +124,7 @@ class RowsAfterRoleChangesIT {
 
             assertThat(cluster.fixture.writableServers()).containsExactly(cluster.originalPrimary);
             cluster.rows.write(cluster.originalPrimary, 5);
-            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.replica1, cluster.replica2);
         }
     }
 
@@ -141,7 +141,7 @@ class RowsAfterRoleChangesIT {
 
             cluster.rows.write(cluster.failOver(cluster.replica1), 5);
 
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica2);
         }
     }
 
@@ -152,18 +152,18 @@ class RowsAfterRoleChangesIT {
             cluster.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
             cluster.takeOver(cluster.originalPrimary, cluster.replica1);
             cluster.fixture.awaitHealthy(cluster.replica1, 2);
-            stopReceiving(cluster.replica2);
+            stopIoThread(cluster.replica2);
             cluster.rows.write(cluster.replica1, 10);
-            cluster.rows.awaitOn(cluster.originalPrimary);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary);
             cluster.takeOver(cluster.replica1, cluster.originalPrimary);
             cluster.rows.write(cluster.originalPrimary, 10);
-            cluster.rows.awaitOn(cluster.replica1);
-            assertThat(cluster.rows.areOn(cluster.replica2)).isFalse();
+            cluster.rows.awaitAllPresentOn(cluster.replica1);
+            assertThat(cluster.rows.areAllPresentOn(cluster.replica2)).isFalse();
 
             assertThat(cluster.failOver(cluster.originalPrimary)).isSameAs(cluster.replica2);
 
             cluster.rows.write(cluster.replica2, 5);
-            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.replica1, cluster.replica2);
         }
     }
 
@@ -177,11 +177,11 @@ class RowsAfterRoleChangesIT {
             cluster.originalPrimary.execute("SET GLOBAL read_only = OFF");
             cluster.fixture.awaitDiagnosis(cluster.originalPrimary, "WriteableReplica", "");
 
-            SandboxServer promoted = cluster.failOver(cluster.replica1);
+            SandboxServer promotedServer = cluster.failOver(cluster.replica1);
 
-            cluster.rows.write(promoted, 5);
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica2);
-            cluster.fixture.awaitHealthy(promoted, 1);
+            cluster.rows.write(promotedServer, 5);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica2);
+            cluster.fixture.awaitHealthy(promotedServer, 1);
             cluster.fixture.awaitDiagnosis(cluster.originalPrimary, "WriteableReplica", "");
         }
     }
@@ -197,21 +197,21 @@ class RowsAfterRoleChangesIT {
                     "CHANGE MASTER TO "
                             + (distribution.isMariaDb() ? "MASTER_USE_GTID = no" : "MASTER_AUTO_POSITION = 0"),
                     "START SLAVE");
-            stopReceiving(cluster.replica2);
+            stopIoThread(cluster.replica2);
             cluster.rows.write(cluster.originalPrimary, 20);
-            cluster.rows.awaitOn(cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.replica1);
             cluster.fixture.awaitProbeRounds(2);
 
             RecoveryRecord recovery = cluster.killAndAwaitRecovery(cluster.originalPrimary);
 
-            SandboxServer promoted =
-                    cluster.fixture.assertThatRecovery(recovery).promoted();
-            cluster.rows.assertOn(promoted);
-            cluster.rows.write(promoted, 5);
-            SandboxServer other = cluster.otherReplica(promoted);
-            if (!recovery.result().orElseThrow().lostReplicas().contains(other.key())) {
-                other.replication().start();
-                cluster.rows.awaitOn(other);
+            SandboxServer promotedServer =
+                    cluster.fixture.assertThatRecovery(recovery).promotedServer();
+            cluster.rows.assertAllPresentOn(promotedServer);
+            cluster.rows.write(promotedServer, 5);
+            SandboxServer otherReplica = cluster.otherReplica(promotedServer);
+            if (!recovery.result().orElseThrow().lostReplicas().contains(otherReplica.key())) {
+                otherReplica.replication().start();
+                cluster.rows.awaitAllPresentOn(otherReplica);
             }
         }
     }
@@ -225,16 +225,16 @@ class RowsAfterRoleChangesIT {
                     "SET GLOBAL super_read_only = OFF", "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
             cluster.replica2.execute(
                     "SET GLOBAL super_read_only = OFF", "INSERT INTO " + WriteLoad.TABLE + " VALUES (-2)");
-            stopReceiving(cluster.replica2);
+            stopIoThread(cluster.replica2);
             cluster.rows.write(cluster.originalPrimary, 20);
-            cluster.rows.awaitOn(cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.replica1);
             cluster.fixture.awaitProbeRounds(2);
             assertThat(cluster.readiness(cluster.originalPrimary).findValuesAsText("kind"))
                     .contains("last_resort");
 
-            SandboxServer promoted = cluster.failOver(cluster.originalPrimary);
+            SandboxServer promotedServer = cluster.failOver(cluster.originalPrimary);
 
-            assertThat(cluster.fixture.writableServers()).containsExactly(promoted);
+            assertThat(cluster.fixture.writableServers()).containsExactly(promotedServer);
             assertThat(ServerInspector.of(cluster.replica1).hasRow(-1)).isTrue();
             assertThat(ServerInspector.of(cluster.replica2).hasRow(-2)).isTrue();
         }
@@ -242,16 +242,16 @@ class RowsAfterRoleChangesIT {
 
     /** Inserts -1, -2, -3 … as root, and returns how many of them were acknowledged. */
     private static int writeUntilRefused(SandboxServer primary) {
-        int acknowledged = 0;
+        int acknowledgedRowCount = 0;
         try (Connection connection = primary.connect();
                 Statement statement = connection.createStatement()) {
             while (true) {
-                statement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + -(acknowledged + 1) + ")");
-                acknowledged++;
+                statement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + -(acknowledgedRowCount + 1) + ")");
+                acknowledgedRowCount++;
                 statement.execute("DO SLEEP(0.01)");
             }
         } catch (SQLException refused) {
-            return acknowledged;
+            return acknowledgedRowCount;
         }
     }
 }

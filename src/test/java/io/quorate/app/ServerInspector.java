@@ -42,7 +42,8 @@ final class ServerInspector {
                 .map(column ->
                         column + "=" + server.replication().status(column).orElse("-"))
                 .collect(Collectors.joining(", "));
-        return server + " replicates from " + server.replication().source() + ": " + status + ", received GTIDs: " + receivedGtids();
+        return server + " replicates from " + server.replication().source() + ": " + status + ", received GTIDs: "
+                + receivedGtids();
     }
 
     boolean isReadOnly() {

@@ -36,11 +36,12 @@ class ServerOperationsIT {
         List<String> statements =
                 detailStrings(fixture.command("restart-replica-statements/%s?q=SELECT%%201", "replica1"));
         assertThat(statements).hasSize(5).contains("SELECT 1;").allMatch(text -> text.endsWith(";"));
-        JsonNode stopped = fixture.command("stop-slave/%s", "replica1");
+        JsonNode stopResponse = fixture.command("stop-slave/%s", "replica1");
         assertThat(replica.replication().isRunning()).isFalse();
-        assertThat(stopped.path("Details").path("Slave_SQL_Running").asBoolean())
+        assertThat(stopResponse.path("Details").path("Slave_SQL_Running").asBoolean())
                 .isFalse();
-        assertThat(stopped.path("Details").path("Key").path("Port").asInt()).isEqualTo(replica.port());
+        assertThat(stopResponse.path("Details").path("Key").path("Port").asInt())
+                .isEqualTo(replica.port());
         assertThat(detailStrings(fixture.command("restart-slave-statements/%s?q=SELECT%%201", "replica1")))
                 .containsExactly("SELECT 1;");
         if (!replica.distribution().isMariaDb()) {
@@ -58,11 +59,11 @@ class ServerOperationsIT {
 
     private static void checkDelay(RelocationFixture fixture) {
         SandboxServer replica = fixture.server("replica1");
-        JsonNode delayed = fixture.command("delay-replication/%s/3600", "replica1");
-        assertThat(delayed.path("Details").asLong()).isEqualTo(3600);
+        JsonNode delayResponse = fixture.command("delay-replication/%s/3600", "replica1");
+        assertThat(delayResponse.path("Details").asLong()).isEqualTo(3600);
         assertThat(replica.replication().isRunning()).isTrue();
-        JsonNode preview = fixture.command("delay-replication/%s/0?dryRun=true", "replica1");
-        assertThat(preview.path("Details").toString()).contains("DELAY = 0");
+        JsonNode dryRunResponse = fixture.command("delay-replication/%s/0?dryRun=true", "replica1");
+        assertThat(dryRunResponse.path("Details").toString()).contains("DELAY = 0");
         fixture.command("delay-replication/%s/0", "replica1");
         assertThat(fixture.expectRefusal("delay-replication/%s/-1", "replica1")).contains("0 or more");
         assertThat(replica.replication().isRunning()).isTrue();
@@ -70,8 +71,9 @@ class ServerOperationsIT {
 
     private static void checkFlushAndPurge(RelocationFixture fixture) {
         fixture.command("flush-binary-logs/%s", "primary");
-        JsonNode flushed = fixture.command("flush-binary-logs/%s", "primary");
-        String file = flushed.path("Details")
+        JsonNode flushResponse = fixture.command("flush-binary-logs/%s", "primary");
+        String binlogFile = flushResponse
+                .path("Details")
                 .path("SelfBinlogCoordinates")
                 .path("LogFile")
                 .asText();
@@ -82,22 +84,23 @@ class ServerOperationsIT {
         assertThat(fixture.expectRefusal("purge-binary-logs/%s/nonsense.000001", "primary"))
                 .contains("is not a binary log");
         fixture.command("start-replica/%s", "replica1");
-        await("replicas have read beyond " + file)
+        await("replicas have read beyond " + binlogFile)
                 .atMost(TIMEOUT)
-                .until(() -> fixture.request("purge-binary-logs/%s/" + file, "primary")
+                .until(() -> fixture.request("purge-binary-logs/%s/" + binlogFile, "primary")
                         .path("Code")
                         .asText()
                         .equals("OK"));
-        assertThat(fixture.server("primary").queryOne("SHOW BINARY LOGS")).contains(file);
+        assertThat(fixture.server("primary").queryOne("SHOW BINARY LOGS")).contains(binlogFile);
         assertThat(fixture.expectRefusal("kill-query/%s/0", "primary")).contains("greater than 0");
     }
 
     private static void checkReadOnlySwitch(RelocationFixture fixture) {
         SandboxServer replica = fixture.server("replica2");
-        JsonNode preview = fixture.command("set-writeable/%s?dryRun=true", "replica2");
-        assertThat(preview.path("Details").toString()).contains("is writable too");
-        JsonNode writable = fixture.command("set-writeable/%s", "replica2");
-        assertThat(writable.path("Details").path("ReadOnly").asBoolean()).isFalse();
+        JsonNode dryRunResponse = fixture.command("set-writeable/%s?dryRun=true", "replica2");
+        assertThat(dryRunResponse.path("Details").toString()).contains("is writable too");
+        JsonNode setWritableResponse = fixture.command("set-writeable/%s", "replica2");
+        assertThat(setWritableResponse.path("Details").path("ReadOnly").asBoolean())
+                .isFalse();
         fixture.command("set-read-only/%s", "replica2");
         assertThat(replica.queryOne("SELECT @@global.read_only")).contains("1");
     }
@@ -105,27 +108,27 @@ class ServerOperationsIT {
     @EachVersion
     void skipsATransactionThatStoppedTheSqlThread(ServerDistribution distribution) {
         try (RelocationFixture fixture = RelocationFixture.start(distribution, builder -> builder.replicas(2))) {
-            SandboxServer broken = fixture.server("replica1");
+            SandboxServer brokenReplica = fixture.server("replica1");
             fixture.server("primary").execute("CREATE DATABASE work", "CREATE TABLE work.t (id INT PRIMARY KEY)");
             await("the replica has the table")
                     .atMost(TIMEOUT)
-                    .until(() -> broken.queryOne("SHOW TABLES IN work").isPresent());
+                    .until(() -> brokenReplica.queryOne("SHOW TABLES IN work").isPresent());
             causeDuplicateKeyError(fixture, distribution);
             await("replication breaks")
                     .atMost(TIMEOUT)
-                    .until(() -> !broken.replication().isRunning());
+                    .until(() -> !brokenReplica.replication().isRunning());
             if (distribution.isMariaDb()) {
                 // The account that the manual recommends lacks the privilege to skip a transaction (error 1227).
                 // After the refusal, Quorate restarts the replication threads that were running.
                 assertThat(fixture.expectRefusal("skip-query/%s", "replica1")).contains("1227");
-                broken.execute("STOP SLAVE", "SET GLOBAL sql_slave_skip_counter = 1", "START SLAVE");
+                brokenReplica.execute("STOP SLAVE", "SET GLOBAL sql_slave_skip_counter = 1", "START SLAVE");
             } else {
-                JsonNode skipped = fixture.command("skip-query/%s", "replica1");
-                assertThat(skipped.path("Details").path("LastSQLError").asText())
+                JsonNode skipResponse = fixture.command("skip-query/%s", "replica1");
+                assertThat(skipResponse.path("Details").path("LastSQLError").asText())
                         .isEmpty();
             }
             fixture.assertConsistent();
-            assertThat(broken.queryOne("SELECT COUNT(*) FROM work.t")).contains("2");
+            assertThat(brokenReplica.queryOne("SELECT COUNT(*) FROM work.t")).contains("2");
             fixture.assertChecksumsMatch();
         }
     }
@@ -135,16 +138,16 @@ class ServerOperationsIT {
      * unrelated server, whose UUID sorts last.
      */
     private static void causeDuplicateKeyError(RelocationFixture fixture, ServerDistribution distribution) {
-        SandboxServer broken = fixture.server("replica1");
+        SandboxServer brokenReplica = fixture.server("replica1");
         if (!distribution.isMariaDb()) {
-            broken.execute(
+            brokenReplica.execute(
                     "SET SESSION GTID_NEXT = 'ffffffff-ffff-4fff-8fff-ffffffffffff:1'",
                     "BEGIN",
                     "COMMIT",
                     "SET SESSION GTID_NEXT = 'AUTOMATIC'",
                     "SET GLOBAL super_read_only = 0");
         }
-        broken.execute("SET SESSION sql_log_bin = 0", "INSERT INTO work.t VALUES (1)");
+        brokenReplica.execute("SET SESSION sql_log_bin = 0", "INSERT INTO work.t VALUES (1)");
         fixture.server("primary").execute("INSERT INTO work.t VALUES (1)", "INSERT INTO work.t VALUES (2)");
     }
 
@@ -155,8 +158,8 @@ class ServerOperationsIT {
             writeErrantTransactions(fixture, "replica1");
             assertThat(detailStrings(fixture.request("locate-gtid-errant/%s", "replica1")))
                     .hasSize(1);
-            JsonNode preview = fixture.command("gtid-errant-inject-empty/%s?dryRun=true", "replica1");
-            assertThat(preview.path("Details").toString()).contains("SET SESSION GTID_NEXT");
+            JsonNode dryRunResponse = fixture.command("gtid-errant-inject-empty/%s?dryRun=true", "replica1");
+            assertThat(dryRunResponse.path("Details").toString()).contains("SET SESSION GTID_NEXT");
             assertThat(fixture.expectRefusal("gtid-errant-inject-empty/%s?limit=1", "replica1"))
                     .contains("?limit=2");
             fixture.command("gtid-errant-inject-empty/%s", "replica1");
@@ -164,15 +167,16 @@ class ServerOperationsIT {
                     .contains("no errant transactions");
 
             writeErrantTransactions(fixture, "replica2");
-            String executed = fixture.server("replica2")
+            String executedGtidsBefore = fixture.server("replica2")
                     .queryOne("SELECT @@global.gtid_executed")
                     .orElseThrow();
-            JsonNode reset = fixture.command("gtid-errant-reset-master/%s", "replica2");
-            assertThat(reset.path("Details").path("GtidErrant").asText()).isEmpty();
+            JsonNode resetResponse = fixture.command("gtid-errant-reset-master/%s", "replica2");
+            assertThat(resetResponse.path("Details").path("GtidErrant").asText())
+                    .isEmpty();
             assertThat(fixture.server("replica2")
                             .queryOne("SELECT @@global.gtid_executed")
                             .orElseThrow())
-                    .isNotEqualTo(executed)
+                    .isNotEqualTo(executedGtidsBefore)
                     .doesNotContain(fixture.server("replica2")
                             .queryOne("SELECT @@server_uuid")
                             .orElseThrow());
@@ -190,11 +194,11 @@ class ServerOperationsIT {
         try (RelocationFixture fixture = RelocationFixture.start(distribution, builder -> builder.replicas(2))) {
             SandboxServer server = fixture.server("replica1");
             fixture.command("stop-replica/%s", "replica1");
-            String keptGtids = server.queryOne("SELECT @@global.gtid_executed")
+            String retainedGtids = server.queryOne("SELECT @@global.gtid_executed")
                     .orElseThrow()
                     .replace("\n", "");
             // Reproduces the state after a node dies right after the reset.
-            fixture.command("tag/%s/gtid-kept/" + keptGtids, "replica1");
+            fixture.command("tag/%s/gtid-kept/" + retainedGtids, "replica1");
             server.execute("SET GLOBAL super_read_only = 0", "RESET MASTER");
             fixture.command("gtid-errant-reset-master/%s", "replica1");
             fixture.assertConsistent();
@@ -204,16 +208,16 @@ class ServerOperationsIT {
     }
 
     @Test
-    void switchesGtidOffAndOn() {
+    void disablesAndEnablesGtidReplication() {
         try (RelocationFixture fixture =
                 RelocationFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
-            JsonNode disabled = fixture.command("disable-gtid/%s", "replica1");
-            assertThat(disabled.path("Details").path("UsingOracleGTID").asBoolean())
+            JsonNode disableResponse = fixture.command("disable-gtid/%s", "replica1");
+            assertThat(disableResponse.path("Details").path("UsingOracleGTID").asBoolean())
                     .isFalse();
             assertThat(fixture.expectRefusal("disable-gtid/%s", "replica1")).contains("does not use GTID");
             fixture.assertConsistent();
-            JsonNode enabled = fixture.command("enable-gtid/%s", "replica1");
-            assertThat(enabled.path("Details").path("UsingOracleGTID").asBoolean())
+            JsonNode enableResponse = fixture.command("enable-gtid/%s", "replica1");
+            assertThat(enableResponse.path("Details").path("UsingOracleGTID").asBoolean())
                     .isTrue();
             fixture.assertConsistent();
             fixture.assertChecksumsMatch();
@@ -221,7 +225,7 @@ class ServerOperationsIT {
     }
 
     @Test
-    void switchesSemiSync() {
+    void enablesAndDisablesSemiSync() {
         try (RelocationFixture fixture =
                 RelocationFixture.start(ServerDistribution.MARIADB_11_4, builder -> builder.replicas(2))) {
             SandboxServer primary = fixture.server("primary");
@@ -242,7 +246,7 @@ class ServerOperationsIT {
     }
 
     @Test
-    void switchesSemiSyncOfPluginsWithNewNames() {
+    void enablesSemiSyncWithTheSourceAndReplicaPlugins() {
         try (RelocationFixture fixture =
                 RelocationFixture.start(ServerDistribution.MYSQL_9, builder -> builder.replicas(1))) {
             SandboxServer primary = fixture.server("primary");
@@ -270,7 +274,7 @@ class ServerOperationsIT {
     }
 
     @Test
-    void injectsTaggedTransactionsWithTheirTag() {
+    void injectedEmptyTransactionsKeepTheErrantGtidTag() {
         try (RelocationFixture fixture =
                 RelocationFixture.start(ServerDistribution.MYSQL_9, builder -> builder.replicas(2))) {
             SandboxServer replica = fixture.server("replica1");

@@ -23,16 +23,16 @@ final class SplitBrainMonitor implements AutoCloseable {
 
     private static final long POLL_INTERVAL_MILLIS = 2;
 
-    private final ScheduledExecutorService threads;
+    private final ScheduledExecutorService scheduler;
     private final List<Poller> pollers;
     private final List<ScheduledFuture<?>> tasks;
 
     private SplitBrainMonitor(List<SandboxServer> servers) {
-        this.threads = Executors.newScheduledThreadPool(servers.size());
+        this.scheduler = Executors.newScheduledThreadPool(servers.size());
         this.pollers = servers.stream().map(Poller::new).toList();
         this.tasks = pollers.stream()
                 .<ScheduledFuture<?>>map(poller ->
-                        threads.scheduleWithFixedDelay(poller::poll, 0, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS))
+                        scheduler.scheduleWithFixedDelay(poller::poll, 0, POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS))
                 .toList();
     }
 
@@ -59,9 +59,9 @@ final class SplitBrainMonitor implements AutoCloseable {
                 pollers.stream().flatMap(poller -> Stream.of(poller.spans())).toList();
         List<String> overlaps = new ArrayList<>();
         for (int i = 0; i < spans.size(); i++) {
-            for (WritableSpan later : spans.subList(i + 1, spans.size())) {
-                if (spans.get(i).overlaps(later)) {
-                    overlaps.add(spans.get(i) + " and " + later);
+            for (WritableSpan laterSpan : spans.subList(i + 1, spans.size())) {
+                if (spans.get(i).overlaps(laterSpan)) {
+                    overlaps.add(spans.get(i) + " and " + laterSpan);
                 }
             }
         }
@@ -71,7 +71,7 @@ final class SplitBrainMonitor implements AutoCloseable {
     @Override
     public void close() {
         tasks.forEach(task -> task.cancel(true));
-        threads.shutdownNow();
+        scheduler.shutdownNow();
         pollers.forEach(Poller::close);
     }
 
@@ -112,8 +112,9 @@ final class SplitBrainMonitor implements AutoCloseable {
 
         private void extendSpan(long requestNanos) {
             if (isSpanOpen) {
-                int last = spans.size() - 1;
-                spans.set(last, new WritableSpan(server, spans.get(last).from(), requestNanos));
+                int lastIndex = spans.size() - 1;
+                spans.set(
+                        lastIndex, new WritableSpan(server, spans.get(lastIndex).from(), requestNanos));
             } else {
                 spans.add(new WritableSpan(server, lastResponseNanos, requestNanos));
                 isSpanOpen = true;
@@ -121,24 +122,24 @@ final class SplitBrainMonitor implements AutoCloseable {
         }
 
         private boolean queryIsWritable() throws SQLException {
-            Connection current = connection;
-            if (current == null) {
-                current = server.connect();
-                connection = current;
+            Connection currentConnection = connection;
+            if (currentConnection == null) {
+                currentConnection = server.connect();
+                connection = currentConnection;
             }
-            try (Statement statement = current.createStatement();
+            try (Statement statement = currentConnection.createStatement();
                     ResultSet row = statement.executeQuery("SELECT @@read_only")) {
                 return row.next() && row.getInt(1) == 0;
             }
         }
 
         synchronized void close() {
-            Connection current = connection;
+            Connection currentConnection = connection;
             connection = null;
-            if (current != null) {
+            if (currentConnection != null) {
                 try {
-                    current.close();
-                } catch (SQLException alreadyGone) {
+                    currentConnection.close();
+                } catch (SQLException alreadyClosed) {
                     wasWritable = false;
                 }
             }

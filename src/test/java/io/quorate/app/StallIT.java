@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Instance;
@@ -28,7 +28,7 @@ class StallIT {
                 builder -> builder.primary(ServerSpec::behindLink).replicas(2),
                 Map.of("PrimaryStallSeconds", 0, "InstancePollSeconds", 1))) {
             SandboxServer primary = fixture.primary();
-            restartInDowntime(fixture);
+            restartPrimaryDuringDowntime(fixture);
             primary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
 
             primary.link().orElseThrow().stallAllBut("repl");
@@ -47,12 +47,12 @@ class StallIT {
                 TestServers.failoverVersions().get(0),
                 builder -> builder.replicas(2),
                 Map.of("InstancePollSeconds", 1))) {
-            restartInDowntime(fixture);
+            restartPrimaryDuringDowntime(fixture);
 
             fixture.primary().kill();
             endDowntime(fixture);
 
-            waiting("a recovery starts")
+            awaitThat("a recovery starts")
                     .atMost(LESS_THAN_CONNECT_RETRY)
                     .until(() -> !fixture.recoveries().isEmpty());
             fixture.assertThatRecovery(fixture.awaitRecovery()).replicatesToAllReplicas();
@@ -78,15 +78,15 @@ class StallIT {
     }
 
     @Test
-    void replicasWhoseForcedReconnectFailedResumeWithThePrimary() {
+    void replicasResumeAfterAStallEvenIfTheirForcedReconnectFailed() {
         try (FailoverFixture fixture =
                 startWithSemiSync(ServerDistribution.MARIADB_11_4, Map.of("FailureConfirmationAttempts", 1000))) {
             List<SandboxServer> replicas = fixture.servers().replicas();
             assertSurvivesStall(
                     fixture,
-                    () -> waiting("the forced reconnects fail")
+                    () -> awaitThat("the forced reconnects fail")
                             .until(() -> replicas.stream().allMatch(replica -> isWaitingToRetry(fixture, replica))));
-            waiting("slave_net_timeout is restored")
+            awaitThat("slave_net_timeout is restored")
                     .untilAsserted(() -> assertThat(replicas)
                             .allSatisfy(replica -> assertThat(replica.queryOne("SELECT @@global.slave_net_timeout"))
                                     .contains("60")));
@@ -97,12 +97,12 @@ class StallIT {
         FailoverFixture fixture = FailoverFixture.start(
                 distribution, builder -> builder.replicas(2).with(LosslessSemiSync.options(distribution)), settings);
         LosslessSemiSync.setSourceEnabled(fixture.primary(), true);
-        fixture.operator().command("discover/" + path(fixture.primary()));
+        fixture.operator().command("discover/" + hostPortPath(fixture.primary()));
         return fixture;
     }
 
     private static void assertSurvivesStall(FailoverFixture fixture, Runnable duringStall) {
-        fixture.awaitRows(10);
+        fixture.awaitMoreRows(10);
         fixture.primary().pause();
         try {
             duringStall.run();
@@ -114,7 +114,7 @@ class StallIT {
         fixture.assertNothingWasDone();
     }
 
-    private static void restartInDowntime(FailoverFixture fixture) {
+    private static void restartPrimaryDuringDowntime(FailoverFixture fixture) {
         SandboxServer primary = fixture.primary();
         fixture.load().stop();
         fixture.operator().beginDowntime(primary.key(), "restart");
@@ -122,7 +122,7 @@ class StallIT {
         primary.start();
         primary.execute("SET GLOBAL read_only = OFF");
         fixture.awaitProbeRounds(1);
-        waiting("the primary is back and its replicas wait to retry")
+        awaitThat("the primary is back and its replicas wait to retry")
                 .until(() -> fixture.member(primary).isLastCheckValid()
                         && fixture.servers().replicas().stream()
                                 .allMatch(replica -> isWaitingToRetry(fixture, replica)));
@@ -133,9 +133,9 @@ class StallIT {
      * replicas.
      */
     private static void endDowntime(FailoverFixture fixture) {
-        waiting("the node sees the failure")
+        awaitThat("the node sees the failure")
                 .until(() -> !fixture.member(fixture.primary()).isLastCheckValid());
-        fixture.operator().command("end-downtime/" + path(fixture.primary()));
+        fixture.operator().command("end-downtime/" + hostPortPath(fixture.primary()));
     }
 
     private static boolean isWaitingToRetry(FailoverFixture fixture, SandboxServer replica) {
@@ -147,13 +147,13 @@ class StallIT {
     }
 
     private static void awaitRow(FailoverFixture fixture, long row) {
-        waiting("all replicas have row " + row)
+        awaitThat("all replicas have row " + row)
                 .atMost(LESS_THAN_CONNECT_RETRY)
                 .until(() -> fixture.servers().replicas().stream()
                         .allMatch(replica -> ServerInspector.of(replica).hasRow(row)));
     }
 
-    private static String path(SandboxServer server) {
+    private static String hostPortPath(SandboxServer server) {
         return server.key().host() + "/" + server.key().port();
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_8_0;
 import static io.quorate.sandbox.ServerDistribution.MYSQL_9;
@@ -34,19 +34,19 @@ class StuckReplicaIT {
     @Test
     void anUnlockedReplicaIsPromotedInsteadOfALockedPreferredOne() throws SQLException {
         try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
-            SandboxServer locked = fixture.server("replica1");
-            SandboxServer unlocked = fixture.server("replica2");
+            SandboxServer lockedReplica = fixture.server("replica1");
+            SandboxServer unlockedReplica = fixture.server("replica2");
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
             RecoveryRecord recovery;
-            try (Connection backup = locked.connect()) {
-                execute(backup, READ_LOCK);
-                killPrimaryOnceReceivedBy(fixture, unlocked);
+            try (Connection backupSession = lockedReplica.connect()) {
+                execute(backupSession, READ_LOCK);
+                killPrimaryOnceReceivedBy(fixture, unlockedReplica);
 
                 recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
-                assertThat(recovery.successor()).contains(unlocked.key());
-                waiting("the locked replica is repointed to the new primary")
-                        .until(() -> locked.replication().source().equals(Optional.of(unlocked.key())));
+                assertThat(recovery.successor()).contains(unlockedReplica.key());
+                awaitThat("the locked replica is repointed to the new primary")
+                        .until(() -> lockedReplica.replication().source().equals(Optional.of(unlockedReplica.key())));
             }
             fixture.assertThatRecovery(recovery)
                     .replicatesToAllReplicas()
@@ -57,25 +57,26 @@ class StuckReplicaIT {
     @Test
     void promotesTheFirstReplicaToBeUnlockedWhenBothAreLocked() throws SQLException {
         try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
-            SandboxServer preferred = fixture.server("replica1");
-            SandboxServer other = fixture.server("replica2");
+            SandboxServer preferredReplica = fixture.server("replica1");
+            SandboxServer otherReplica = fixture.server("replica2");
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
             RecoveryRecord recovery;
-            try (Connection longBackup = preferred.connect()) {
-                execute(longBackup, READ_LOCK);
-                try (Connection shortBackup = other.connect()) {
-                    execute(shortBackup, READ_LOCK);
-                    fixture.awaitRows(20);
+            try (Connection longBackupSession = preferredReplica.connect()) {
+                execute(longBackupSession, READ_LOCK);
+                try (Connection shortBackupSession = otherReplica.connect()) {
+                    execute(shortBackupSession, READ_LOCK);
+                    fixture.awaitMoreRows(20);
                     fixture.load().stop();
                     Optional<String> endPosition = fixture.primary().queryColumn("SHOW MASTER STATUS", "Position");
-                    waiting("both replicas have received all rows")
-                            .until(() -> Stream.of(preferred, other)
+                    awaitThat("both replicas have received all rows")
+                            .until(() -> Stream.of(preferredReplica, otherReplica)
                                     .allMatch(replica -> replica.replication()
                                             .status("Read_Source_Log_Pos")
                                             .equals(endPosition)));
                     fixture.primary().kill();
-                    waiting("the I/O thread is stopped")
-                            .until(() -> other.replication()
+                    awaitThat("the I/O thread is stopped")
+                            .until(() -> otherReplica
+                                    .replication()
                                     .status("Replica_IO_Running")
                                     .equals(Optional.of("No")));
                     fixture.awaitProbeRounds(2);
@@ -84,7 +85,7 @@ class StuckReplicaIT {
 
                 recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
-                assertThat(recovery.successor()).contains(other.key());
+                assertThat(recovery.successor()).contains(otherReplica.key());
             }
             fixture.assertThatRecovery(recovery)
                     .replicatesToAllReplicas()
@@ -102,10 +103,10 @@ class StuckReplicaIT {
                     Connection secondLockHolder = fixture.server("replica2").connect()) {
                 execute(firstLockHolder, READ_LOCK);
                 execute(secondLockHolder, READ_LOCK);
-                fixture.awaitRows(20);
+                fixture.awaitMoreRows(20);
                 fixture.load().stop();
                 primary.kill();
-                waiting("the I/O threads are stopped")
+                awaitThat("the I/O threads are stopped")
                         .until(() -> fixture.servers().replicas().stream().allMatch(StuckReplicaIT::isIoStopped));
 
                 primary.start();
@@ -128,10 +129,10 @@ class StuckReplicaIT {
     }
 
     @Test
-    void aReplicaUnderABackupLockAcknowledgesForTheNewPrimary() throws SQLException {
+    void aReplicaUnderABackupLockSendsSemiSyncAcksToTheNewPrimary() throws SQLException {
         try (FailoverFixture fixture = startWithSemiSync(MYSQL_9);
-                Connection backup = fixture.server("replica2").connect()) {
-            execute(backup, "LOCK INSTANCE FOR BACKUP");
+                Connection backupSession = fixture.server("replica2").connect()) {
+            execute(backupSession, "LOCK INSTANCE FOR BACKUP");
             fixture.setPromotionRule("replica2", PromotionRule.PREFER_NOT);
             killPrimaryOnceReceivedBy(fixture, fixture.server("replica1"));
 
@@ -147,49 +148,49 @@ class StuckReplicaIT {
     @Test
     void reportsAFailedRecoveryAndRepointsTheLockedReplicaAfterANodeRestart() throws SQLException {
         try (FailoverFixture fixture = startWithSemiSync(MARIADB_11_4)) {
-            SandboxServer locked = fixture.server("replica1");
-            SandboxServer unlocked = fixture.server("replica2");
-            try (Connection backup = locked.connect()) {
-                execute(backup, "BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT");
-                killPrimaryOnceReceivedBy(fixture, unlocked);
+            SandboxServer lockedReplica = fixture.server("replica1");
+            SandboxServer unlockedReplica = fixture.server("replica2");
+            try (Connection backupSession = lockedReplica.connect()) {
+                execute(backupSession, "BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT");
+                killPrimaryOnceReceivedBy(fixture, unlockedReplica);
 
                 RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
-                assertThat(recovery.successor()).contains(unlocked.key());
+                assertThat(recovery.successor()).contains(unlockedReplica.key());
                 assertThat(recovery.result().orElseThrow().isSuccessful()).isFalse();
                 assertThat(recovery.result().orElseThrow().lostReplicas()).isEmpty();
                 fixture.node().restart();
             }
-            fixture.awaitHealthy(unlocked, 1);
-            unlocked.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
-            waiting("the row is replicated")
-                    .until(() -> ServerInspector.of(locked).hasRow(2_000_000_000));
+            fixture.awaitHealthy(unlockedReplica, 1);
+            unlockedReplica.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (2000000000)");
+            awaitThat("the row is replicated")
+                    .until(() -> ServerInspector.of(lockedReplica).hasRow(2_000_000_000));
         }
     }
 
     @Test
     void theFailoverWaitsForRowsThatOnlyALockedReplicaAcknowledged() throws SQLException {
         try (FailoverFixture fixture = startWithSemiSync(MARIADB_11_4)) {
-            SandboxServer locked = fixture.server("replica1");
-            SandboxServer behind = fixture.server("replica2");
-            try (Connection backup = locked.connect()) {
-                execute(backup, READ_LOCK);
-                FailoverFixture.stopReceiving(behind);
-                fixture.awaitRows(30);
+            SandboxServer lockedReplica = fixture.server("replica1");
+            SandboxServer laggingReplica = fixture.server("replica2");
+            try (Connection backupSession = lockedReplica.connect()) {
+                execute(backupSession, READ_LOCK);
+                FailoverFixture.stopIoThread(laggingReplica);
+                fixture.awaitMoreRows(30);
                 fixture.load().stop();
                 fixture.primary().kill();
-                waiting("a candidate is chosen")
+                awaitThat("a candidate is chosen")
                         .until(() -> fixture.recoveries().stream()
-                                .flatMap(recovery -> recovery.undertaking().stream())
+                                .flatMap(recovery -> recovery.intent().stream())
                                 .anyMatch(intent -> intent.successor().isPresent()));
                 fixture.awaitProbeRounds(4);
 
                 assertThat(fixture.writableServers()).isEmpty();
             }
-            SandboxServer promoted =
+            SandboxServer newPrimary =
                     fixture.server(fixture.awaitRecovery().successor().orElseThrow());
             long lastRow = fixture.load().lastAcknowledgedRow();
-            assertThat(ServerInspector.of(promoted).countRowsUpTo(lastRow)).isEqualTo(lastRow);
+            assertThat(ServerInspector.of(newPrimary).countRowsUpTo(lastRow)).isEqualTo(lastRow);
         }
     }
 
@@ -197,15 +198,15 @@ class StuckReplicaIT {
     void withoutGtidsAReplicaBlockedByARowLockIsRepointedLater() throws SQLException {
         try (FailoverFixture fixture =
                 FailoverFixture.startWithoutGtid(MYSQL_8_0, builder -> builder.replicas(2), Map.of())) {
-            SandboxServer locked = fixture.server("replica1");
+            SandboxServer lockedReplica = fixture.server("replica1");
             RecoveryRecord recovery;
-            try (Connection reader = locked.connect()) {
+            try (Connection reader = lockedReplica.connect()) {
                 execute(reader, "BEGIN", "SELECT * FROM " + WriteLoad.TABLE + " LOCK IN SHARE MODE");
                 killPrimaryOnceReceivedBy(fixture, fixture.server("replica2"));
 
                 recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
-                assertThat(locked.replication().source())
+                assertThat(lockedReplica.replication().source())
                         .contains(fixture.primary().key());
             }
             fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
@@ -216,21 +217,21 @@ class StuckReplicaIT {
     @Tag("long") // Twin test in the simulation: sim.cases.StuckReplicaTest
     void aHungReplicaIsRepointedWhenItResumes() {
         try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
-            SandboxServer hung = fixture.server("replica1");
-            hung.pause();
+            SandboxServer hungReplica = fixture.server("replica1");
+            hungReplica.pause();
             killPrimaryOnceReceivedBy(fixture, fixture.server("replica2"));
             RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
 
-            hung.resume();
+            hungReplica.resume();
 
             fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
-            waiting("the downtime of the resumed replica ends")
+            awaitThat("the downtime of the resumed replica ends")
                     .until(() -> !fixture.node()
                             .readModel()
                             .state()
-                            .notes()
+                            .metadata()
                             .downtimes()
-                            .containsKey(hung.key()));
+                            .containsKey(hungReplica.key()));
         }
     }
 
@@ -240,21 +241,21 @@ class StuckReplicaIT {
                 MYSQL_8_0,
                 builder -> builder.replicas(1).replica(ReplicaSpec.named("low").below("replica1")),
                 Map.of("RecoverIntermediateMasterClusterFilters", List.of("*")))) {
-            SandboxServer locked = fixture.server("low");
-            try (Connection backup = locked.connect()) {
-                execute(backup, READ_LOCK);
-                fixture.awaitRows(20);
+            SandboxServer lockedReplica = fixture.server("low");
+            try (Connection backupSession = lockedReplica.connect()) {
+                execute(backupSession, READ_LOCK);
+                fixture.awaitMoreRows(20);
                 fixture.server("replica1").kill();
 
                 fixture.awaitHooksFinished(fixture.awaitRecovery());
 
-                assertThat(locked.replication().source())
+                assertThat(lockedReplica.replication().source())
                         .contains(fixture.primary().key());
             }
             fixture.load().stop();
             long lastRow = fixture.load().lastAcknowledgedRow();
-            waiting("the unlocked replica has all rows")
-                    .until(() -> ServerInspector.of(locked).countRowsUpTo(lastRow) == lastRow);
+            awaitThat("the unlocked replica has all rows")
+                    .until(() -> ServerInspector.of(lockedReplica).countRowsUpTo(lastRow) == lastRow);
         }
     }
 
@@ -263,28 +264,30 @@ class StuckReplicaIT {
     @Tag("long")
     void aLockedReplicaRollsBackAPartiallyReceivedTransaction() throws SQLException {
         try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2));
-                Connection backup = fixture.server("replica1").connect()) {
-            SandboxServer locked = fixture.server("replica1");
+                Connection backupSession = fixture.server("replica1").connect()) {
+            SandboxServer lockedReplica = fixture.server("replica1");
             fixture.load().stop();
             fixture.primary().execute("CREATE TABLE app.wide (id INT PRIMARY KEY, content LONGTEXT)");
             fixture.servers().awaitCaughtUp(Duration.ofMinutes(1));
-            execute(backup, "LOCK INSTANCE FOR BACKUP");
-            Optional<String> positionBefore = locked.replication().status("Read_Source_Log_Pos");
+            execute(backupSession, "LOCK INSTANCE FOR BACKUP");
+            Optional<String> positionBefore = lockedReplica.replication().status("Read_Source_Log_Pos");
             fixture.primary()
                     .execute("INSERT INTO app.wide WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
                             + " WHERE i < 100) SELECT i, REPEAT('x', 1000000) FROM n");
-            waiting("the locked replica has started to receive the transaction")
+            awaitThat("the locked replica has started to receive the transaction")
                     .pollInterval(Duration.ofMillis(2))
-                    .until(() ->
-                            !locked.replication().status("Read_Source_Log_Pos").equals(positionBefore));
+                    .until(() -> !lockedReplica
+                            .replication()
+                            .status("Read_Source_Log_Pos")
+                            .equals(positionBefore));
             fixture.primary().kill();
 
-            SandboxServer promoted = fixture.assertThatRecovery(fixture.awaitRecovery())
+            SandboxServer newPrimary = fixture.assertThatRecovery(fixture.awaitRecovery())
                     .replicatesToAllReplicas()
-                    .promoted();
+                    .promotedServer();
 
             String countQuery = "SELECT COUNT(*) FROM app.wide";
-            assertThat(locked.queryOne(countQuery)).isEqualTo(promoted.queryOne(countQuery));
+            assertThat(lockedReplica.queryOne(countQuery)).isEqualTo(newPrimary.queryOne(countQuery));
         }
     }
 
@@ -292,7 +295,7 @@ class StuckReplicaIT {
         FailoverFixture fixture = FailoverFixture.start(
                 distribution, builder -> builder.replicas(2).with(LosslessSemiSync.options(distribution)));
         LosslessSemiSync.setSourceEnabled(fixture.primary(), true);
-        waiting("the node sees semi-sync")
+        awaitThat("the node sees semi-sync")
                 .until(() -> fixture.member(fixture.primary())
                         .instance()
                         .orElseThrow()
@@ -303,9 +306,9 @@ class StuckReplicaIT {
 
     /** Writes more rows first, so that a locked applier has a transaction to block on. */
     private static void killPrimaryOnceReceivedBy(FailoverFixture fixture, SandboxServer replica) {
-        fixture.awaitRows(20);
+        fixture.awaitMoreRows(20);
         fixture.load().stop();
-        waiting(replica + " has all rows")
+        awaitThat(replica + " has all rows")
                 .until(() -> ServerInspector.of(replica).hasRow(fixture.load().lastAcknowledgedRow()));
         fixture.primary().kill();
     }

@@ -61,7 +61,7 @@ class SwitchesIT {
             fixture.operator().command("recover/" + primary.host() + "/" + primary.port());
             RecoveryRecord recovery = fixture.awaitRecovery();
             fixture.assertThatRecovery(recovery).replicatesToAllReplicas();
-            FailoverFixture.waiting("the downtime applies to the new primary's cluster")
+            FailoverFixture.awaitThat("the downtime applies to the new primary's cluster")
                     .until(() -> fixture.operator()
                             .read("v2/clusters/" + recovery.successor().orElseThrow() + "/downtime")
                             .path("reason")
@@ -89,9 +89,10 @@ class SwitchesIT {
                                     + " again"));
             assertThat(fixture.operator().read("blocked-recoveries"))
                     .singleElement()
-                    .satisfies(blocked -> {
-                        assertThat(blocked.path("BlockingRecoveryId").asLong()).isZero();
-                        assertThat(blocked.path("Reason").asText()).startsWith("recoveries are disabled");
+                    .satisfies(blockedRecovery -> {
+                        assertThat(blockedRecovery.path("BlockingRecoveryId").asLong())
+                                .isZero();
+                        assertThat(blockedRecovery.path("Reason").asText()).startsWith("recoveries are disabled");
                     });
 
             JsonNode failure = fixture.operator()
@@ -112,7 +113,7 @@ class SwitchesIT {
 
     @Test
     @Tag("long") // Twin test in the simulation: sim.cases.SwitchesTest
-    void aClusterThatNoFilterCoversIsOnlyDiagnosed() {
+    void aFailureIsReportedButNotRecoveredWhenNoFilterMatchesTheCluster() {
         try (FailoverFixture fixture = start(Map.of("RecoverMasterClusterFilters", List.of("alias=another")))) {
             fixture.primary().kill();
 

@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -48,7 +48,7 @@ final class ThreeServerFixture implements AutoCloseable {
                 builder -> builder.with(LosslessSemiSync.options(distribution)).with(options));
         LosslessSemiSync.setSourceEnabled(servers.originalPrimary, true);
         servers.rows.write(servers.originalPrimary, 1);
-        servers.rows.awaitOn(servers.replica1, servers.replica2);
+        servers.rows.awaitAllPresentOn(servers.replica1, servers.replica2);
         servers.fixture.awaitProbeRounds(2);
         return servers;
     }
@@ -69,14 +69,15 @@ final class ThreeServerFixture implements AutoCloseable {
 
     /** Kills the primary, and returns its successor after checking that the recovery succeeded with all rows. */
     SandboxServer failOver(SandboxServer primary) {
-        SandboxServer promoted =
-                fixture.assertThatRecovery(killAndAwaitRecovery(primary)).promoted();
-        rows.assertOn(promoted);
-        return promoted;
+        SandboxServer newPrimary =
+                fixture.assertThatRecovery(killAndAwaitRecovery(primary)).promotedServer();
+        rows.assertAllPresentOn(newPrimary);
+        return newPrimary;
     }
 
     JsonNode requestTakeover(SandboxServer primary, SandboxServer target) {
-        return fixture.operator().read("graceful-master-takeover-auto/" + path(primary) + "/" + path(target));
+        return fixture.operator()
+                .read("graceful-master-takeover-auto/" + hostPortPath(primary) + "/" + hostPortPath(target));
     }
 
     void takeOver(SandboxServer primary, SandboxServer target) {
@@ -87,10 +88,10 @@ final class ThreeServerFixture implements AutoCloseable {
     /** Starts a stopped server and sends the {@code rejoin} request once the node can reach the server. */
     JsonNode startAndRejoin(SandboxServer server) {
         server.start();
-        waiting(server + " is reachable again")
+        awaitThat(server + " is reachable again")
                 .until(() -> fixture.member(server).isLastCheckValid());
         fixture.awaitProbeRounds(2);
-        return fixture.operator().read("rejoin/" + path(server));
+        return fixture.operator().read("rejoin/" + hostPortPath(server));
     }
 
     SandboxServer otherReplica(SandboxServer replica) {
@@ -105,7 +106,7 @@ final class ThreeServerFixture implements AutoCloseable {
 
     /** Waits until the replica has all transactions of the source in its relay log. */
     static void awaitReceived(SandboxServer replica, SandboxServer source) {
-        waiting(replica + " has received all transactions of its source")
+        awaitThat(replica + " has received all transactions of its source")
                 .until(() -> ServerInspector.of(replica)
                         .receivedGtids()
                         .contains(ServerInspector.of(source).executedGtids()));
@@ -114,10 +115,10 @@ final class ThreeServerFixture implements AutoCloseable {
     /** Purges every binary log that holds a transaction. Retries, because a log cannot be purged while it is read. */
     static void purgeBinaryLogs(SandboxServer server) {
         server.execute("FLUSH LOCAL BINARY LOGS");
-        String current = server.queryColumn("SHOW MASTER STATUS", "File").orElseThrow();
-        waiting("the binary logs of " + server + " are purged").until(() -> {
-            server.execute("PURGE BINARY LOGS TO '" + current + "'");
-            return server.queryOne("SHOW BINARY LOGS").orElseThrow().equals(current);
+        String currentBinlog = server.queryColumn("SHOW MASTER STATUS", "File").orElseThrow();
+        awaitThat("the binary logs of " + server + " are purged").until(() -> {
+            server.execute("PURGE BINARY LOGS TO '" + currentBinlog + "'");
+            return server.queryOne("SHOW BINARY LOGS").orElseThrow().equals(currentBinlog);
         });
     }
 
@@ -131,7 +132,7 @@ final class ThreeServerFixture implements AutoCloseable {
         return recovery.result().orElseThrow().isSuccessful();
     }
 
-    static String path(SandboxServer server) {
+    static String hostPortPath(SandboxServer server) {
         return server.key().host() + "/" + server.port();
     }
 

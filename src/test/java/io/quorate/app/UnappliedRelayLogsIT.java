@@ -1,10 +1,10 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.stopReceiving;
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
+import static io.quorate.app.FailoverFixture.stopIoThread;
 import static io.quorate.app.ThreeServerFixture.assertCode;
 import static io.quorate.app.ThreeServerFixture.awaitReceived;
-import static io.quorate.app.ThreeServerFixture.path;
+import static io.quorate.app.ThreeServerFixture.hostPortPath;
 import static io.quorate.app.ThreeServerFixture.purgeBinaryLogs;
 import static io.quorate.sandbox.ServerDistribution.MARIADB_11_4;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,10 +32,11 @@ class UnappliedRelayLogsIT {
     // https://github.com/vitessio/vitess/issues/21092
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
-    void acknowledgedRowsBehindAnApplierErrorPreventAPromotion(ServerDistribution distribution) {
+    void noReplicaIsPromotedWhileAnApplierErrorBlocksAcknowledgedRows(ServerDistribution distribution) {
         try (ThreeServerFixture cluster = ThreeServerFixture.withLosslessSemiSync(distribution)) {
             List<SandboxServer> replicas = List.of(cluster.replica1, cluster.replica2);
-            replicas.forEach(replica -> executeUnlogged(replica, "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)"));
+            replicas.forEach(
+                    replica -> executeWithoutBinlog(replica, "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)"));
             cluster.originalPrimary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
             cluster.rows.write(cluster.originalPrimary, 20);
             replicas.forEach(replica -> awaitReceived(replica, cluster.originalPrimary));
@@ -49,9 +50,9 @@ class UnappliedRelayLogsIT {
             assertThat(cluster.fixture.writableServers()).isEmpty();
             assertThat(cluster.fixture.recoveries())
                     .allMatch(recovery -> recovery.successor().isEmpty());
-            executeUnlogged(cluster.replica1, "DELETE FROM " + WriteLoad.TABLE + " WHERE id = -1");
+            executeWithoutBinlog(cluster.replica1, "DELETE FROM " + WriteLoad.TABLE + " WHERE id = -1");
             cluster.replica1.execute("START REPLICA SQL_THREAD");
-            cluster.rows.awaitOn(cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.replica1);
         }
     }
 
@@ -60,8 +61,8 @@ class UnappliedRelayLogsIT {
     @EnumSource(names = {"MYSQL_8_4", "MARIADB_11_4"})
     void aRefusedFailoverKeepsTheRelayLogsOfTheOnlyAcknowledgingReplica(ServerDistribution distribution) {
         try (ThreeServerFixture cluster = ThreeServerFixture.withLosslessSemiSync(distribution)) {
-            stopReceiving(cluster.replica2);
-            executeUnlogged(cluster.replica1, "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+            stopIoThread(cluster.replica2);
+            executeWithoutBinlog(cluster.replica1, "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
             cluster.originalPrimary.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
             cluster.rows.write(cluster.originalPrimary, 20);
             cluster.fixture.awaitProbeRounds(3);
@@ -71,9 +72,9 @@ class UnappliedRelayLogsIT {
             assertThat(recovery.successor())
                     .as("%s", cluster.fixture.steps(recovery))
                     .isEmpty();
-            executeUnlogged(cluster.replica1, "DELETE FROM " + WriteLoad.TABLE + " WHERE id = -1");
+            executeWithoutBinlog(cluster.replica1, "DELETE FROM " + WriteLoad.TABLE + " WHERE id = -1");
             cluster.replica1.execute("START REPLICA SQL_THREAD");
-            cluster.rows.awaitOn(cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.replica1);
         }
     }
 
@@ -83,7 +84,7 @@ class UnappliedRelayLogsIT {
     void aMoveDoesNotDiscardTheLastCopyOfATransaction(ServerDistribution distribution) {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution)) {
             cluster.fixture.operator().disableRecoveries();
-            stopReceiving(cluster.replica2);
+            stopIoThread(cluster.replica2);
             cluster.replica1.execute("STOP REPLICA SQL_THREAD");
             cluster.rows.write(cluster.originalPrimary, 20);
             awaitReceived(cluster.replica1, cluster.originalPrimary);
@@ -93,12 +94,12 @@ class UnappliedRelayLogsIT {
             assertCode(
                     cluster.fixture
                             .operator()
-                            .read("relocate/" + path(cluster.replica1) + "/" + path(cluster.replica2)),
+                            .read("relocate/" + hostPortPath(cluster.replica1) + "/" + hostPortPath(cluster.replica2)),
                     "ERROR");
-            assertCode(cluster.fixture.operator().read("repoint/" + path(cluster.replica1)), "ERROR");
+            assertCode(cluster.fixture.operator().read("repoint/" + hostPortPath(cluster.replica1)), "ERROR");
 
             cluster.replica1.execute("START REPLICA SQL_THREAD");
-            cluster.rows.awaitOn(cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.replica1);
         }
     }
 
@@ -107,19 +108,20 @@ class UnappliedRelayLogsIT {
     void aRestartOrDetachDoesNotDiscardTheLastCopyOfATransaction() {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4)) {
             cluster.fixture.operator().disableRecoveries();
-            stopReceiving(cluster.replica2);
+            stopIoThread(cluster.replica2);
             cluster.replica1.execute("STOP REPLICA SQL_THREAD");
             cluster.rows.write(cluster.originalPrimary, 20);
             awaitReceived(cluster.replica1, cluster.originalPrimary);
             cluster.originalPrimary.kill();
             cluster.fixture.awaitFailingFor(cluster.originalPrimary, Duration.ofSeconds(2));
 
-            assertCode(cluster.fixture.operator().read("restart-replica/" + path(cluster.replica1)), "ERROR");
+            assertCode(cluster.fixture.operator().read("restart-replica/" + hostPortPath(cluster.replica1)), "ERROR");
             assertCode(
-                    cluster.fixture.operator().read("detach-replica-master-host/" + path(cluster.replica1)), "ERROR");
+                    cluster.fixture.operator().read("detach-replica-master-host/" + hostPortPath(cluster.replica1)),
+                    "ERROR");
 
             cluster.replica1.execute("START REPLICA SQL_THREAD");
-            cluster.rows.awaitOn(cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.replica1);
         }
     }
 
@@ -131,7 +133,7 @@ class UnappliedRelayLogsIT {
             cluster.replica2.execute("STOP REPLICA SQL_THREAD");
             cluster.rows.write(cluster.originalPrimary, 20);
             awaitReceived(cluster.replica2, cluster.originalPrimary);
-            cluster.rows.awaitOn(cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.replica1);
             purgeBinaryLogs(cluster.replica1);
             cluster.fixture.awaitProbeRounds(2);
 
@@ -140,24 +142,24 @@ class UnappliedRelayLogsIT {
             assertThat(cluster.fixture.writableServers()).containsExactly(cluster.originalPrimary);
             cluster.rows.write(cluster.originalPrimary, 5);
             cluster.replica2.execute("START REPLICA");
-            cluster.rows.awaitOn(cluster.originalPrimary, cluster.replica1, cluster.replica2);
+            cluster.rows.awaitAllPresentOn(cluster.originalPrimary, cluster.replica1, cluster.replica2);
         }
     }
 
     // https://mariadb.atlassian.net/browse/MDEV-6589
     @Test
-    void aParallelApplierThatStoppedWithOneDomainBehindSkipsNothing() throws SQLException {
+    void noTransactionIsSkippedAfterAParallelApplierStopsWithALaggingGtidDomain() throws SQLException {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4)) {
             cluster.replica1.execute("STOP SLAVE", "SET GLOBAL slave_parallel_threads = 4", "START SLAVE");
-            stopReceiving(cluster.replica2);
+            stopIoThread(cluster.replica2);
             try (Connection lockHolder = cluster.replica1.connect();
-                    Statement lock = lockHolder.createStatement()) {
-                lock.execute("BEGIN");
-                lock.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
+                    Statement lockStatement = lockHolder.createStatement()) {
+                lockStatement.execute("BEGIN");
+                lockStatement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
                 cluster.originalPrimary.execute(
                         "SET gtid_domain_id = 1", "INSERT INTO " + WriteLoad.TABLE + " VALUES (-1)");
                 cluster.rows.write(cluster.originalPrimary, 10, "SET gtid_domain_id = 2");
-                cluster.rows.awaitOn(cluster.replica1);
+                cluster.rows.awaitAllPresentOn(cluster.replica1);
                 cluster.rows.write(cluster.originalPrimary, 10, "SET gtid_domain_id = 1");
                 awaitReceived(cluster.replica1, cluster.originalPrimary);
                 cluster.replica1.execute("KILL "
@@ -165,19 +167,19 @@ class UnappliedRelayLogsIT {
                                 .queryOne("SELECT id FROM information_schema.processlist WHERE user = 'system user'"
                                         + " AND state LIKE '%Write_rows%' ORDER BY time_ms DESC")
                                 .orElseThrow());
-                waiting("the applier stops")
+                awaitThat("the applier stops")
                         .until(() -> cluster.replica1
                                 .replication()
                                 .status("Slave_SQL_Running")
                                 .orElseThrow()
                                 .equals("No"));
-                lock.execute("ROLLBACK");
+                lockStatement.execute("ROLLBACK");
             }
             cluster.replica1.execute("START SLAVE SQL_THREAD");
 
-            SandboxServer promoted = cluster.failOver(cluster.originalPrimary);
+            SandboxServer newPrimary = cluster.failOver(cluster.originalPrimary);
 
-            assertThat(ServerInspector.of(promoted).hasRow(-1)).isTrue();
+            assertThat(ServerInspector.of(newPrimary).hasRow(-1)).isTrue();
         }
     }
 
@@ -188,7 +190,7 @@ class UnappliedRelayLogsIT {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(distribution, TopologyBuilder::behindLinks)) {
             cluster.fixture.setPromotionRule("replica2", PromotionRule.PREFER);
             cluster.replica1.execute("STOP REPLICA SQL_THREAD");
-            stopReceiving(cluster.replica2);
+            stopIoThread(cluster.replica2);
             cluster.rows.write(cluster.originalPrimary, 20);
             awaitReceived(cluster.replica1, cluster.originalPrimary);
             cluster.originalPrimary.link().orElseThrow().cut();
@@ -204,23 +206,23 @@ class UnappliedRelayLogsIT {
         try (ThreeServerFixture cluster = ThreeServerFixture.of(MARIADB_11_4, TopologyBuilder::behindLinks)) {
             cluster.originalPrimary.execute("CREATE TABLE app.large (id INT PRIMARY KEY, content LONGTEXT)");
             cluster.rows.write(cluster.originalPrimary, 1);
-            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
-            long start = readPosition(cluster.replica1);
+            cluster.rows.awaitAllPresentOn(cluster.replica1, cluster.replica2);
+            long startPosition = readPosition(cluster.replica1);
             StallableLink link = cluster.originalPrimary.link().orElseThrow();
             link.slowBy(Duration.ofMillis(50));
             cluster.originalPrimary.execute(
                     "INSERT INTO app.large SELECT seq, REPEAT('x', 20000) FROM app.seq_1_to_1000");
-            waiting("the replica has received part of the transaction")
-                    .until(() -> readPosition(cluster.replica1) > start + 50_000);
+            awaitThat("the replica has received part of the transaction")
+                    .until(() -> readPosition(cluster.replica1) > startPosition + 50_000);
             cluster.originalPrimary.kill();
             link.cut();
 
-            SandboxServer promoted = cluster.fixture
+            SandboxServer newPrimary = cluster.fixture
                     .assertThatRecovery(cluster.fixture.awaitRecovery())
-                    .promoted();
+                    .promotedServer();
 
-            cluster.rows.write(promoted, 5);
-            cluster.rows.awaitOn(cluster.replica1, cluster.replica2);
+            cluster.rows.write(newPrimary, 5);
+            cluster.rows.awaitAllPresentOn(cluster.replica1, cluster.replica2);
             assertThat(cluster.replica1.queryOne("SELECT COUNT(*) FROM app.large"))
                     .contains("0");
             assertThat(cluster.replica2.queryOne("SELECT COUNT(*) FROM app.large"))
@@ -233,7 +235,7 @@ class UnappliedRelayLogsIT {
                 replica.replication().status("Read_Master_Log_Pos").orElseThrow());
     }
 
-    private static void executeUnlogged(SandboxServer replica, String statement) {
+    private static void executeWithoutBinlog(SandboxServer replica, String statement) {
         if (!replica.distribution().isMariaDb()) {
             replica.execute("SET GLOBAL super_read_only = OFF");
         }

@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Test;
 class UnexpectedRolesIT {
 
     @Test
-    void reportsUnexpectedWritersAndAPrimaryThatLostItsHistory() {
+    void reportsUnexpectedWritableServersAndAPrimaryThatLostItsGtidHistory() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2), Map.of("InstancePollSeconds", 1))) {
             SandboxServer primary = fixture.primary();
             SandboxServer replica = fixture.server("replica1");
-            FailoverFixture.waiting("all members of the cluster are recorded")
+            FailoverFixture.awaitThat("all members of the cluster are recorded")
                     .until(() -> fixture.node()
                             .readModel()
                             .state()
                             .clusters()
-                            .named(primary.key().toString())
+                            .findByName(primary.key().toString())
                             .filter(cluster -> cluster.members().size() == 3)
                             .isPresent());
             fixture.load().stop();

@@ -1,6 +1,6 @@
 package io.quorate.app;
 
-import static io.quorate.app.FailoverFixture.waiting;
+import static io.quorate.app.FailoverFixture.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,19 +46,20 @@ class UnstoredAccountIT {
             SandboxServer replica2 = fixture.server("replica2");
             SandboxServer replica3 = fixture.server("replica3");
 
-            for (SandboxServer moved : List.of(replica2, replica3)) {
-                fixture.operator().command("relocate/" + path(moved) + "/" + path(replica1));
-                awaitNewRows(fixture, moved);
-                fixture.operator().command("relocate/" + path(moved) + "/" + path(fixture.primary()));
-                awaitNewRows(fixture, moved);
+            for (SandboxServer movedReplica : List.of(replica2, replica3)) {
+                fixture.operator().command("relocate/" + hostPortPath(movedReplica) + "/" + hostPortPath(replica1));
+                awaitNewRows(fixture, movedReplica);
+                fixture.operator()
+                        .command("relocate/" + hostPortPath(movedReplica) + "/" + hostPortPath(fixture.primary()));
+                awaitNewRows(fixture, movedReplica);
             }
             assertThat(replica2.queryOne("SELECT user_password FROM mysql.slave_master_info"))
                     .contains("");
 
             // The preferred candidate has to catch up from a sibling.
             fixture.setPromotionRule("replica1", PromotionRule.PREFER);
-            FailoverFixture.stopReceiving(replica1);
-            fixture.awaitRows(20);
+            FailoverFixture.stopIoThread(replica1);
+            fixture.awaitMoreRows(20);
             fixture.load().stop();
             SandboxTopology.awaitCaughtUp(replica2, fixture.primary(), TIMEOUT);
             fixture.primary().kill();
@@ -69,7 +70,8 @@ class UnstoredAccountIT {
                     .hasRowsUpTo(fixture.load().lastAcknowledgedRow());
             fixture.awaitHealthy(replica1, 2);
 
-            fixture.operator().command("graceful-master-takeover-auto/" + path(replica1) + "/" + path(replica2));
+            fixture.operator()
+                    .command("graceful-master-takeover-auto/" + hostPortPath(replica1) + "/" + hostPortPath(replica2));
             replica2.execute("CREATE DATABASE later");
             for (SandboxServer replica : List.of(replica1, replica3)) {
                 assertThat(replica.replication().source()).contains(replica2.key());
@@ -87,12 +89,14 @@ class UnstoredAccountIT {
                     assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1)))
                             .hasMessageContaining("ReplicationCredentialsQuery");
                 }
-                SandboxServer other = fixture.server(replica.equals(replica1) ? "replica2" : "replica1");
-                assertThatThrownBy(() -> fixture.operator().command("relocate/" + path(replica) + "/" + path(other)))
+                SandboxServer otherReplica = fixture.server(replica.equals(replica1) ? "replica2" : "replica1");
+                assertThatThrownBy(() -> fixture.operator()
+                                .command("relocate/" + hostPortPath(replica) + "/" + hostPortPath(otherReplica)))
                         .hasMessageContaining("START REPLICA USER");
             }
             assertThatThrownBy(() -> fixture.operator()
-                            .command("graceful-master-takeover/" + path(fixture.primary()) + "/" + path(replica1)))
+                            .command("graceful-master-takeover/" + hostPortPath(fixture.primary()) + "/"
+                                    + hostPortPath(replica1)))
                     .hasMessageContaining("START REPLICA USER");
             fixture.servers().replicas().forEach(replica -> awaitNewRows(fixture, replica));
         }
@@ -118,12 +122,12 @@ class UnstoredAccountIT {
 
     private static void awaitNewRows(FailoverFixture fixture, SandboxServer replica) {
         long futureRow = fixture.load().lastAcknowledgedRow() + 5;
-        waiting(replica + " receives new rows")
+        awaitThat(replica + " receives new rows")
                 .until(() -> replica.queryOne("SELECT id FROM " + WriteLoad.TABLE + " WHERE id = " + futureRow)
                         .isPresent());
     }
 
-    private static String path(SandboxServer server) {
+    private static String hostPortPath(SandboxServer server) {
         return server.key().host() + "/" + server.port();
     }
 }

@@ -39,7 +39,7 @@ class UnusualGlobalsIT {
                                 .orElseThrow()
                                 .clusterAlias())
                         .isEqualTo("ab");
-                fixture.awaitRows(20);
+                fixture.awaitMoreRows(20);
                 fixture.primary().kill();
                 recovery = fixture.awaitRecovery();
             } finally {

@@ -39,8 +39,9 @@ class VetoIT {
                     .anySatisfy(reason -> assertThat(reason).contains("7").contains("the office is closed"));
             fixture.assertReplicasUntouched();
             assertThat(folder.resolve("next")).doesNotExist();
-            FailoverFixture.waiting("PostUnsuccessfulFailoverProcesses has run").until(() -> Files.exists(hookOutput));
-            FailoverFixture.waiting("the hook has written the failure type and the failed port")
+            FailoverFixture.awaitThat("PostUnsuccessfulFailoverProcesses has run")
+                    .until(() -> Files.exists(hookOutput));
+            FailoverFixture.awaitThat("the hook has written the failure type and the failed port")
                     .until(() -> Files.readString(hookOutput)
                             .equals("DeadMaster " + fixture.primary().port() + "\n"));
         }
@@ -75,7 +76,7 @@ class VetoIT {
 
             RecoveryRecord recovery = fixture.awaitRecovery();
             int successorPort = recovery.successor().orElseThrow().port();
-            FailoverFixture.waiting("all hooks have run")
+            FailoverFixture.awaitThat("all hooks have run")
                     .untilAsserted(() -> assertThat(Files.readAllLines(hookOutput))
                             .containsExactly(
                                     "detected DeadMaster",

@@ -20,7 +20,7 @@ public final class WriteLoad implements AutoCloseable {
 
     private final Connection connection;
     private final Duration pause;
-    private final Thread writer = new Thread(this::insertAll, "write-load");
+    private final Thread writer = new Thread(this::insertUntilStopped, "write-load");
     private volatile boolean isStopped;
     private volatile long lastAcknowledgedRow;
 
@@ -47,12 +47,12 @@ public final class WriteLoad implements AutoCloseable {
         }
     }
 
-    private void insertAll() {
+    private void insertUntilStopped() {
         try (Statement statement = connection.createStatement()) {
             while (!isStopped) {
-                long next = lastAcknowledgedRow + 1;
-                statement.execute("INSERT INTO " + TABLE + " VALUES (" + next + ")");
-                lastAcknowledgedRow = next;
+                long nextRow = lastAcknowledgedRow + 1;
+                statement.execute("INSERT INTO " + TABLE + " VALUES (" + nextRow + ")");
+                lastAcknowledgedRow = nextRow;
                 LockSupport.parkNanos(pause.toNanos());
             }
         } catch (SQLException e) {

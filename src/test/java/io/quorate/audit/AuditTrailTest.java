@@ -46,20 +46,20 @@ class AuditTrailTest {
     }
 
     @Test
-    void proposesNothingWhenReplicationIsDisabled() {
+    void writesNothingToTheReplicatedLogWhenAuditReplicationIsOff() {
         trail(false).record("tag", DB1, "me", "tagged");
-        assertThat(log.proposed()).isEmpty();
+        assertThat(log.proposedChanges()).isEmpty();
     }
 
     @Test
     void batchesRecordsWhileAProposalIsPending() {
         List<CompletableFuture<Outcome>> pendingOutcomes = new ArrayList<>();
-        List<Change> proposed = new ArrayList<>();
+        List<Change> proposedChanges = new ArrayList<>();
         AuditTrail trail = new AuditTrail(
                 true,
                 List.of(),
                 new ManualReplicatedLog(change -> {
-                    proposed.add(change);
+                    proposedChanges.add(change);
                     pendingOutcomes.add(new CompletableFuture<>());
                     return pendingOutcomes.get(pendingOutcomes.size() - 1);
                 }),
@@ -69,16 +69,16 @@ class AuditTrailTest {
         for (int i = 0; i < 50; i++) {
             trail.record("tag", DB1, "me", "n" + i);
         }
-        assertThat(batchSizes(proposed)).containsExactly(1);
+        assertThat(batchSizes(proposedChanges)).containsExactly(1);
         pendingOutcomes.get(0).complete(Outcome.done());
-        assertThat(batchSizes(proposed)).containsExactly(1, 49);
+        assertThat(batchSizes(proposedChanges)).containsExactly(1, 49);
         pendingOutcomes.get(1).completeExceptionally(new LogUnavailable("no leader is known"));
         trail.record("tag", DB1, "me", "later");
-        assertThat(batchSizes(proposed)).containsExactly(1, 49, 1);
+        assertThat(batchSizes(proposedChanges)).containsExactly(1, 49, 1);
     }
 
-    private static List<Integer> batchSizes(List<Change> proposed) {
-        return proposed.stream()
+    private static List<Integer> batchSizes(List<Change> proposedChanges) {
+        return proposedChanges.stream()
                 .map(change -> ((AuditChange.RecordAudits) change).entries().size())
                 .toList();
     }
@@ -98,7 +98,7 @@ class AuditTrailTest {
     }
 
     @Test
-    void stillReplicatesWhenTheAuditFileCannotBeWritten() {
+    void storesRecordsInTheReplicatedLogEvenIfTheAuditFileIsUnwritable() {
         AuditTrail trail = trail(true, new AuditFile(folder.resolve("missing").resolve("audit.log")));
         trail.record("tag", DB1, "me", "tagged");
         assertThat(log.state().audits().records()).hasSize(1);
@@ -109,14 +109,14 @@ class AuditTrailTest {
         if (!Files.isExecutable(Path.of("/bin/sh"))) {
             Assumptions.abort("there is no /bin/sh");
         }
-        Path out = folder.resolve("out");
-        SystemLog sink = new SystemLog(List.of("/bin/sh", "-c", "head -n 2 > '" + out + "'"));
+        Path outputFile = folder.resolve("out");
+        SystemLog sink = new SystemLog(List.of("/bin/sh", "-c", "head -n 2 > '" + outputFile + "'"));
         AuditTrail trail = trail(false, sink);
         trail.record("tag", DB1, "me", "tagged");
         trail.record("tag", DB1, "", "tagged again");
-        Process reader = sink.process().orElseThrow();
-        assertThat(reader.waitFor()).isZero();
-        assertThat(Files.readAllLines(out))
+        Process syslogProcess = sink.process().orElseThrow();
+        assertThat(syslogProcess.waitFor()).isZero();
+        assertThat(Files.readAllLines(outputFile))
                 .containsExactly(
                         "auditType:tag instance:db1:3306 cluster:shop message:tagged [by me]",
                         "auditType:tag instance:db1:3306 cluster:shop message:tagged again");

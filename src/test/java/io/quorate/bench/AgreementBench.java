@@ -25,15 +25,15 @@ import java.util.concurrent.TimeoutException;
  */
 public final class AgreementBench {
 
-    private static final List<String> SET_UPS = List.of("leader all", "quorum all", "quorum shared");
+    private static final List<String> SETUPS = List.of("leader all", "quorum all", "quorum shared");
 
     private final MonitoredCluster cluster;
-    private final List<Double> millis = new ArrayList<>();
+    private final List<Double> failoverMillis = new ArrayList<>();
     private SandboxServer primary;
-    private double probes;
+    private double probeCount;
 
-    private AgreementBench(Sandbox sandbox, String setUp) throws IOException {
-        String[] values = setUp.split(" ");
+    private AgreementBench(Sandbox sandbox, String setup) throws IOException {
+        String[] values = setup.split(" ");
         NodeOptions options = NodeOptions.fromClasspath()
                 .with("FailureAgreement", '"' + values[0] + '"')
                 .with("ProbeAssignment", '"' + values[1] + '"');
@@ -50,12 +50,12 @@ public final class AgreementBench {
     public static void main(String[] args) throws IOException, SQLException, TimeoutException {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
         Duration countingPeriod = Duration.ofSeconds(args.length > 1 ? Integer.parseInt(args[1]) : 60);
-        Report.begin("Failure agreement and shared probing, three nodes, MySQL 8.0, primary and 2 replicas: " + SET_UPS);
+        Report.begin("Failure agreement and shared probing, three nodes, MySQL 8.0, primary and 2 replicas: " + SETUPS);
         List<AgreementBench> benches = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             try {
-                for (String setUp : SET_UPS) {
-                    AgreementBench bench = new AgreementBench(sandbox, setUp);
+                for (String setup : SETUPS) {
+                    AgreementBench bench = new AgreementBench(sandbox, setup);
                     benches.add(bench);
                     bench.cluster.start(ClusterNode::start);
                 }
@@ -70,14 +70,14 @@ public final class AgreementBench {
 
     private static void countProbes(List<AgreementBench> benches, Duration countingPeriod) {
         Waiting.pause(Duration.ofSeconds(12));
-        benches.forEach(bench -> bench.probes = -bench.probesPerReplica());
+        benches.forEach(bench -> bench.probeCount = -bench.probesPerReplica());
         Waiting.pause(countingPeriod);
-        benches.forEach(bench -> bench.probes += bench.probesPerReplica());
+        benches.forEach(bench -> bench.probeCount += bench.probesPerReplica());
         Report.line(
                 "full probes per replica in %d s: %s; shared / all: %.2f",
                 countingPeriod.toSeconds(),
-                benches.stream().map(bench -> bench.probes).toList(),
-                benches.get(2).probes / benches.get(1).probes);
+                benches.stream().map(bench -> bench.probeCount).toList(),
+                benches.get(2).probeCount / benches.get(1).probeCount);
     }
 
     /** Reads the probe count from the replicas' status counters: each full probe reads the replica status once. */
@@ -99,11 +99,11 @@ public final class AgreementBench {
                     "%-8s %s ms",
                     run == 0 ? "warm-up" : "run " + run,
                     benches.stream()
-                            .map(bench -> Math.round(bench.millis.get(bench.millis.size() - 1)))
+                            .map(bench -> Math.round(bench.failoverMillis.get(bench.failoverMillis.size() - 1)))
                             .toList());
         }
         List<Series> times = benches.stream()
-                .map(bench -> new Series(bench.millis.stream()
+                .map(bench -> new Series(bench.failoverMillis.stream()
                         .skip(1)
                         .mapToDouble(Double::doubleValue)
                         .toArray()))
@@ -111,34 +111,34 @@ public final class AgreementBench {
         for (int i = 0; i < times.size(); i++) {
             Report.line(
                     "%-14s SIGKILL to first write, median: %s ms",
-                    SET_UPS.get(i), times.get(i).summary("%.0f"));
+                    SETUPS.get(i), times.get(i).summary("%.0f"));
         }
         Report.line(
                 "quorum / leader: %.2f; shared / all: %.2f; load average after: %s",
                 times.get(1).median() / times.get(0).median(),
                 times.get(2).median() / times.get(1).median(),
-                Machine.load());
+                Machine.loadAverage());
     }
 
     /** @param delay a random wait, so that the kill is not synchronized with the node's pings */
     private void failOver(Duration delay) throws SQLException, TimeoutException {
-        SandboxServer failed = primary;
-        failed.execute("DELETE FROM " + WriteLoad.TABLE);
-        replicas().forEach(replica -> SandboxTopology.awaitCaughtUp(replica, failed, Waiting.TIMEOUT));
-        cluster.awaitReady(failed);
+        SandboxServer failedPrimary = primary;
+        failedPrimary.execute("DELETE FROM " + WriteLoad.TABLE);
+        replicas().forEach(replica -> SandboxTopology.awaitCaughtUp(replica, failedPrimary, Waiting.TIMEOUT));
+        cluster.awaitReady(failedPrimary);
         try (FirstWriter writer = new FirstWriter(replicas())) {
             Waiting.pause(delay);
             long killedAt = System.nanoTime();
-            failed.kill();
+            failedPrimary.kill();
             FirstWriter.Success success = writer.await(Waiting.TIMEOUT);
-            millis.add((success.writtenAt() - killedAt) / 1e6);
-            primary = success.promoted();
+            failoverMillis.add((success.writtenAt() - killedAt) / 1e6);
+            primary = success.newPrimary();
         }
-        cluster.awaitRecovery(failed, primary);
-        failed.start();
-        Waiting.until("the old primary replicates", () -> FailingCluster.rejoin(failed, primary));
+        cluster.awaitRecovery(failedPrimary, primary);
+        failedPrimary.start();
+        Waiting.until("the old primary replicates", () -> FailingCluster.rejoin(failedPrimary, primary));
         ClusterNode leader = cluster.group().leader();
-        leader.get("/api/end-downtime/" + failed.key().host() + "/" + failed.port());
+        leader.get("/api/end-downtime/" + failedPrimary.key().host() + "/" + failedPrimary.port());
         leader.get("/api/ack-all-recoveries?comment=benchmark");
     }
 

@@ -33,7 +33,7 @@ public final class ApiBench {
 
     private static final int CLUSTERS = 100;
     private static final int REFRESHED_CLUSTERS = 20;
-    private static final int WARM_UPS = 3;
+    private static final int WARM_UP_ROUNDS = 3;
     private static final int CLIENTS = 16;
 
     /** JIT compilation of three nodes takes about this long on two cores. The warm-up excludes it from the result. */
@@ -66,21 +66,22 @@ public final class ApiBench {
     /** The latencies and total duration of one run. */
     private static final class LoadResult {
 
-        private final long[] nanos;
+        private final long[] latencyNanos;
         private final double seconds;
 
-        /** @param nanos the request latencies in ascending order */
-        LoadResult(long[] nanos, double seconds) {
-            this.nanos = nanos;
+        /** @param latencyNanos the request latencies in ascending order */
+        LoadResult(long[] latencyNanos, double seconds) {
+            this.latencyNanos = latencyNanos;
             this.seconds = seconds;
         }
 
         double perSecond() {
-            return nanos.length / seconds;
+            return latencyNanos.length / seconds;
         }
 
         double percentileMillis(double quantile) {
-            return nanos[(int) Math.min(nanos.length - 1, Math.round(nanos.length * quantile))] / 1e6;
+            return latencyNanos[(int) Math.min(latencyNanos.length - 1, Math.round(latencyNanos.length * quantile))]
+                    / 1e6;
         }
     }
 
@@ -97,7 +98,7 @@ public final class ApiBench {
             bench.measureChanges("with audit records", true);
             bench.measureChanges("without audit", false);
         }
-        Report.line("load average after: %s", Machine.load());
+        Report.line("load average after: %s", Machine.loadAverage());
     }
 
     // ---- reads
@@ -120,24 +121,24 @@ public final class ApiBench {
             int port = port(out);
             List<String> paths = List.of(
                     "/api/instance/" + FleetServer.host(42, 7) + "/3306", "/api/clusters-info", "/api/all-instances");
-            for (int i = 0; i < WARM_UPS; i++) {
+            for (int i = 0; i < WARM_UP_ROUNDS; i++) {
                 for (String path : paths) {
-                    run(CLIENTS, duration.dividedBy(2), client -> readConnection(port, path));
+                    runLoad(CLIENTS, duration.dividedBy(2), client -> readConnection(port, path));
                 }
             }
             Report.line("%s", label);
             for (String path : paths) {
-                LoadResult allClients = run(CLIENTS, duration, client -> readConnection(port, path));
-                LoadResult singleClient = run(1, duration.dividedBy(2), client -> readConnection(port, path));
+                LoadResult allClientsResult = runLoad(CLIENTS, duration, client -> readConnection(port, path));
+                LoadResult singleClientResult = runLoad(1, duration.dividedBy(2), client -> readConnection(port, path));
                 Report.line(
                         "  %-34s %8.0f/s with %d clients, p99 %.2f ms; with 1 client p50 %.2f ms, p99 %.2f ms; %d kB",
                         path,
-                        allClients.perSecond(),
+                        allClientsResult.perSecond(),
                         CLIENTS,
-                        allClients.percentileMillis(0.99),
-                        singleClient.percentileMillis(0.5),
-                        singleClient.percentileMillis(0.99),
-                        size(port, path) / 1024);
+                        allClientsResult.percentileMillis(0.99),
+                        singleClientResult.percentileMillis(0.5),
+                        singleClientResult.percentileMillis(0.99),
+                        responseSize(port, path) / 1024);
             }
         } finally {
             process.getOutputStream().close();
@@ -170,7 +171,7 @@ public final class ApiBench {
         };
     }
 
-    private static int size(int port, String path) throws IOException {
+    private static int responseSize(int port, String path) throws IOException {
         try (KeepAliveClient client = new KeepAliveClient(port, path)) {
             return client.send();
         }
@@ -190,8 +191,8 @@ public final class ApiBench {
                         .start()) {
             InetSocketAddress leader = group.leader().httpAddress();
             ConnectionFactory connectionFactory = client -> writeConnection(leader, client);
-            run(CLIENTS, WRITE_WARM_UP, connectionFactory);
-            LoadResult loadResult = run(CLIENTS, duration, connectionFactory);
+            runLoad(CLIENTS, WRITE_WARM_UP, connectionFactory);
+            LoadResult loadResult = runLoad(CLIENTS, duration, connectionFactory);
             Report.line(
                     "tags and downtimes, %d clients, %-30s %7.0f/s   p50 %.2f ms   p99 %.2f ms",
                     CLIENTS,
@@ -219,44 +220,48 @@ public final class ApiBench {
 
     // ---- load
 
-    private static LoadResult run(int clients, Duration duration, ConnectionFactory connectionFactory)
+    private static LoadResult runLoad(int clients, Duration duration, ConnectionFactory connectionFactory)
             throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(clients);
         try {
             long startNanos = System.nanoTime();
-            long end = startNanos + duration.toNanos();
-            List<Future<long[]>> running = new ArrayList<>();
+            long deadlineNanos = startNanos + duration.toNanos();
+            List<Future<long[]>> futures = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
                 int client = i;
-                running.add(threads.submit(() -> sendUntil(end, client, connectionFactory)));
+                futures.add(threads.submit(() -> sendUntil(deadlineNanos, client, connectionFactory)));
             }
-            List<long[]> parts = new ArrayList<>();
-            for (Future<long[]> part : running) {
-                parts.add(part.get());
+            List<long[]> latenciesPerClient = new ArrayList<>();
+            for (Future<long[]> future : futures) {
+                latenciesPerClient.add(future.get());
             }
             return new LoadResult(
-                    parts.stream().flatMapToLong(Arrays::stream).sorted().toArray(),
+                    latenciesPerClient.stream()
+                            .flatMapToLong(Arrays::stream)
+                            .sorted()
+                            .toArray(),
                     (System.nanoTime() - startNanos) / 1e9);
         } finally {
             threads.shutdownNow();
         }
     }
 
-    private static long[] sendUntil(long end, int client, ConnectionFactory connectionFactory) throws IOException {
-        long[] nanos = new long[1 << 14];
+    private static long[] sendUntil(long deadlineNanos, int client, ConnectionFactory connectionFactory)
+            throws IOException {
+        long[] latencyNanos = new long[1 << 14];
         int count = 0;
         try (Connection connection = connectionFactory.open(client)) {
             Request request = connection.request();
-            for (long before = System.nanoTime(); before < end; ) {
+            for (long requestStartNanos = System.nanoTime(); requestStartNanos < deadlineNanos; ) {
                 request.send(count);
-                long after = System.nanoTime();
-                if (count == nanos.length) {
-                    nanos = Arrays.copyOf(nanos, count * 2);
+                long requestEndNanos = System.nanoTime();
+                if (count == latencyNanos.length) {
+                    latencyNanos = Arrays.copyOf(latencyNanos, count * 2);
                 }
-                nanos[count++] = after - before;
-                before = after;
+                latencyNanos[count++] = requestEndNanos - requestStartNanos;
+                requestStartNanos = requestEndNanos;
             }
         }
-        return Arrays.copyOf(nanos, count);
+        return Arrays.copyOf(latencyNanos, count);
     }
 }

@@ -29,27 +29,30 @@ public final class CatchUpBench {
         try (Network network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(network, KeyValueBench.options()).start()) {
             ClusterNode leader = group.leader();
-            ClusterNode lagging = group.anyFollower();
-            lagging.terminate();
-            long before = raftStat(leader, "commit_index");
-            while (raftStat(leader, "commit_index") < before + entries) {
+            ClusterNode laggingNode = group.anyFollower();
+            laggingNode.terminate();
+            long initialCommitIndex = raftStat(leader, "commit_index");
+            while (raftStat(leader, "commit_index") < initialCommitIndex + entries) {
                 KeyValueLoad.run(
                         Kind.WRITE, CLIENTS, Duration.ofSeconds(2), () -> new HraftdConnection(leader.httpAddress()));
             }
-            long target = raftStat(leader, "commit_index");
-            Report.line("entries written while the node was down: %d", target - before);
+            long targetCommitIndex = raftStat(leader, "commit_index");
+            Report.line("entries written while the node was down: %d", targetCommitIndex - initialCommitIndex);
             long startNanos = System.nanoTime();
-            lagging.start();
+            laggingNode.start();
             Waiting.until(
                     "the restarted node responds",
-                    () -> lagging.get("/api/raft-state").isPresent());
+                    () -> laggingNode.get("/api/raft-state").isPresent());
             double firstResponseMillis = (System.nanoTime() - startNanos) / 1e6;
-            Waiting.until("the restarted node has caught up", () -> raftStat(lagging, "applied_index") >= target);
+            Waiting.until(
+                    "the restarted node has caught up",
+                    () -> raftStat(laggingNode, "applied_index") >= targetCommitIndex);
             Report.line("first HTTP response after: %.0f ms", firstResponseMillis);
             Report.line("all entries applied after: %.0f ms", (System.nanoTime() - startNanos) / 1e6);
-            Report.line("the restarted node's snapshot is at entry %s", RaftStats.stat(lagging, "last_snapshot_index"));
+            Report.line(
+                    "the restarted node's snapshot is at entry %s", RaftStats.stat(laggingNode, "last_snapshot_index"));
         }
-        Report.line("load average after: %s", Machine.load());
+        Report.line("load average after: %s", Machine.loadAverage());
     }
 
     /** Returns -1 while the node does not report the value. */

@@ -19,7 +19,7 @@ import java.util.List;
  */
 public final class ClientBench {
 
-    private static final byte[] CLUSTERS =
+    private static final byte[] CLUSTERS_RESPONSE =
             "[{\"ClusterName\":\"db1:3306\",\"ClusterAlias\":\"shop\"}]".getBytes(StandardCharsets.UTF_8);
     private static final Duration CDS_ARCHIVE_TIMEOUT = Duration.ofMinutes(2);
 
@@ -29,8 +29,8 @@ public final class ClientBench {
         int runs = args.length > 0 ? Integer.parseInt(args[0]) : 20;
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/api/clusters-info", exchange -> {
-            exchange.sendResponseHeaders(200, CLUSTERS.length);
-            exchange.getResponseBody().write(CLUSTERS);
+            exchange.sendResponseHeaders(200, CLUSTERS_RESPONSE.length);
+            exchange.getResponseBody().write(CLUSTERS_RESPONSE);
             exchange.close();
         });
         server.start();
@@ -50,10 +50,10 @@ public final class ClientBench {
             Series series =
                     new Series(times.stream().mapToDouble(Double::doubleValue).toArray());
             Report.line("with a CDS archive: %s ms", series.summary("%.0f"));
-            Report.line("load average after: %s", Machine.load());
+            Report.line("load average after: %s", Machine.loadAverage());
         } finally {
             server.stop(0);
-            delete(cache);
+            deleteRecursively(cache);
         }
     }
 
@@ -66,13 +66,13 @@ public final class ClientBench {
                 "-c",
                 "clusters");
         builder.environment().put("QUORATE_CACHE", cache.toString());
-        long begin = System.nanoTime();
+        long startNanos = System.nanoTime();
         Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        int code = process.waitFor();
-        double millis = (System.nanoTime() - begin) / 1e6;
-        if (code != 0 || !output.equals("db1:3306\n")) {
-            throw new IllegalStateException("quorate-client exited with " + code + " and printed: " + output);
+        int exitCode = process.waitFor();
+        double millis = (System.nanoTime() - startNanos) / 1e6;
+        if (exitCode != 0 || !output.equals("db1:3306\n")) {
+            throw new IllegalStateException("quorate-client exited with " + exitCode + " and printed: " + output);
         }
         return millis;
     }
@@ -90,7 +90,7 @@ public final class ClientBench {
         throw new IllegalStateException("the CDS archive was not created within " + CDS_ARCHIVE_TIMEOUT);
     }
 
-    private static void delete(Path folder) throws IOException {
+    private static void deleteRecursively(Path folder) throws IOException {
         try (var files = Files.walk(folder)) {
             for (Path file : files.sorted(java.util.Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(file);

@@ -28,20 +28,20 @@ import java.util.function.ToDoubleFunction;
 public final class CostBench {
 
     private enum Workload {
-        ONE_WRITER("key-value writes, 1 client", 1),
-        MANY_WRITERS("key-value writes, 64 clients", 64),
-        MANY_CHANGES("tags and downtimes, 16 clients", 16);
+        SINGLE_KEY_VALUE_WRITER("key-value writes, 1 client", 1),
+        MANY_KEY_VALUE_WRITERS("key-value writes, 64 clients", 64),
+        TAGS_AND_DOWNTIMES("tags and downtimes, 16 clients", 16);
 
-        private final String text;
+        private final String label;
         private final int clients;
 
-        Workload(String text, int clients) {
-            this.text = text;
+        Workload(String label, int clients) {
+            this.label = label;
             this.clients = clients;
         }
 
         RequestSender connect(InetSocketAddress node, int client) {
-            return this == MANY_CHANGES
+            return this == TAGS_AND_DOWNTIMES
                     ? new TagsAndDowntimes(node, client)
                     : new KeyValueWrites(new HraftdConnection(node), client);
         }
@@ -78,19 +78,19 @@ public final class CostBench {
         }
         Report.begin("Cost of one change on the leader and a follower");
         bench.run();
-        Report.line("load average after: %s", Machine.load());
+        Report.line("load average after: %s", Machine.loadAverage());
     }
 
     private void run() throws Exception {
         Map<String, NodeGroup> groups = new LinkedHashMap<>();
         try {
-            for (Map.Entry<String, Path> home : installations.entrySet()) {
-                NodeOptions options = NodeOptions.fromInstallation(home.getValue())
+            for (Map.Entry<String, Path> installation : installations.entrySet()) {
+                NodeOptions options = NodeOptions.fromInstallation(installation.getValue())
                         .with("MySQLHostnameResolveMethod", "\"none\"")
                         // A long timeout prevents elections during the measurement on a busy machine.
                         .with("RaftElectionTimeoutMillis", "5000");
                 groups.put(
-                        home.getKey(),
+                        installation.getKey(),
                         NodeGroup.of(new LoopbackNetwork(3), options).start());
             }
             for (Workload workload : Workload.values()) {
@@ -99,12 +99,12 @@ public final class CostBench {
                         Measurement measurement = measure(group.getValue(), workload);
                         // Round 0 is the JIT warm-up.
                         if (round > 0) {
-                            results.computeIfAbsent(workload.text + " " + group.getKey(), k -> new ArrayList<>())
+                            results.computeIfAbsent(workload.label + " " + group.getKey(), k -> new ArrayList<>())
                                     .add(measurement);
                         }
                     }
                 }
-                installations.keySet().forEach(home -> report(workload.text, home));
+                installations.keySet().forEach(installation -> report(workload.label, installation));
             }
         } finally {
             groups.values().forEach(NodeGroup::close);
@@ -117,66 +117,69 @@ public final class CostBench {
         ClusterNode follower = group.others(leader).get(0);
         ProcessCost leaderBefore = ProcessCost.of(leader.process().pid());
         ProcessCost followerBefore = ProcessCost.of(follower.process().pid());
-        long[] nanos = load(workload, leader.httpAddress());
+        long[] latencyNanos = runLoad(workload, leader.httpAddress());
         return new Measurement(
-                ProcessCost.of(leader.process().pid()).minus(leaderBefore).dividedBy(nanos.length),
-                ProcessCost.of(follower.process().pid()).minus(followerBefore).dividedBy(nanos.length),
-                nanos[nanos.length / 2] / 1e6,
-                nanos[nanos.length - 1 - nanos.length / 100] / 1e6);
+                ProcessCost.of(leader.process().pid()).minus(leaderBefore).dividedBy(latencyNanos.length),
+                ProcessCost.of(follower.process().pid()).minus(followerBefore).dividedBy(latencyNanos.length),
+                latencyNanos[latencyNanos.length / 2] / 1e6,
+                latencyNanos[latencyNanos.length - 1 - latencyNanos.length / 100] / 1e6);
     }
 
-    private void report(String workloadName, String home) {
+    private void report(String workloadName, String installation) {
         Report.line(
                 "%-32s %-6s leader %.3f ms CPU, %.1f context switches, %.1f kB written; follower %.3f ms, %.1f, %.1f kB;"
                         + " p50 %.2f ms, p99 %.2f ms",
                 workloadName,
-                home,
-                median(workloadName, home, m -> m.leader.cpuMillis()),
-                median(workloadName, home, m -> m.leader.contextSwitches()),
-                median(workloadName, home, m -> m.leader.writtenBytes() / 1024),
-                median(workloadName, home, m -> m.follower.cpuMillis()),
-                median(workloadName, home, m -> m.follower.contextSwitches()),
-                median(workloadName, home, m -> m.follower.writtenBytes() / 1024),
-                median(workloadName, home, Measurement::p50),
-                median(workloadName, home, Measurement::p99));
+                installation,
+                median(workloadName, installation, measurement -> measurement.leader.cpuMillis()),
+                median(workloadName, installation, measurement -> measurement.leader.contextSwitches()),
+                median(workloadName, installation, measurement -> measurement.leader.writtenBytes() / 1024),
+                median(workloadName, installation, measurement -> measurement.follower.cpuMillis()),
+                median(workloadName, installation, measurement -> measurement.follower.contextSwitches()),
+                median(workloadName, installation, measurement -> measurement.follower.writtenBytes() / 1024),
+                median(workloadName, installation, Measurement::p50),
+                median(workloadName, installation, Measurement::p99));
     }
 
-    private double median(String workloadName, String home, ToDoubleFunction<Measurement> metric) {
-        return new Series(results.getOrDefault(workloadName + " " + home, List.of()).stream()
+    private double median(String workloadName, String installation, ToDoubleFunction<Measurement> metric) {
+        return new Series(results.getOrDefault(workloadName + " " + installation, List.of()).stream()
                         .mapToDouble(metric)
                         .toArray())
                 .median();
     }
 
     /** Returns the sorted request latencies in nanoseconds. */
-    private long[] load(Workload workload, InetSocketAddress node) throws InterruptedException, ExecutionException {
+    private long[] runLoad(Workload workload, InetSocketAddress node) throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(workload.clients);
         try {
-            List<Future<long[]>> running = new ArrayList<>();
+            List<Future<long[]>> futures = new ArrayList<>();
             for (int i = 0; i < workload.clients; i++) {
                 int client = i;
-                running.add(threads.submit(() -> send(workload.connect(node, client), requests / workload.clients)));
+                futures.add(threads.submit(() -> send(workload.connect(node, client), requests / workload.clients)));
             }
-            List<long[]> parts = new ArrayList<>();
-            for (Future<long[]> metric : running) {
-                parts.add(metric.get());
+            List<long[]> latenciesPerClient = new ArrayList<>();
+            for (Future<long[]> future : futures) {
+                latenciesPerClient.add(future.get());
             }
-            return parts.stream().flatMapToLong(Arrays::stream).sorted().toArray();
+            return latenciesPerClient.stream()
+                    .flatMapToLong(Arrays::stream)
+                    .sorted()
+                    .toArray();
         } finally {
             threads.shutdownNow();
         }
     }
 
     private static long[] send(RequestSender connection, int count) throws IOException {
-        long[] nanos = new long[count];
+        long[] latencyNanos = new long[count];
         try (connection) {
             for (int i = 0; i < count; i++) {
-                long before = System.nanoTime();
+                long requestStartNanos = System.nanoTime();
                 connection.send(i);
-                nanos[i] = System.nanoTime() - before;
+                latencyNanos[i] = System.nanoTime() - requestStartNanos;
             }
         }
-        return nanos;
+        return latencyNanos;
     }
 
     /** Writes a client's keys in rotation. */
@@ -186,7 +189,7 @@ public final class CostBench {
 
         @Override
         public void send(int number) throws IOException {
-            connection.put("bench-" + client + "-" + number % KeyValueLoad.KEYS, VALUE);
+            connection.put("bench-" + client + "-" + number % KeyValueLoad.KEYS_PER_CLIENT, VALUE);
         }
 
         @Override

@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class DisturbedBench {
 
     private static final int REPLICAS = 3;
-    private static final Duration STALL = Duration.ofSeconds(2);
-    private static final Duration SAMPLING = Duration.ofMillis(50);
+    private static final Duration STALL_DURATION = Duration.ofSeconds(2);
+    private static final Duration SAMPLING_INTERVAL = Duration.ofMillis(50);
     private static final int MEAN_MILLIS_BETWEEN_STALLS = 6_000;
 
     /** On average, one in this many stalls affects all servers. */
@@ -49,7 +49,7 @@ public final class DisturbedBench {
         double minutes = args.length > 0 ? Double.parseDouble(args[0]) : 10;
         long seed = args.length > 1 ? Long.parseLong(args[1]) : System.nanoTime();
         Report.begin("Stalled probes of a healthy primary with " + REPLICAS + " replicas, default settings");
-        Report.line("%.1f minutes, stalls of %d ms, seed %d", minutes, STALL.toMillis(), seed);
+        Report.line("%.1f minutes, stalls of %d ms, seed %d", minutes, STALL_DURATION.toMillis(), seed);
         int recoveryCount = new DisturbedBench(seed).run(Duration.ofMillis((long) (minutes * 60_000)));
         System.exit(recoveryCount == 0 ? 0 : 1);
     }
@@ -64,8 +64,8 @@ public final class DisturbedBench {
                 LocalNode node = LocalNode.withSeeds(List.of(servers.primary().key()))) {
             Waiting.untilDiscovered(node.readModel(), REPLICAS);
             long unreachableMillis;
-            try (ReadModel.Subscription ignored = node.readModel().subscribe(this::count)) {
-                servers.servers().forEach(server -> startDisturbing(servers, server));
+            try (ReadModel.Subscription ignored = node.readModel().subscribe(this::countEvent)) {
+                servers.servers().forEach(server -> startRandomStalls(servers, server));
                 unreachableMillis = watchPrimary(node.readModel(), servers.primary(), duration);
             }
             isFinished = true;
@@ -74,22 +74,22 @@ public final class DisturbedBench {
         }
     }
 
-    private void startDisturbing(SandboxTopology servers, SandboxServer server) {
-        Thread thread = new Thread(() -> disturb(servers, server), "disturber-" + server.port());
+    private void startRandomStalls(SandboxTopology servers, SandboxServer server) {
+        Thread thread = new Thread(() -> stallRandomly(servers, server), "disturber-" + server.port());
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void disturb(SandboxTopology servers, SandboxServer server) {
+    private void stallRandomly(SandboxTopology servers, SandboxServer server) {
         while (!isFinished) {
             Waiting.pause(Duration.ofMillis((long) (-Math.log(1 - nextDouble()) * MEAN_MILLIS_BETWEEN_STALLS)));
             boolean isGlobal = nextDouble() * STALLS_PER_GLOBAL_STALL < 1;
-            List<SandboxServer> stalled = isGlobal ? servers.servers() : List.of(server);
+            List<SandboxServer> stalledServers = isGlobal ? servers.servers() : List.of(server);
             // Replicas use a separate account, so the stall does not affect replication.
-            stalled.forEach(target -> link(target).stallAllBut("repl"));
+            stalledServers.forEach(target -> link(target).stallAllBut("repl"));
             stalls.incrementAndGet();
-            Waiting.pause(STALL);
-            stalled.forEach(target -> link(target).resume());
+            Waiting.pause(STALL_DURATION);
+            stalledServers.forEach(target -> link(target).resume());
         }
     }
 
@@ -101,9 +101,9 @@ public final class DisturbedBench {
         return random.nextDouble();
     }
 
-    private synchronized void count(FleetEvent event) {
-        if (event instanceof FleetEvent.FailureDetected detected) {
-            detections.merge(detected.detection().failure().analysis(), 1, Integer::sum);
+    private synchronized void countEvent(FleetEvent event) {
+        if (event instanceof FleetEvent.FailureDetected failureEvent) {
+            detections.merge(failureEvent.detection().failure().analysis(), 1, Integer::sum);
         } else if (event instanceof FleetEvent.RecoveryStarted) {
             recoveries.incrementAndGet();
         }
@@ -112,14 +112,14 @@ public final class DisturbedBench {
     /** Returns the milliseconds during which the node considered the primary unreachable. */
     private static long watchPrimary(ReadModel readModel, SandboxServer primary, Duration duration) {
         long unreachableMillis = 0;
-        for (long end = System.nanoTime() + duration.toNanos(); System.nanoTime() < end; ) {
+        for (long deadlineNanos = System.nanoTime() + duration.toNanos(); System.nanoTime() < deadlineNanos; ) {
             boolean isReachable = readModel
                     .view()
                     .member(primary.key())
                     .map(Member::isLastCheckValid)
                     .orElse(false);
-            unreachableMillis += isReachable ? 0 : SAMPLING.toMillis();
-            Waiting.pause(SAMPLING);
+            unreachableMillis += isReachable ? 0 : SAMPLING_INTERVAL.toMillis();
+            Waiting.pause(SAMPLING_INTERVAL);
         }
         return unreachableMillis;
     }
@@ -137,6 +137,6 @@ public final class DisturbedBench {
                 readModel.view().clusters().stream()
                         .map(cluster -> cluster.name())
                         .toList());
-        Report.line("load average after: %s", Machine.load());
+        Report.line("load average after: %s", Machine.loadAverage());
     }
 }

@@ -23,27 +23,27 @@ final class DowntimeLoad {
     /** Returns the number of acknowledged requests. Those refused during an election do not count. */
     static int run(ClusterNode node, List<InstanceKey> servers, Duration duration)
             throws InterruptedException, ExecutionException {
-        long end = System.nanoTime() + duration.toNanos();
+        long deadlineNanos = System.nanoTime() + duration.toNanos();
         List<Callable<Integer>> clients = IntStream.range(0, CLIENTS)
-                .<Callable<Integer>>mapToObj(i -> () -> send(node, servers.get(i % servers.size()), end))
+                .<Callable<Integer>>mapToObj(i -> () -> sendUntil(node, servers.get(i % servers.size()), deadlineNanos))
                 .toList();
         ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
         try {
-            int sum = 0;
-            for (Future<Integer> client : threads.invokeAll(clients)) {
-                sum += client.get();
+            int acknowledgedCount = 0;
+            for (Future<Integer> clientResult : threads.invokeAll(clients)) {
+                acknowledgedCount += clientResult.get();
             }
-            return sum;
+            return acknowledgedCount;
         } finally {
             threads.shutdown();
         }
     }
 
-    private static int send(ClusterNode node, InstanceKey server, long end) throws IOException {
+    private static int sendUntil(ClusterNode node, InstanceKey server, long deadlineNanos) throws IOException {
         String path = "/api/begin-downtime/" + server.host() + "/" + server.port() + "/bench/test/10m";
         try (PlainHttp http = node.connect()) {
             int count = 0;
-            while (System.nanoTime() - end < 0) {
+            while (System.nanoTime() - deadlineNanos < 0) {
                 PlainHttp.Response response = http.get(path);
                 if (response.isOk()) {
                     count++;

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class EtcdCluster implements AutoCloseable {
 
     private static final int SIZE = 3;
-    private static final Path PROGRAM = Path.of("/usr/bin/etcd");
+    private static final Path EXECUTABLE = Path.of("/usr/bin/etcd");
     private static final String HOST = "127.0.0.1";
 
     private final Path folder;
@@ -35,11 +35,11 @@ final class EtcdCluster implements AutoCloseable {
     }
 
     static boolean isInstalled() {
-        return Files.isExecutable(PROGRAM);
+        return Files.isExecutable(EXECUTABLE);
     }
 
     static String version() throws IOException {
-        Process process = new ProcessBuilder(PROGRAM.toString(), "--version")
+        Process process = new ProcessBuilder(EXECUTABLE.toString(), "--version")
                 .redirectErrorStream(true)
                 .start();
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
@@ -52,7 +52,7 @@ final class EtcdCluster implements AutoCloseable {
         EtcdCluster cluster = new EtcdCluster();
         try {
             cluster.startNodes();
-            Waiting.until("etcd has a leader", () -> cluster.leader() >= 0);
+            Waiting.until("etcd has a leader", () -> cluster.leaderIndex() >= 0);
             return cluster;
         } catch (IOException | TimeoutException e) {
             cluster.close();
@@ -63,24 +63,24 @@ final class EtcdCluster implements AutoCloseable {
     private void startNodes() throws IOException {
         List<Integer> peerPorts = new ArrayList<>();
         for (int i = 0; i < SIZE; i++) {
-            clientPorts.add(FreePort.take());
-            peerPorts.add(FreePort.take());
+            clientPorts.add(FreePort.allocate());
+            peerPorts.add(FreePort.allocate());
         }
         String members = IntStream.range(0, SIZE)
                 .mapToObj(i -> "n" + i + "=" + url(peerPorts.get(i)))
                 .collect(Collectors.joining(","));
         for (int i = 0; i < SIZE; i++) {
-            String client = url(clientPorts.get(i));
-            String peer = url(peerPorts.get(i));
+            String clientUrl = url(clientPorts.get(i));
+            String peerUrl = url(peerPorts.get(i));
             File log = folder.resolve("log" + i).toFile();
             nodes.add(new ProcessBuilder(
-                            PROGRAM.toString(),
+                            EXECUTABLE.toString(),
                             "--name=n" + i,
                             "--data-dir=" + folder.resolve("n" + i),
-                            "--listen-client-urls=" + client,
-                            "--advertise-client-urls=" + client,
-                            "--listen-peer-urls=" + peer,
-                            "--initial-advertise-peer-urls=" + peer,
+                            "--listen-client-urls=" + clientUrl,
+                            "--advertise-client-urls=" + clientUrl,
+                            "--listen-peer-urls=" + peerUrl,
+                            "--initial-advertise-peer-urls=" + peerUrl,
                             "--initial-cluster=" + members,
                             "--initial-cluster-state=new",
                             "--log-level=error")
@@ -95,7 +95,7 @@ final class EtcdCluster implements AutoCloseable {
     }
 
     /** Returns the index of the leader, or -1 if there is none. */
-    private int leader() {
+    private int leaderIndex() {
         for (int i = 0; i < SIZE; i++) {
             try (PlainHttp http = new PlainHttp(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPorts.get(i)),
@@ -103,7 +103,7 @@ final class EtcdCluster implements AutoCloseable {
                 if (http.get("/metrics").body().contains("\netcd_server_is_leader 1")) {
                     return i;
                 }
-            } catch (IOException notYet) {
+            } catch (IOException unreachable) {
                 // Try the next node.
             }
         }
@@ -111,11 +111,11 @@ final class EtcdCluster implements AutoCloseable {
     }
 
     int leaderPort() throws IOException {
-        int leader = leader();
-        if (leader < 0) {
+        int leaderIndex = leaderIndex();
+        if (leaderIndex < 0) {
             throw new IOException("etcd has no leader; see " + folder);
         }
-        return clientPorts.get(leader);
+        return clientPorts.get(leaderIndex);
     }
 
     EtcdConnection connect(int port) throws IOException {

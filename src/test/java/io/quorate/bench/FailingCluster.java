@@ -31,9 +31,9 @@ final class FailingCluster implements AutoCloseable {
      *
      * @param millisToWritable time until the new primary accepted a write
      * @param millisToReplicated time until all replicas had that row
-     * @param cpu CPU time that the nodes used during the failover
+     * @param cpuMillis CPU time that the nodes used during the failover
      */
-    record Failover(Instant signalledAt, double millisToWritable, double millisToReplicated, double cpu) {}
+    record Failover(Instant signalledAt, double millisToWritable, double millisToReplicated, double cpuMillis) {}
 
     FailingCluster(Sandbox sandbox, ServerDistribution distribution) {
         servers = sandbox.topology(distribution).replicas(REPLICAS).start();
@@ -54,42 +54,42 @@ final class FailingCluster implements AutoCloseable {
     }
 
     /** Sends the signal to the primary, times the failover, and makes the old primary a replica. */
-    Failover failPrimary(Consumer<SandboxServer> signal, FreshNodes nodes) throws SQLException, TimeoutException {
-        SandboxServer failed = primary;
+    Failover failPrimary(Consumer<SandboxServer> sendSignal, FreshNodes nodes) throws SQLException, TimeoutException {
+        SandboxServer failedPrimary = primary;
         List<SandboxServer> replicas = servers.servers().stream()
-                .filter(server -> !server.equals(failed))
+                .filter(server -> !server.equals(failedPrimary))
                 .toList();
-        failed.execute("DELETE FROM " + WriteLoad.TABLE);
-        failed.execute(IntStream.range(0, 20)
+        failedPrimary.execute("DELETE FROM " + WriteLoad.TABLE);
+        failedPrimary.execute(IntStream.range(0, 20)
                 .mapToObj(id -> "INSERT INTO " + WriteLoad.TABLE + " VALUES (" + id + ")")
                 .toArray(String[]::new));
-        replicas.forEach(replica -> SandboxTopology.awaitCaughtUp(replica, failed, Waiting.TIMEOUT));
-        Failover failover = timeFailover(signal, replicas, nodes);
+        replicas.forEach(replica -> SandboxTopology.awaitCaughtUp(replica, failedPrimary, Waiting.TIMEOUT));
+        Failover failover = timeFailover(sendSignal, replicas, nodes);
         nodes.awaitRecoveries();
-        failed.kill();
-        failed.start();
-        Waiting.until("the old primary replicates", () -> rejoin(failed, primary));
-        nodes.acknowledge(failed.key());
+        failedPrimary.kill();
+        failedPrimary.start();
+        Waiting.until("the old primary replicates", () -> rejoin(failedPrimary, primary));
+        nodes.allowNextFailover(failedPrimary.key());
         nodes.awaitCluster(primary.key(), REPLICAS);
         return failover;
     }
 
-    private Failover timeFailover(Consumer<SandboxServer> signal, List<SandboxServer> replicas, FreshNodes nodes)
+    private Failover timeFailover(Consumer<SandboxServer> sendSignal, List<SandboxServer> replicas, FreshNodes nodes)
             throws SQLException, TimeoutException {
         try (FirstWriter writer = new FirstWriter(replicas)) {
             // The random part keeps the signal from being synchronized with the pings.
             Waiting.pause(Duration.ofMillis(1000 + random.nextInt(200)));
-            double cpu = nodes.cpuMillis();
+            double cpuMillisBefore = nodes.cpuMillis();
             Instant signalledAt = Instant.now();
             long startNanos = System.nanoTime();
-            signal.accept(primary);
+            sendSignal.accept(primary);
             FirstWriter.Success success = writer.await(Waiting.TIMEOUT);
-            primary = success.promoted();
+            primary = success.newPrimary();
             return new Failover(
                     signalledAt,
                     (success.writtenAt() - startNanos) / 1e6,
                     (success.replicatedAt() - startNanos) / 1e6,
-                    nodes.cpuMillis() - cpu);
+                    nodes.cpuMillis() - cpuMillisBefore);
         }
     }
 
@@ -97,7 +97,7 @@ final class FailingCluster implements AutoCloseable {
     static boolean rejoin(SandboxServer server, SandboxServer source) {
         try {
             server.execute("SET GLOBAL read_only = ON");
-            server.replication().follow(source, ReplicationLink.standard());
+            server.replication().replicateFrom(source, ReplicationLink.standard());
             SandboxTopology.awaitCaughtUp(server, source, Waiting.TIMEOUT);
             return true;
         } catch (SandboxException e) {

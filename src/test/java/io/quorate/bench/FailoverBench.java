@@ -34,7 +34,7 @@ public final class FailoverBench implements Callable<Integer> {
     ServerDistribution distribution = ServerDistribution.MYSQL_8_0;
 
     @Option(names = "--against", description = "Folder of another installation to alternate with.")
-    List<Path> others = new ArrayList<>();
+    List<Path> otherInstallations = new ArrayList<>();
 
     @Option(names = "--nodes", split = ",", description = "Node counts to measure failovers with; 0 skips them.")
     int[] nodeCounts = {1, 3};
@@ -46,7 +46,7 @@ public final class FailoverBench implements Callable<Integer> {
     int warmRuns = 2;
 
     @Option(names = "--hung", description = "Number of rounds that end with a SIGSTOP of the primary.")
-    int hungRounds = 1;
+    int roundsWithHungPrimary = 1;
 
     @Option(names = "--writes", description = "Seconds of begin-downtime load on three new nodes; 0 skips it.")
     int writeSeconds = 10;
@@ -61,26 +61,26 @@ public final class FailoverBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, SQLException, TimeoutException, InterruptedException, ExecutionException {
-        List<Path> homes = new ArrayList<>(others);
-        homes.add(0, Path.of(System.getProperty("quorate.home", ".")));
-        homes.replaceAll(home -> home.toAbsolutePath().normalize());
-        for (Path home : homes) {
-            createCdsArchive(home);
+        List<Path> installations = new ArrayList<>(otherInstallations);
+        installations.add(0, Path.of(System.getProperty("quorate.home", ".")));
+        installations.replaceAll(installation -> installation.toAbsolutePath().normalize());
+        for (Path installation : installations) {
+            createCdsArchive(installation);
         }
         Report.begin("Freshly started nodes, " + distribution + ", primary and 3 replicas, default settings");
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 FailingCluster cluster = new FailingCluster(sandbox, distribution)) {
             for (int round = 0; round < rounds; round++) {
-                for (Path home : homes) {
-                    for (int count : nodeCounts) {
-                        measureFailovers(cluster, home, count, round < hungRounds);
+                for (Path installation : installations) {
+                    for (int nodeCount : nodeCounts) {
+                        measureFailovers(cluster, installation, nodeCount, round < roundsWithHungPrimary);
                     }
-                    measureWrites(cluster, home);
+                    measureWrites(cluster, installation);
                 }
-                Collections.reverse(homes);
+                Collections.reverse(installations);
             }
         } finally {
-            Report.line("%nmedian (min to max); load average after: %s", Machine.load());
+            Report.line("%nmedian (min to max); load average after: %s", Machine.loadAverage());
             results.forEach((name, values) -> Report.line(
                     "%s: %s",
                     name,
@@ -90,51 +90,52 @@ public final class FailoverBench implements Callable<Integer> {
     }
 
     /** The launcher creates the archive on its first run. */
-    private static void createCdsArchive(Path home) throws IOException, InterruptedException {
-        if (new ProcessBuilder(home.resolve("bin/quorate").toString(), "--version")
+    private static void createCdsArchive(Path installation) throws IOException, InterruptedException {
+        if (new ProcessBuilder(installation.resolve("bin/quorate").toString(), "--version")
                         .inheritIO()
                         .start()
                         .waitFor()
                 != 0) {
-            throw new IOException("bin/quorate --version failed in " + home);
+            throw new IOException("bin/quorate --version failed in " + installation);
         }
     }
 
-    private void measureFailovers(FailingCluster cluster, Path home, int count, boolean includesHungPrimary)
+    private void measureFailovers(FailingCluster cluster, Path installation, int nodeCount, boolean includesHungPrimary)
             throws IOException, SQLException, TimeoutException {
-        if (count == 0) {
+        if (nodeCount == 0) {
             return;
         }
-        try (FreshNodes nodes = new FreshNodes(home, count, cluster.primary())) {
+        try (FreshNodes nodes = new FreshNodes(installation, nodeCount, cluster.primary())) {
             awaitSteadyState(nodes, cluster);
             for (int run = 0; run <= warmRuns; run++) {
-                add(
-                        count + "-node SIGKILL " + (run == 0 ? "cold" : "warm"),
-                        home,
+                recordResult(
+                        nodeCount + "-node SIGKILL " + (run == 0 ? "cold" : "warm"),
+                        installation,
                         cluster.failPrimary(SandboxServer::kill, nodes));
             }
             if (includesHungPrimary) {
-                add(count + "-node SIGSTOP", home, cluster.failPrimary(SandboxServer::pause, nodes));
+                recordResult(
+                        nodeCount + "-node SIGSTOP", installation, cluster.failPrimary(SandboxServer::pause, nodes));
             }
         }
     }
 
-    private void measureWrites(FailingCluster cluster, Path home)
+    private void measureWrites(FailingCluster cluster, Path installation)
             throws IOException, TimeoutException, InterruptedException, ExecutionException {
         if (writeSeconds == 0) {
             return;
         }
-        try (FreshNodes nodes = new FreshNodes(home, 3, cluster.primary())) {
+        try (FreshNodes nodes = new FreshNodes(installation, 3, cluster.primary())) {
             awaitSteadyState(nodes, cluster);
-            double cpu = -nodes.cpuMillis();
-            double withJit = -nodes.cpuMillisWithJit();
+            double cpuMillis = -nodes.cpuMillis();
+            double cpuMillisWithJit = -nodes.cpuMillisWithJit();
             double writes = DowntimeLoad.run(nodes.leader(), cluster.keys(), Duration.ofSeconds(writeSeconds));
-            cpu += nodes.cpuMillis();
-            withJit += nodes.cpuMillisWithJit();
+            cpuMillis += nodes.cpuMillis();
+            cpuMillisWithJit += nodes.cpuMillisWithJit();
             Report.line(
                     "3-node begin-downtime: %.0f/s; CPU per write %.2f ms, and %.2f ms for the JIT  %s",
-                    writes / writeSeconds, cpu / writes, (withJit - cpu) / writes, home);
-            add("3-node begin-downtime per second", home, writes / writeSeconds);
+                    writes / writeSeconds, cpuMillis / writes, (cpuMillisWithJit - cpuMillis) / writes, installation);
+            recordResult("3-node begin-downtime per second", installation, writes / writeSeconds);
         }
     }
 
@@ -143,14 +144,20 @@ public final class FailoverBench implements Callable<Integer> {
         Waiting.pause(Duration.ofSeconds(settleSeconds));
     }
 
-    private void add(String name, Path home, FailingCluster.Failover run) {
+    private void recordResult(String name, Path installation, FailingCluster.Failover run) {
         Report.line(
                 "%s at %s: writable %.0f ms, replicated %.0f ms, CPU %.0f ms  %s",
-                name, run.signalledAt(), run.millisToWritable(), run.millisToReplicated(), run.cpu(), home);
-        add(name + ", ms to writable", home, run.millisToWritable());
+                name,
+                run.signalledAt(),
+                run.millisToWritable(),
+                run.millisToReplicated(),
+                run.cpuMillis(),
+                installation);
+        recordResult(name + ", ms to writable", installation, run.millisToWritable());
     }
 
-    private void add(String name, Path home, double value) {
-        results.computeIfAbsent(name + ", " + home, key -> new ArrayList<>()).add(value);
+    private void recordResult(String name, Path installation, double value) {
+        results.computeIfAbsent(name + ", " + installation, key -> new ArrayList<>())
+                .add(value);
     }
 }

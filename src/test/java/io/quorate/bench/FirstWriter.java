@@ -21,11 +21,11 @@ final class FirstWriter implements AutoCloseable {
 
     static final String ACCOUNT = "app";
 
-    private static final Duration PAUSE = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final List<SandboxServer> replicas;
     private final List<Connection> connections = new ArrayList<>();
-    private long attempt = 1_000_000;
+    private long rowId = 1_000_000;
 
     /** The account must exist and must have no privilege that bypasses {@code read_only}. */
     FirstWriter(List<SandboxServer> replicas) throws SQLException {
@@ -42,55 +42,54 @@ final class FirstWriter implements AutoCloseable {
     /**
      * The times are {@link System#nanoTime()} values.
      *
-     * @param promoted the server that accepted the write
+     * @param newPrimary the server that accepted the write
      */
-    record Success(SandboxServer promoted, long writtenAt, long replicatedAt) {}
+    record Success(SandboxServer newPrimary, long writtenAt, long replicatedAt) {}
 
     Success await(Duration timeout) throws SQLException, TimeoutException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        int promoted = awaitWritable(deadline);
+        int promotedIndex = awaitWritable(deadline);
         long writtenAt = System.nanoTime();
-        awaitRowOnAllReplicas(promoted, deadline);
-        return new Success(replicas.get(promoted), writtenAt, System.nanoTime());
+        awaitRowOnAllReplicas(promotedIndex, deadline);
+        return new Success(replicas.get(promotedIndex), writtenAt, System.nanoTime());
     }
 
     private int awaitWritable(long deadline) throws TimeoutException {
         while (System.nanoTime() < deadline) {
-            attempt++;
+            rowId++;
             for (int i = 0; i < connections.size(); i++) {
-                if (canWrite(connections.get(i))) {
+                if (tryInsert(connections.get(i))) {
                     return i;
                 }
             }
-            LockSupport.parkNanos(PAUSE.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         throw new TimeoutException("no replica accepted a write");
     }
 
-    private boolean canWrite(Connection connection) {
+    private boolean tryInsert(Connection connection) {
         try (Statement statement = connection.createStatement()) {
-            statement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + attempt + ")");
+            statement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + rowId + ")");
             return true;
         } catch (SQLException readOnly) {
             return false;
         }
     }
 
-    private void awaitRowOnAllReplicas(int promoted, long deadline) throws SQLException, TimeoutException {
+    private void awaitRowOnAllReplicas(int promotedIndex, long deadline) throws SQLException, TimeoutException {
         for (int i = 0; i < connections.size(); i++) {
-            while (i != promoted && !hasRow(connections.get(i))) {
+            while (i != promotedIndex && !hasRow(connections.get(i))) {
                 if (System.nanoTime() > deadline) {
                     throw new TimeoutException(replicas.get(i) + " did not replicate the row");
                 }
-                LockSupport.parkNanos(PAUSE.toNanos());
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
         }
     }
 
     private boolean hasRow(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet rows =
-                        statement.executeQuery("SELECT 1 FROM " + WriteLoad.TABLE + " WHERE id = " + attempt)) {
+                ResultSet rows = statement.executeQuery("SELECT 1 FROM " + WriteLoad.TABLE + " WHERE id = " + rowId)) {
             return rows.next();
         }
     }

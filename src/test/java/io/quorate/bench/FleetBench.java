@@ -78,12 +78,12 @@ public final class FleetBench {
         System.exit(0);
     }
 
-    private String text(String name) {
+    private String stringOption(String name) {
         return options.getOrDefault(name, "");
     }
 
-    private int number(String name) {
-        return Integer.parseInt(text(name));
+    private int intOption(String name) {
+        return Integer.parseInt(stringOption(name));
     }
 
     private void run() throws IOException, SQLException, TimeoutException {
@@ -92,8 +92,9 @@ public final class FleetBench {
                 SandboxTopology realCluster = sandbox.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(3)
                         .start();
-                SimulatedFleet fleet = new SimulatedFleet(number("servers") / SimulatedFleet.CLUSTER_SIZE);
-                NodeGroup group = NodeGroup.of(new LoopbackNetwork(number("nodes")), nodeOptions(fleet, realCluster))) {
+                SimulatedFleet fleet = new SimulatedFleet(intOption("servers") / SimulatedFleet.CLUSTER_SIZE);
+                NodeGroup group =
+                        NodeGroup.of(new LoopbackNetwork(intOption("nodes")), nodeOptions(fleet, realCluster))) {
             realCluster
                     .primary()
                     .execute(
@@ -105,19 +106,19 @@ public final class FleetBench {
             group.nodes().forEach(ClusterNode::start);
             ClusterNode leader = group.leader();
             try {
-                int size = fleet.servers(cluster -> true).size();
+                int serverCount = fleet.servers(cluster -> true).size();
                 Report.line("leader elected after %.1f s", secondsSince(startNanos));
-                await(group, "discovery", () -> fleet.probed() >= size / 2);
+                await(group, "discovery", () -> fleet.probedServerCount() >= serverCount / 2);
                 Report.line("half of the servers probed after %.1f s", secondsSince(startNanos));
-                await(group, "discovery", () -> fleet.probed() == size);
+                await(group, "discovery", () -> fleet.probedServerCount() == serverCount);
                 Report.line(
                         "all servers probed %.1f s after the start; leader: node %d, pid %d",
                         secondsSince(startNanos),
                         leader.number(),
                         leader.process().pid());
-                Waiting.pause(Duration.ofSeconds(number("warmup")));
-                measure("steady", fleet, group, number("seconds"));
-                if (number("mass") > 0) {
+                Waiting.pause(Duration.ofSeconds(intOption("warmup")));
+                measure("steady", fleet, group, intOption("seconds"));
+                if (intOption("mass") > 0) {
                     failSimulatedPrimaries(fleet, group);
                 } else {
                     failRealPrimary(fleet, realCluster);
@@ -125,16 +126,16 @@ public final class FleetBench {
                 measure("afterwards", fleet, group, 8);
                 Report.line(
                         "simulated servers promoted: %d; writable: %d; overload warnings: %d; load average: %s",
-                        fleet.promoted(),
-                        fleet.writable(),
+                        fleet.promotedCount(),
+                        fleet.writableCount(),
                         leader.logOutput()
                                 .lines()
                                 .filter(line -> line.contains("is overloaded"))
                                 .count(),
-                        Machine.load());
+                        Machine.loadAverage());
             } finally {
-                if (!text("log").isEmpty()) {
-                    Files.writeString(Path.of(text("log")), leader.logOutput());
+                if (!stringOption("log").isEmpty()) {
+                    Files.writeString(Path.of(stringOption("log")), leader.logOutput());
                 }
             }
         }
@@ -144,67 +145,68 @@ public final class FleetBench {
         String seeds = Stream.concat(Stream.of(realCluster.primary().key()), fleet.primaries(cluster -> true).stream())
                 .map(InstanceKey::toString)
                 .collect(Collectors.joining("\", \"", "[\"", "\"]"));
-        NodeOptions common = new NodeOptions(program(), Map.of())
+        NodeOptions commonOptions = new NodeOptions(nodeCommand(), Map.of())
                 .with("MySQLTopologyUser", "\"quorate\"")
                 .with("MySQLTopologyPassword", "\"quorate\"")
                 .with("MySQLHostnameResolveMethod", "\"none\"")
                 .with("RecoverMasterClusterFilters", "[\"*\"]")
                 .with("DiscoverySeeds", seeds);
-        return number("nodes") == 1
-                ? common.with("RaftEnabled", "false")
-                : common.with("ProbeAssignment", "\"shared\"").with("FailureAgreement", "\"quorum\"");
+        return intOption("nodes") == 1
+                ? commonOptions.with("RaftEnabled", "false")
+                : commonOptions.with("ProbeAssignment", "\"shared\"").with("FailureAgreement", "\"quorum\"");
     }
 
-    private List<String> program() {
+    private List<String> nodeCommand() {
         Path home = Path.of(System.getProperty("quorate.home", ".")).toAbsolutePath();
-        if (text("flags").isBlank()) {
+        if (stringOption("flags").isBlank()) {
             return List.of(
                     "env",
-                    "QUORATE_JAVA_HOME=" + text("jdk"),
+                    "QUORATE_JAVA_HOME=" + stringOption("jdk"),
                     home.resolve("bin/quorate").toString());
         }
-        List<String> program = new ArrayList<>(List.of(
-                text("jdk") + "/bin/java",
+        List<String> nodeCommand = new ArrayList<>(List.of(
+                stringOption("jdk") + "/bin/java",
                 "-Dlogback.configurationFile=" + home.resolve("src/main/resources/logback.xml"),
                 "-cp",
                 System.getProperty("java.class.path")));
-        program.addAll(List.of(text("flags").strip().split("\\s+")));
-        program.add("io.quorate.app.Main");
-        return program;
+        nodeCommand.addAll(List.of(stringOption("flags").strip().split("\\s+")));
+        nodeCommand.add("io.quorate.app.Main");
+        return nodeCommand;
     }
 
     private static void measure(String phase, SimulatedFleet fleet, NodeGroup group, int seconds) {
         fleet.resetCounters();
         long startNanos = System.nanoTime();
-        Duration simulator = fleet.cpu();
-        List<Double> cpu = group.nodes().stream().map(FleetBench::cpuSeconds).toList();
-        List<ProcessCost> costs = group.nodes().stream()
+        Duration simulatorCpuBefore = fleet.cpuTime();
+        List<Double> cpuSecondsBefore =
+                group.nodes().stream().map(FleetBench::cpuSeconds).toList();
+        List<ProcessCost> costsBefore = group.nodes().stream()
                 .map(node -> ProcessCost.of(node.process().pid()))
                 .toList();
         Waiting.pause(Duration.ofSeconds(seconds));
-        double took = secondsSince(startNanos);
-        long probes = fleet.probes();
+        double elapsedSeconds = secondsSince(startNanos);
+        long probes = fleet.probeCount();
         Report.line(
                 "%s: %d servers probed, longest gap between probes %.1f s, %.0f probes/s, %.0f pings/s; simulator %.2f cores",
                 phase,
-                fleet.probed(),
-                fleet.longestGap().toMillis() / 1e3,
-                probes / took,
-                fleet.pings() / took,
-                fleet.cpu().minus(simulator).toMillis() / 1e3 / took);
+                fleet.probedServerCount(),
+                fleet.longestProbeGap().toMillis() / 1e3,
+                probes / elapsedSeconds,
+                fleet.pingCount() / elapsedSeconds,
+                fleet.cpuTime().minus(simulatorCpuBefore).toMillis() / 1e3 / elapsedSeconds);
         for (ClusterNode node : group.nodes()) {
             long pid = node.process().pid();
-            String status = "/proc/" + pid + "/status";
-            double used = cpuSeconds(node) - cpu.get(node.number());
+            String statusFile = "/proc/" + pid + "/status";
+            double usedCpuSeconds = cpuSeconds(node) - cpuSecondsBefore.get(node.number());
             Report.line(
                     "  node %d: %.2f cores (%.2f without the JIT compiler), %.2f ms per probe, RSS %d MB (peak %d), %d threads",
                     node.number(),
-                    used / took,
-                    ProcessCost.of(pid).minus(costs.get(node.number())).cpuMillis() / 1e3 / took,
-                    1e3 * used / probes,
-                    Machine.kilobytes(status, "VmRSS") / 1024,
-                    Machine.kilobytes(status, "VmHWM") / 1024,
-                    Machine.kilobytes(status, "Threads"));
+                    usedCpuSeconds / elapsedSeconds,
+                    ProcessCost.of(pid).minus(costsBefore.get(node.number())).cpuMillis() / 1e3 / elapsedSeconds,
+                    1e3 * usedCpuSeconds / probes,
+                    Machine.kilobytes(statusFile, "VmRSS") / 1024,
+                    Machine.kilobytes(statusFile, "VmHWM") / 1024,
+                    Machine.kilobytes(statusFile, "Threads"));
         }
     }
 
@@ -213,30 +215,31 @@ public final class FleetBench {
         try (FirstWriter writer = new FirstWriter(realCluster.replicas())) {
             fleet.makeUnresponsive(fleet.servers(cluster -> cluster % 3 == 0));
             Waiting.pause(Duration.ofSeconds(2));
-            Instant at = Instant.now();
+            Instant killTime = Instant.now();
             long killedAt = System.nanoTime();
             realCluster.primary().kill();
             FirstWriter.Success success = writer.await(Waiting.TIMEOUT);
             Report.line(
                     "SIGKILL at %s: first write after %.2f s, on all replicas after %.2f s",
-                    at, (success.writtenAt() - killedAt) / 1e9, (success.replicatedAt() - killedAt) / 1e9);
+                    killTime, (success.writtenAt() - killedAt) / 1e9, (success.replicatedAt() - killedAt) / 1e9);
         }
     }
 
     private void failSimulatedPrimaries(SimulatedFleet fleet, NodeGroup group) {
-        List<InstanceKey> victims = fleet.primaries(cluster -> cluster < number("mass"));
+        List<InstanceKey> failedPrimaries = fleet.primaries(cluster -> cluster < intOption("mass"));
         long killedAt = System.nanoTime();
-        fleet.kill(victims);
-        for (int count : List.of(1, victims.size() / 2, victims.size())) {
-            await(group, count + " promotions", () -> fleet.promoted() >= count);
-            Report.line("%d of %d clusters writable after %.1f s", count, victims.size(), secondsSince(killedAt));
+        fleet.kill(failedPrimaries);
+        for (int count : List.of(1, failedPrimaries.size() / 2, failedPrimaries.size())) {
+            await(group, count + " promotions", () -> fleet.promotedCount() >= count);
+            Report.line(
+                    "%d of %d clusters writable after %.1f s", count, failedPrimaries.size(), secondsSince(killedAt));
         }
-        await(group, "repointing", () -> fleet.repointed() == 2L * victims.size());
+        await(group, "repointing", () -> fleet.repointedCount() == 2L * failedPrimaries.size());
         Report.line("all replicas repointed after %.1f s", secondsSince(killedAt));
     }
 
-    private static void await(NodeGroup group, String what, BooleanSupplier condition) {
-        group.await(what, () -> {
+    private static void await(NodeGroup group, String description, BooleanSupplier condition) {
+        group.await(description, () -> {
             Waiting.pause(Duration.ofMillis(100));
             return condition.getAsBoolean();
         });

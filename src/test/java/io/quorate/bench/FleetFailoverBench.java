@@ -21,24 +21,24 @@ public final class FleetFailoverBench {
     private FleetFailoverBench() {}
 
     public static void main(String[] args) {
-        int count = args.length > 0 ? Integer.parseInt(args[0]) : 10;
+        int clusterCount = args.length > 0 ? Integer.parseInt(args[0]) : 10;
         ServerDistribution distribution =
                 args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_0;
-        Report.begin("Failover of " + count + " clusters of " + distribution + " at once, one replica each");
+        Report.begin("Failover of " + clusterCount + " clusters of " + distribution + " at once, one replica each");
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 MultiClusterFixture clusters =
-                        new MultiClusterFixture(sandbox, distribution, SINGLE_FAILURES + count)) {
+                        new MultiClusterFixture(sandbox, distribution, SINGLE_FAILURES + clusterCount)) {
             List<Duration> singleOutages = new ArrayList<>();
             for (int i = 0; i < SINGLE_FAILURES; i++) {
                 singleOutages.addAll(clusters.killPrimaries(1));
             }
-            Series single = series(singleOutages.subList(1, SINGLE_FAILURES));
-            Series simultaneous = series(clusters.killPrimaries(count));
-            Report.line("single failure, median (min to max): %s ms", single.summary("%.0f"));
-            Report.line("simultaneous failures, median (min to max): %s ms", simultaneous.summary("%.0f"));
+            Series singleFailureSeries = series(singleOutages.subList(1, SINGLE_FAILURES));
+            Series simultaneousFailureSeries = series(clusters.killPrimaries(clusterCount));
+            Report.line("single failure, median (min to max): %s ms", singleFailureSeries.summary("%.0f"));
+            Report.line("simultaneous failures, median (min to max): %s ms", simultaneousFailureSeries.summary("%.0f"));
             Report.line(
                     "the slowest failover takes %.1f times as long as a single failure; load average after: %s",
-                    simultaneous.max() / single.median(), Machine.load());
+                    simultaneousFailureSeries.max() / singleFailureSeries.median(), Machine.loadAverage());
         }
         System.exit(0);
     }

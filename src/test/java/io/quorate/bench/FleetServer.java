@@ -51,7 +51,7 @@ public final class FleetServer {
 
     public static void main(String[] args) throws Exception {
         int clusters = Integer.parseInt(args[0]);
-        int refreshed = Integer.parseInt(args[1]);
+        int refreshesPerSecond = Integer.parseInt(args[1]);
         // The clock starts at SampleServers.NOW and keeps running, so the ages in the responses change every second.
         InstantSource clock = Clock.offset(Clock.systemUTC(), Duration.between(Instant.now(), SampleServers.NOW));
         List<Topology> fleet =
@@ -77,18 +77,18 @@ public final class FleetServer {
                                 clock))
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS);
-        ScheduledExecutorService probes = Executors.newSingleThreadScheduledExecutor();
-        if (refreshed > 0) {
-            int[] next = {0};
-            var unused = probes.scheduleAtFixedRate(
-                    () -> publish(readModel, cluster(next[0]++ % clusters)),
+        ScheduledExecutorService refreshScheduler = Executors.newSingleThreadScheduledExecutor();
+        if (refreshesPerSecond > 0) {
+            int[] nextCluster = {0};
+            var unused = refreshScheduler.scheduleAtFixedRate(
+                    () -> publish(readModel, cluster(nextCluster[0]++ % clusters)),
                     0,
-                    1_000_000 / refreshed,
+                    1_000_000 / refreshesPerSecond,
                     TimeUnit.MICROSECONDS);
         }
         System.out.println(server.address().getPort());
         System.in.readAllBytes();
-        probes.shutdownNow();
+        refreshScheduler.shutdownNow();
         system.terminate();
     }
 
@@ -105,9 +105,9 @@ public final class FleetServer {
         String[] replicas =
                 IntStream.range(1, CLUSTER_SIZE).mapToObj(i -> host(number, i)).toArray(String[]::new);
         List<Observation> observations = new ArrayList<>();
-        observations.add(SampleServers.seen(SampleServers.primary(primary, "shard-" + number, replicas)));
+        observations.add(SampleServers.successfulProbe(SampleServers.primary(primary, "shard-" + number, replicas)));
         Arrays.stream(replicas)
-                .forEach(name -> observations.add(SampleServers.seen(SampleServers.replica(name, primary))));
+                .forEach(name -> observations.add(SampleServers.successfulProbe(SampleServers.replica(name, primary))));
         return SampleServers.topology(primary + ":3306", observations.toArray(Observation[]::new));
     }
 

@@ -29,11 +29,11 @@ final class FreshNodes implements AutoCloseable {
     private final NodeGroup group;
 
     /** A single node runs without Raft. */
-    FreshNodes(Path home, int count, InstanceKey seed) {
+    FreshNodes(Path installation, int nodeCount, InstanceKey seed) {
         group = NodeGroup.of(
-                new LoopbackNetwork(count),
-                NodeOptions.fromInstallation(home)
-                        .with("RaftEnabled", Boolean.toString(count > 1))
+                new LoopbackNetwork(nodeCount),
+                NodeOptions.fromInstallation(installation)
+                        .with("RaftEnabled", Boolean.toString(nodeCount > 1))
                         .with("MySQLTopologyUser", "\"quorate\"")
                         .with("MySQLTopologyPassword", "\"quorate\"")
                         .with("MySQLHostnameResolveMethod", "\"none\"")
@@ -50,11 +50,11 @@ final class FreshNodes implements AutoCloseable {
     void awaitCluster(InstanceKey primary, int replicas) throws TimeoutException {
         ClusterNode leader = leader();
         await("the leader sees all replicas of " + primary, () -> {
-            List<JsonNode> reachable = list(leader, "/api/cluster/" + primary).stream()
+            List<JsonNode> reachableServers = getJsonArray(leader, "/api/cluster/" + primary).stream()
                     .filter(server -> server.path("IsLastCheckValid").asBoolean())
                     .toList();
-            return reachable.size() == replicas + 1
-                    && reachable.stream()
+            return reachableServers.size() == replicas + 1
+                    && reachableServers.stream()
                                     .filter(server ->
                                             server.path("Slave_IO_Running").asBoolean())
                                     .count()
@@ -66,12 +66,12 @@ final class FreshNodes implements AutoCloseable {
         ClusterNode leader = leader();
         await(
                 "all recoveries have succeeded",
-                () -> list(leader, "/api/audit-recovery").stream()
+                () -> getJsonArray(leader, "/api/audit-recovery").stream()
                         .allMatch(recovery -> recovery.path("IsSuccessful").asBoolean()));
     }
 
     /** Rediscovers the old primary, ends its downtime and acknowledges the recoveries. Call it after the rejoin. */
-    void acknowledge(InstanceKey oldPrimary) {
+    void allowNextFailover(InstanceKey oldPrimary) {
         String server = oldPrimary.host() + "/" + oldPrimary.port();
         List.of("discover/" + server, "end-downtime/" + server, "ack-all-recoveries?comment=benchmark")
                 .forEach(command -> leader().get("/api/" + command));
@@ -93,18 +93,18 @@ final class FreshNodes implements AutoCloseable {
                 .sum();
     }
 
-    private static void await(String what, BooleanSupplier condition) throws TimeoutException {
-        Waiting.until(what, () -> {
+    private static void await(String description, BooleanSupplier condition) throws TimeoutException {
+        Waiting.until(description, () -> {
             Waiting.pause(Duration.ofMillis(200));
             return condition.getAsBoolean();
         });
     }
 
-    private static List<JsonNode> list(ClusterNode node, String path) {
+    private static List<JsonNode> getJsonArray(ClusterNode node, String path) {
         try {
-            JsonNode answer =
+            JsonNode response =
                     JSON.readTree(node.get(path).map(PlainHttp.Response::body).orElse("[{}]"));
-            return StreamSupport.stream(answer.spliterator(), false).toList();
+            return StreamSupport.stream(response.spliterator(), false).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

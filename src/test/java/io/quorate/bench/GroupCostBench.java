@@ -31,7 +31,7 @@ public final class GroupCostBench {
         Report.begin("Cost of a Raft cluster of 3 nodes");
         measureMemory(keys, KeyValueBench.options());
         measureIdleTraffic(seconds, KeyValueBench.options());
-        Report.line("load average after: %s", Machine.load());
+        Report.line("load average after: %s", Machine.loadAverage());
     }
 
     private static void measureMemory(int keys, NodeOptions options) throws IOException {
@@ -43,8 +43,8 @@ public final class GroupCostBench {
                             Report.line("node %d, no keys: %.0f MB resident", node.number(), residentMegabytes(node)));
             ClusterNode leader = group.leader();
             try (HraftdConnection connection = new HraftdConnection(leader.httpAddress())) {
-                for (int first = 0; first < keys; first += BATCH_SIZE) {
-                    connection.putAll(IntStream.range(first, Math.min(keys, first + BATCH_SIZE))
+                for (int firstKey = 0; firstKey < keys; firstKey += BATCH_SIZE) {
+                    connection.putAll(IntStream.range(firstKey, Math.min(keys, firstKey + BATCH_SIZE))
                             .mapToObj(i -> "\"key-" + i + "\":\"" + VALUE + "\"")
                             .collect(Collectors.joining(",", "{", "}")));
                 }
@@ -63,7 +63,7 @@ public final class GroupCostBench {
     }
 
     private static void measureIdleTraffic(int seconds, NodeOptions options) {
-        Optional<String> unavailableReason = NamespaceNetwork.whyUnavailable();
+        Optional<String> unavailableReason = NamespaceNetwork.unavailabilityReason();
         if (unavailableReason.isPresent()) {
             Report.line("idle traffic not measured: %s", unavailableReason.get());
             return;
@@ -72,20 +72,20 @@ public final class GroupCostBench {
                 NodeGroup group = NodeGroup.of(network, options).start()) {
             Waiting.pause(SETTLE_TIME);
             ClusterNode leader = group.leader();
-            long[] before = bytes(network);
+            long[] bytesBefore = trafficBytesPerNode(network);
             long startNanos = System.nanoTime();
             Waiting.pause(Duration.ofSeconds(seconds));
-            long[] after = bytes(network);
+            long[] bytesAfter = trafficBytesPerNode(network);
             double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
-            for (int i = 0; i < before.length; i++) {
+            for (int i = 0; i < bytesBefore.length; i++) {
                 Report.line(
                         "node %d%s, idle: %.0f bytes/s in and out, Ethernet headers and acknowledgements included",
-                        i, i == leader.number() ? " (leader)" : "", (after[i] - before[i]) / elapsedSeconds);
+                        i, i == leader.number() ? " (leader)" : "", (bytesAfter[i] - bytesBefore[i]) / elapsedSeconds);
             }
         }
     }
 
-    private static long[] bytes(NamespaceNetwork network) {
+    private static long[] trafficBytesPerNode(NamespaceNetwork network) {
         return IntStream.range(0, network.nodeHosts().size())
                 .mapToLong(network::peerBytes)
                 .toArray();

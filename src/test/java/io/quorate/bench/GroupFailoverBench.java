@@ -20,21 +20,21 @@ public final class GroupFailoverBench {
         ServerDistribution distribution =
                 args.length > 1 ? ServerDistribution.valueOf(args[1]) : ServerDistribution.MYSQL_8_0;
         Report.begin("Failover of " + distribution + " with 3 replicas by three Raft nodes, default settings");
-        double[] millis = new double[runs];
+        double[] outageMillis = new double[runs];
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             Soak.killPrimaries(sandbox, distribution, runs + 1, round -> {
                 long outage = round.outage().toMillis();
                 Report.line("%-8s %6d ms", round.number() == 1 ? "warm-up" : "run " + (round.number() - 1), outage);
                 if (round.number() > 1) {
-                    millis[round.number() - 2] = outage;
+                    outageMillis[round.number() - 2] = outage;
                 }
             });
         }
-        Series series = new Series(millis);
-        Arrays.sort(millis);
+        Series series = new Series(outageMillis);
+        Arrays.sort(outageMillis);
         Report.line(
                 "median (min to max): %s ms, p95 %.0f ms, load average after: %s",
-                series.summary("%.0f"), millis[(int) Math.ceil(0.95 * runs) - 1], Machine.load());
+                series.summary("%.0f"), outageMillis[(int) Math.ceil(0.95 * runs) - 1], Machine.loadAverage());
         System.exit(0);
     }
 }

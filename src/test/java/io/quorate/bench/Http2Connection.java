@@ -29,15 +29,15 @@ final class Http2Connection implements AutoCloseable {
     private static final int END_HEADERS = 4;
 
     private static final int FRAME_HEADER_BYTES = 9;
-    private static final int GRPC_PREFIX = 5;
-    private static final int WINDOW = 1 << 30;
+    private static final int GRPC_PREFIX_BYTES = 5;
+    private static final int WINDOW_BYTES = 1 << 30;
 
     private final Socket socket;
     private final DataInputStream in;
     private final OutputStream out;
     private final String authority;
-    private int stream = -1;
-    private int unacknowledged;
+    private int streamId = -1;
+    private int bytesSinceWindowUpdate;
 
     Http2Connection(String host, int port) throws IOException {
         this.authority = host + ":" + port;
@@ -48,24 +48,24 @@ final class Http2Connection implements AutoCloseable {
         ByteArrayOutputStream preface = new ByteArrayOutputStream();
         preface.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         preface.writeBytes(frame(SETTINGS, 0, 0, windowSetting()));
-        preface.writeBytes(frame(WINDOW_UPDATE, 0, 0, number(WINDOW)));
+        preface.writeBytes(frame(WINDOW_UPDATE, 0, 0, encodeInt(WINDOW_BYTES)));
         out.write(preface.toByteArray());
     }
 
     /** Encodes {@code SETTINGS_INITIAL_WINDOW_SIZE}. */
     private static byte[] windowSetting() {
-        return ByteBuffer.allocate(6).putShort((short) 4).putInt(WINDOW).array();
+        return ByteBuffer.allocate(6).putShort((short) 4).putInt(WINDOW_BYTES).array();
     }
 
-    private static byte[] number(int value) {
+    private static byte[] encodeInt(int value) {
         return ByteBuffer.allocate(4).putInt(value).array();
     }
 
-    private static byte[] frame(int type, int flags, int stream, byte[] payload) {
+    private static byte[] frame(int type, int flags, int streamId, byte[] payload) {
         return ByteBuffer.allocate(FRAME_HEADER_BYTES + payload.length)
                 .putInt((payload.length << 8) | type)
                 .put((byte) flags)
-                .putInt(stream)
+                .putInt(streamId)
                 .put(payload)
                 .array();
     }
@@ -108,59 +108,59 @@ final class Http2Connection implements AutoCloseable {
      * @throws IOException if the connection or the call fails
      */
     byte[] call(byte[] headers, byte[] message) throws IOException {
-        stream += 2;
-        byte[] body = ByteBuffer.allocate(GRPC_PREFIX + message.length)
+        streamId += 2;
+        byte[] body = ByteBuffer.allocate(GRPC_PREFIX_BYTES + message.length)
                 .put((byte) 0)
                 .putInt(message.length)
                 .put(message)
                 .array();
         ByteArrayOutputStream request =
                 new ByteArrayOutputStream(headers.length + body.length + 2 * FRAME_HEADER_BYTES);
-        request.writeBytes(frame(HEADERS, END_HEADERS, stream, headers));
-        request.writeBytes(frame(DATA, END_STREAM, stream, body));
+        request.writeBytes(frame(HEADERS, END_HEADERS, streamId, headers));
+        request.writeBytes(frame(DATA, END_STREAM, streamId, body));
         out.write(request.toByteArray());
         return readResponse();
     }
 
     private byte[] readResponse() throws IOException {
         ByteArrayOutputStream data = new ByteArrayOutputStream();
-        boolean ended = false;
-        while (!ended) {
+        boolean isStreamEnded = false;
+        while (!isStreamEnded) {
             int lengthAndType = in.readInt();
             int type = lengthAndType & 0xff;
             int flags = in.readUnsignedByte();
-            boolean isCurrentStream = in.readInt() == stream;
+            boolean isCurrentStream = in.readInt() == streamId;
             byte[] payload = in.readNBytes(lengthAndType >>> 8);
             switch (type) {
                 case DATA -> {
                     data.writeBytes(payload);
-                    acknowledge(payload.length);
+                    updateWindow(payload.length);
                 }
-                case SETTINGS -> echo(SETTINGS, flags, new byte[0]);
-                case PING -> echo(PING, flags, payload);
+                case SETTINGS -> sendAck(SETTINGS, flags, new byte[0]);
+                case PING -> sendAck(PING, flags, payload);
                 case RST_STREAM, GOAWAY -> throw new IOException("the server ended the call, frame type " + type);
                 default -> {}
             }
-            ended = isCurrentStream && (type == DATA || type == HEADERS) && (flags & END_STREAM) != 0;
+            isStreamEnded = isCurrentStream && (type == DATA || type == HEADERS) && (flags & END_STREAM) != 0;
         }
         byte[] message = data.toByteArray();
-        if (message.length <= GRPC_PREFIX) {
+        if (message.length <= GRPC_PREFIX_BYTES) {
             throw new IOException("the gRPC call failed: the response has no message");
         }
         return message;
     }
 
-    private void echo(int type, int flags, byte[] payload) throws IOException {
+    private void sendAck(int type, int flags, byte[] payload) throws IOException {
         if ((flags & ACK) == 0) {
             out.write(frame(type, ACK, 0, payload));
         }
     }
 
-    private void acknowledge(int bytes) throws IOException {
-        unacknowledged += bytes;
-        if (unacknowledged > WINDOW / 2) {
-            out.write(frame(WINDOW_UPDATE, 0, 0, number(unacknowledged)));
-            unacknowledged = 0;
+    private void updateWindow(int bytes) throws IOException {
+        bytesSinceWindowUpdate += bytes;
+        if (bytesSinceWindowUpdate > WINDOW_BYTES / 2) {
+            out.write(frame(WINDOW_UPDATE, 0, 0, encodeInt(bytesSinceWindowUpdate)));
+            bytesSinceWindowUpdate = 0;
         }
     }
 

@@ -25,29 +25,30 @@ import java.util.concurrent.TimeoutException;
 public final class HttpBench {
 
     private static final int REPLICAS = 3;
-    private static final int WARM_UPS = 3;
+    private static final int WARM_UP_ROUNDS = 3;
 
     private HttpBench() {}
 
     /** The sorted request latencies in nanoseconds, the total duration, and the size of one response. */
     private static final class LoadResult {
 
-        private final long[] nanos;
+        private final long[] latencyNanos;
         private final double seconds;
-        private final int bytes;
+        private final int responseBytes;
 
-        LoadResult(long[] nanos, double seconds, int bytes) {
-            this.nanos = nanos;
+        LoadResult(long[] latencyNanos, double seconds, int responseBytes) {
+            this.latencyNanos = latencyNanos;
             this.seconds = seconds;
-            this.bytes = bytes;
+            this.responseBytes = responseBytes;
         }
 
         double perSecond() {
-            return nanos.length / seconds;
+            return latencyNanos.length / seconds;
         }
 
         double percentileMillis(double quantile) {
-            return nanos[(int) Math.min(nanos.length - 1, Math.round(nanos.length * quantile))] / 1e6;
+            return latencyNanos[(int) Math.min(latencyNanos.length - 1, Math.round(latencyNanos.length * quantile))]
+                    / 1e6;
         }
     }
 
@@ -67,9 +68,9 @@ public final class HttpBench {
                     "/api/cluster/" + primary.host() + ":" + primary.port(),
                     "/api/instance/" + primary.host() + "/" + primary.port());
             awaitDiscovery(node, servers);
-            for (int i = 0; i < WARM_UPS; i++) {
+            for (int i = 0; i < WARM_UP_ROUNDS; i++) {
                 for (String path : paths) {
-                    run(
+                    runLoad(
                             node.port(),
                             path,
                             connections,
@@ -77,71 +78,74 @@ public final class HttpBench {
                 }
             }
             for (String path : paths) {
-                Duration before = node.cpu();
-                LoadResult loadResult = run(node.port(), path, connections, Duration.ofSeconds(seconds));
+                Duration cpuBefore = node.cpuTime();
+                LoadResult loadResult = runLoad(node.port(), path, connections, Duration.ofSeconds(seconds));
                 Report.line(
                         "%-32s %8.0f/s   p50 %.2f ms   p99 %.2f ms   %d bytes   node CPU %.3f ms per request",
                         path,
                         loadResult.perSecond(),
                         loadResult.percentileMillis(0.5),
                         loadResult.percentileMillis(0.99),
-                        loadResult.bytes,
-                        node.cpu().minus(before).toNanos() / 1e6 / loadResult.nanos.length);
+                        loadResult.responseBytes,
+                        node.cpuTime().minus(cpuBefore).toNanos() / 1e6 / loadResult.latencyNanos.length);
             }
-            Report.line("load average after: %s", Machine.load());
+            Report.line("load average after: %s", Machine.loadAverage());
         }
     }
 
     private static void awaitDiscovery(NodeProcess node, SandboxTopology servers) throws TimeoutException {
-        InstanceKey last = servers.replicas().get(REPLICAS - 1).key();
+        InstanceKey lastReplica = servers.replicas().get(REPLICAS - 1).key();
         Waiting.until("the last replica is known to the node", () -> {
-            try (KeepAliveClient client =
-                    new KeepAliveClient(node.port(), "/api/instance/" + last.host() + "/" + last.port())) {
+            try (KeepAliveClient client = new KeepAliveClient(
+                    node.port(), "/api/instance/" + lastReplica.host() + "/" + lastReplica.port())) {
                 return client.send() > 0;
-            } catch (IOException notYet) {
+            } catch (IOException notDiscoveredYet) {
                 return false;
             }
         });
     }
 
-    private static LoadResult run(int port, String path, int connections, Duration duration)
+    private static LoadResult runLoad(int port, String path, int connections, Duration duration)
             throws InterruptedException, ExecutionException {
         ExecutorService clients = Executors.newFixedThreadPool(connections);
         try {
             long startNanos = System.nanoTime();
-            long end = startNanos + duration.toNanos();
-            List<Future<LoadResult>> running = new ArrayList<>();
+            long deadlineNanos = startNanos + duration.toNanos();
+            List<Future<LoadResult>> futures = new ArrayList<>();
             for (int i = 0; i < connections; i++) {
-                running.add(clients.submit(() -> sendUntil(port, path, end)));
+                futures.add(clients.submit(() -> sendUntil(port, path, deadlineNanos)));
             }
-            List<long[]> parts = new ArrayList<>();
-            int bytes = 0;
-            for (Future<LoadResult> part : running) {
-                parts.add(part.get().nanos);
-                bytes = part.get().bytes;
+            List<long[]> latenciesPerClient = new ArrayList<>();
+            int responseBytes = 0;
+            for (Future<LoadResult> future : futures) {
+                latenciesPerClient.add(future.get().latencyNanos);
+                responseBytes = future.get().responseBytes;
             }
-            long[] all = parts.stream().flatMapToLong(Arrays::stream).sorted().toArray();
-            return new LoadResult(all, (System.nanoTime() - startNanos) / 1e9, bytes);
+            long[] allLatencies = latenciesPerClient.stream()
+                    .flatMapToLong(Arrays::stream)
+                    .sorted()
+                    .toArray();
+            return new LoadResult(allLatencies, (System.nanoTime() - startNanos) / 1e9, responseBytes);
         } finally {
             clients.shutdownNow();
         }
     }
 
-    private static LoadResult sendUntil(int port, String path, long end) throws IOException {
-        long[] nanos = new long[1 << 16];
+    private static LoadResult sendUntil(int port, String path, long deadlineNanos) throws IOException {
+        long[] latencyNanos = new long[1 << 16];
         int count = 0;
-        int bytes = 0;
+        int responseBytes = 0;
         try (KeepAliveClient client = new KeepAliveClient(port, path)) {
-            for (long before = System.nanoTime(); before < end; ) {
-                bytes = client.send();
-                long after = System.nanoTime();
-                if (count == nanos.length) {
-                    nanos = Arrays.copyOf(nanos, count * 2);
+            for (long requestStartNanos = System.nanoTime(); requestStartNanos < deadlineNanos; ) {
+                responseBytes = client.send();
+                long requestEndNanos = System.nanoTime();
+                if (count == latencyNanos.length) {
+                    latencyNanos = Arrays.copyOf(latencyNanos, count * 2);
                 }
-                nanos[count++] = after - before;
-                before = after;
+                latencyNanos[count++] = requestEndNanos - requestStartNanos;
+                requestStartNanos = requestEndNanos;
             }
         }
-        return new LoadResult(Arrays.copyOf(nanos, count), 0, bytes);
+        return new LoadResult(Arrays.copyOf(latencyNanos, count), 0, responseBytes);
     }
 }

@@ -32,7 +32,7 @@ public final class IntermediateBench {
 
     private static final int LEAF_REPLICAS = 3;
     private static final Map<String, ?> SETTINGS = Map.of("RecoverIntermediateMasterClusterFilters", List.of("*"));
-    private static final long MARKER_ROW_ID = 1_000_000_000;
+    private static final long SENTINEL_ROW_ID = 1_000_000_000;
 
     private IntermediateBench() {}
 
@@ -61,24 +61,30 @@ public final class IntermediateBench {
         Report.line(
                 "%s: milliseconds until a row written after SIGKILL is on all replicas, and duration of the recovery",
                 withSibling ? "Replicas move below the sibling" : "No sibling, so one of the replicas is promoted");
-        List<Run> all = new ArrayList<>();
+        List<Run> measuredRuns = new ArrayList<>();
         for (int i = 0; i <= runs; i++) {
             Run run = run(sandbox, distribution, withSibling);
             Report.line(
                     "%-8s %7.0f %7.0f", i == 0 ? "warm-up" : "run " + i, run.replicatedMillis(), run.recoveryMillis());
             if (i > 0) {
-                all.add(run);
+                measuredRuns.add(run);
             }
         }
         Report.line(
                 "median (min to max): row on all replicas %s ms, recovery %s ms, load average after: %s%n",
-                new Series(all.stream().mapToDouble(Run::replicatedMillis).toArray()).summary("%.0f"),
-                new Series(all.stream().mapToDouble(Run::recoveryMillis).toArray()).summary("%.0f"),
-                Machine.load());
+                new Series(measuredRuns.stream()
+                                .mapToDouble(Run::replicatedMillis)
+                                .toArray())
+                        .summary("%.0f"),
+                new Series(measuredRuns.stream()
+                                .mapToDouble(Run::recoveryMillis)
+                                .toArray())
+                        .summary("%.0f"),
+                Machine.loadAverage());
         Report.line("Steps of the slowest run, in milliseconds after SIGKILL:");
-        all.stream()
+        measuredRuns.stream()
                 .max(Comparator.comparingDouble(Run::replicatedMillis))
-                .ifPresent(slowest -> slowest.steps().forEach(step -> Report.line("%s", step)));
+                .ifPresent(slowestRun -> slowestRun.steps().forEach(step -> Report.line("%s", step)));
         Report.line("");
     }
 
@@ -97,8 +103,8 @@ public final class IntermediateBench {
                 LocalNode node = LocalNode.withSeeds(List.of(servers.primary().key()), SETTINGS)) {
             Waiting.untilDiscovered(node.readModel(), servers.replicas().size());
             servers.awaitCaughtUp(Waiting.TIMEOUT);
-            long before = load.lastAcknowledgedRow();
-            Waiting.until("the write load is running", () -> load.lastAcknowledgedRow() > before + 100);
+            long lastRowBefore = load.lastAcknowledgedRow();
+            Waiting.until("the write load is running", () -> load.lastAcknowledgedRow() > lastRowBefore + 100);
             return measure(servers, node);
         }
     }
@@ -114,9 +120,9 @@ public final class IntermediateBench {
             Instant signalledAt = Instant.now();
             long signalledNanos = System.nanoTime();
             intermediate.kill();
-            statement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + MARKER_ROW_ID + ")");
+            statement.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + SENTINEL_ROW_ID + ")");
             for (Connection connection : leafConnections) {
-                while (!hasMarkerRow(connection)) {
+                while (!hasSentinelRow(connection)) {
                     if (System.nanoTime() - signalledNanos > Waiting.TIMEOUT.toNanos()) {
                         Report.line("The node's analysis: %s", node.operator().diagnoses());
                         throw new TimeoutException("a replica did not replicate the row");
@@ -153,10 +159,10 @@ public final class IntermediateBench {
         return node.readModel().state().recoveries().recoveries();
     }
 
-    private static boolean hasMarkerRow(Connection connection) throws SQLException {
+    private static boolean hasSentinelRow(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet rows =
-                        statement.executeQuery("SELECT 1 FROM " + WriteLoad.TABLE + " WHERE id = " + MARKER_ROW_ID)) {
+                        statement.executeQuery("SELECT 1 FROM " + WriteLoad.TABLE + " WHERE id = " + SENTINEL_ROW_ID)) {
             return rows.next();
         }
     }

@@ -32,36 +32,36 @@ public final class IsolationBench {
     public static void main(String[] arguments) throws Exception {
         int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20;
         boolean isFencingOn = arguments.length < 2 || !arguments[1].equals("off");
-        int overlaps;
+        int splitBrainRounds;
         try (Sandbox sandbox = Sandbox.open(message -> {});
-                DataCenters centers = new DataCenters(NodeOptions.javaCommand())) {
-            addNetworkDelay(centers.network());
+                DataCenters dataCenters = new DataCenters(NodeOptions.javaCommand())) {
+            addNetworkDelay(dataCenters.network());
             try {
-                centers.start(
+                dataCenters.start(
                         sandbox,
                         ServerDistribution.MYSQL_8_0,
-                        TemporaryFolder.create("quorate-isolation", centers::close)
+                        TemporaryFolder.create("quorate-isolation", dataCenters::close)
                                 .path(),
                         Map.of("FenceIsolatedPrimary", isFencingOn));
-                printRoundTrip(centers);
-                overlaps = runRounds(centers, rounds);
+                printRoundTrip(dataCenters);
+                splitBrainRounds = runRounds(dataCenters, rounds);
             } catch (RuntimeException e) {
-                throw new IllegalStateException(centers.logs(), e);
+                throw new IllegalStateException(dataCenters.logs(), e);
             }
         }
         System.out.printf(
                 "%d isolations, fencing %s: both sides acknowledged writes in %d of them%n",
-                rounds, isFencingOn ? "on" : "off", overlaps);
-        System.exit(overlaps == 0 ? 0 : 1);
+                rounds, isFencingOn ? "on" : "off", splitBrainRounds);
+        System.exit(splitBrainRounds == 0 ? 0 : 1);
     }
 
-    private static int runRounds(DataCenters centers, int rounds) throws InterruptedException {
-        int overlaps = 0;
-        int primary = 0;
+    private static int runRounds(DataCenters dataCenters, int rounds) throws InterruptedException {
+        int splitBrainRounds = 0;
+        int primaryIndex = 0;
         System.out.println("round  isolated node  last old write (ms)  first new write (ms)  gap (ms)  load");
         for (int round = 1; round <= rounds; round++) {
-            boolean isLeader = centers.get(primary, "leader-check").isPresent();
-            DataCenters.Isolation isolation = centers.isolate(primary);
+            boolean isLeader = dataCenters.get(primaryIndex, "leader-check").isPresent();
+            DataCenters.Isolation isolation = dataCenters.isolate(primaryIndex);
             System.out.printf(
                     "%5d  %13s  %19d  %20d  %8d  %4.1f%n",
                     round,
@@ -70,40 +70,43 @@ public final class IsolationBench {
                     isolation.firstNewWrite().toMillis(),
                     isolation.gap().toMillis(),
                     ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
-            overlaps += isolation.gap().isNegative() ? 1 : 0;
+            splitBrainRounds += isolation.gap().isNegative() ? 1 : 0;
             if (round < rounds) {
-                restore(centers, primary, isolation.successor());
+                rejoinOldPrimary(dataCenters, primaryIndex, isolation.successor());
             }
-            primary = isolation.successor();
+            primaryIndex = isolation.successor();
         }
-        return overlaps;
+        return splitBrainRounds;
     }
 
     /** Drops the old primary's errant GTIDs. The errant rows can stay, because no later insert conflicts with them. */
-    private static void restore(DataCenters centers, int oldPrimaryIndex, int primary) throws InterruptedException {
-        centers.healAfterFailover(oldPrimaryIndex);
-        SandboxServer source = centers.servers().get(primary);
-        SandboxServer oldPrimary = centers.servers().get(oldPrimaryIndex);
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(oldPrimary::isSeenReadOnly);
+    private static void rejoinOldPrimary(DataCenters dataCenters, int oldPrimaryIndex, int primaryIndex)
+            throws InterruptedException {
+        dataCenters.healAfterFailover(oldPrimaryIndex);
+        SandboxServer source = dataCenters.servers().get(primaryIndex);
+        SandboxServer oldPrimary = dataCenters.servers().get(oldPrimaryIndex);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(oldPrimary::reportsReadOnly);
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .ignoreException(SandboxException.class)
                 .untilAsserted(() -> {
-                    // Retried, because the leader fences the old primary at about this time and disconnects its clients.
+                    // Retried, because the leader fences the old primary at about this time and disconnects its
+                    // clients.
                     oldPrimary.execute(
                             "RESET MASTER",
                             "SET GLOBAL gtid_purged = '" + source.replication().position() + "'");
-                    oldPrimary.replication().follow(source, ReplicationLink.standard());
+                    oldPrimary.replication().replicateFrom(source, ReplicationLink.standard());
                 });
-        centers.awaitHealthy(primary);
+        dataCenters.awaitHealthy(primaryIndex);
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
-                .until(() -> centers.get(primary, "ack-all-recoveries?comment=benchmark")
+                .until(() -> dataCenters
+                        .get(primaryIndex, "ack-all-recoveries?comment=benchmark")
                         .isPresent());
     }
 
     private static void addNetworkDelay(DataCenterNetwork network) {
-        network.onRouter("ip tuntap add slow mode tun; ip link set slow up; ip route add default dev slow table 100;"
+        network.runOnRouter("ip tuntap add slow mode tun; ip link set slow up; ip route add default dev slow table 100;"
                 + " for d in dc0 dc1 dc2; do ip rule add pref 100 iif $d table 100; done");
         network.startOnRouter(List.of(
                 "python3",
@@ -113,8 +116,8 @@ public final class IsolationBench {
                 Long.toString(ROUND_TRIP.toMillis() / 2)));
     }
 
-    private static void printRoundTrip(DataCenters centers) throws IOException, InterruptedException {
-        List<SandboxHost> hosts = centers.network().hosts();
+    private static void printRoundTrip(DataCenters dataCenters) throws IOException, InterruptedException {
+        List<SandboxHost> hosts = dataCenters.network().hosts();
         new ProcessBuilder(hosts.get(0)
                         .command(List.of(
                                 "curl",

@@ -45,8 +45,8 @@ public final class KeyValueBench {
 
     private final Duration duration;
     private final List<Workload> workloads;
-    private final Map<Workload, List<Measurement>> etcd = new LinkedHashMap<>();
-    private final Map<Workload, List<Measurement>> quorate = new LinkedHashMap<>();
+    private final Map<Workload, List<Measurement>> etcdResults = new LinkedHashMap<>();
+    private final Map<Workload, List<Measurement>> quorateResults = new LinkedHashMap<>();
 
     private KeyValueBench(Duration duration, int clients) {
         this.duration = duration;
@@ -64,7 +64,7 @@ public final class KeyValueBench {
         int clients = args.length > 2 ? Integer.parseInt(args[2]) : 64;
         Report.begin("Key-value store, 256-byte values, 3 nodes on loopback, every write synced");
         new KeyValueBench(Duration.ofSeconds(seconds), clients).run(rounds);
-        Report.line("load average after: %s", Machine.load());
+        Report.line("load average after: %s", Machine.loadAverage());
     }
 
     private void run(int rounds) throws IOException, TimeoutException, ExecutionException, InterruptedException {
@@ -78,16 +78,16 @@ public final class KeyValueBench {
             if (EtcdCluster.isInstalled()) {
                 try (EtcdCluster group = EtcdCluster.start()) {
                     int leader = group.leaderPort();
-                    measure("etcd", etcd, () -> group.connect(leader));
+                    measure("etcd", etcdResults, () -> group.connect(leader));
                 }
             }
             try (Network network = new LoopbackNetwork(3);
                     NodeGroup group = NodeGroup.of(network, options()).start()) {
                 InetSocketAddress leader = group.leader().httpAddress();
-                measure("quorate", quorate, () -> new HraftdConnection(leader));
+                measure("quorate", quorateResults, () -> new HraftdConnection(leader));
             }
         }
-        workloads.forEach(this::compare);
+        workloads.forEach(this::printComparison);
     }
 
     /** Starts nodes with {@code bin/quorate}, which creates its CDS archive on the first run. */
@@ -104,9 +104,9 @@ public final class KeyValueBench {
             KeyValueLoad.run(workload.kind, workload.clients, duration, connectionFactory);
         }
         for (Workload workload : workloads) {
-            Outcome outcome = KeyValueLoad.run(workload.kind, workload.clients, duration, connectionFactory);
-            Measurement measurement =
-                    new Measurement(outcome.perSecond(), outcome.percentileMillis(0.5), outcome.percentileMillis(0.99));
+            Outcome loadResult = KeyValueLoad.run(workload.kind, workload.clients, duration, connectionFactory);
+            Measurement measurement = new Measurement(
+                    loadResult.perSecond(), loadResult.percentileMillis(0.5), loadResult.percentileMillis(0.99));
             Report.line(
                     "%-8s %-32s %7.0f/s   p50 %6.2f ms   p99 %6.2f ms",
                     name, workload, measurement.perSecond, measurement.p50, measurement.p99);
@@ -114,27 +114,27 @@ public final class KeyValueBench {
         }
     }
 
-    private void compare(Workload workload) {
-        if (etcd.isEmpty()) {
+    private void printComparison(Workload workload) {
+        if (etcdResults.isEmpty()) {
             return;
         }
         Report.line(
                 "%-32s quorate %.0f/s, etcd %.0f/s, ratio %.2f;  p50 %.2f and %.2f ms, ratio %.2f;"
                         + "  p99 %.2f and %.2f ms, ratio %.2f",
                 workload,
-                median(quorate, workload, Measurement::perSecond),
-                median(etcd, workload, Measurement::perSecond),
+                median(quorateResults, workload, Measurement::perSecond),
+                median(etcdResults, workload, Measurement::perSecond),
                 ratio(workload, Measurement::perSecond),
-                median(quorate, workload, Measurement::p50),
-                median(etcd, workload, Measurement::p50),
+                median(quorateResults, workload, Measurement::p50),
+                median(etcdResults, workload, Measurement::p50),
                 ratio(workload, Measurement::p50),
-                median(quorate, workload, Measurement::p99),
-                median(etcd, workload, Measurement::p99),
+                median(quorateResults, workload, Measurement::p99),
+                median(etcdResults, workload, Measurement::p99),
                 ratio(workload, Measurement::p99));
     }
 
     private double ratio(Workload workload, ToDoubleFunction<Measurement> metric) {
-        return median(quorate, workload, metric) / median(etcd, workload, metric);
+        return median(quorateResults, workload, metric) / median(etcdResults, workload, metric);
     }
 
     private static double median(

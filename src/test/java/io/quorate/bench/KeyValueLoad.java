@@ -14,7 +14,7 @@ import java.util.concurrent.Future;
 final class KeyValueLoad {
 
     /** The number of keys that each client cycles through. */
-    static final int KEYS = 50;
+    static final int KEYS_PER_CLIENT = 50;
 
     private static final String VALUE = "v".repeat(256);
 
@@ -39,20 +39,21 @@ final class KeyValueLoad {
     /** The sorted request latencies in nanoseconds, and the total duration. */
     static final class Outcome {
 
-        private final long[] nanos;
+        private final long[] latencyNanos;
         private final double seconds;
 
-        private Outcome(long[] nanos, double seconds) {
-            this.nanos = nanos;
+        private Outcome(long[] latencyNanos, double seconds) {
+            this.latencyNanos = latencyNanos;
             this.seconds = seconds;
         }
 
         double perSecond() {
-            return nanos.length / seconds;
+            return latencyNanos.length / seconds;
         }
 
         double percentileMillis(double quantile) {
-            return nanos[(int) Math.min(nanos.length - 1, Math.round(nanos.length * quantile))] / 1e6;
+            return latencyNanos[(int) Math.min(latencyNanos.length - 1, Math.round(latencyNanos.length * quantile))]
+                    / 1e6;
         }
     }
 
@@ -62,7 +63,7 @@ final class KeyValueLoad {
     static void fill(int clients, ConnectionFactory connectionFactory) throws IOException {
         try (KeyValueConnection connection = connectionFactory.open()) {
             for (int client = 0; client < clients; client++) {
-                for (int i = 0; i < KEYS; i++) {
+                for (int i = 0; i < KEYS_PER_CLIENT; i++) {
                     connection.put(key(client, i), VALUE);
                 }
             }
@@ -70,7 +71,7 @@ final class KeyValueLoad {
     }
 
     private static String key(int client, int number) {
-        return "bench-" + client + "-" + number % KEYS;
+        return "bench-" + client + "-" + number % KEYS_PER_CLIENT;
     }
 
     static Outcome run(Kind kind, int clients, Duration duration, ConnectionFactory connectionFactory)
@@ -78,39 +79,43 @@ final class KeyValueLoad {
         ExecutorService threads = Executors.newFixedThreadPool(clients);
         try {
             long startNanos = System.nanoTime();
-            long end = startNanos + duration.toNanos();
-            List<Future<long[]>> running = new ArrayList<>();
+            long deadlineNanos = startNanos + duration.toNanos();
+            List<Future<long[]>> futures = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
                 int client = i;
-                running.add(threads.submit(() -> sendUntil(end, kind, client, connectionFactory)));
+                futures.add(threads.submit(() -> sendUntil(deadlineNanos, kind, client, connectionFactory)));
             }
-            List<long[]> parts = new ArrayList<>();
-            for (Future<long[]> part : running) {
-                parts.add(part.get());
+            List<long[]> latenciesPerClient = new ArrayList<>();
+            for (Future<long[]> future : futures) {
+                latenciesPerClient.add(future.get());
             }
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             return new Outcome(
-                    parts.stream().flatMapToLong(Arrays::stream).sorted().toArray(), seconds);
+                    latenciesPerClient.stream()
+                            .flatMapToLong(Arrays::stream)
+                            .sorted()
+                            .toArray(),
+                    seconds);
         } finally {
             threads.shutdownNow();
         }
     }
 
-    private static long[] sendUntil(long end, Kind kind, int client, ConnectionFactory connectionFactory)
+    private static long[] sendUntil(long deadlineNanos, Kind kind, int client, ConnectionFactory connectionFactory)
             throws IOException {
-        long[] nanos = new long[1 << 14];
+        long[] latencyNanos = new long[1 << 14];
         int count = 0;
         try (KeyValueConnection connection = connectionFactory.open()) {
-            for (long before = System.nanoTime(); before < end; ) {
+            for (long requestStartNanos = System.nanoTime(); requestStartNanos < deadlineNanos; ) {
                 kind.send(connection, key(client, count));
-                long after = System.nanoTime();
-                if (count == nanos.length) {
-                    nanos = Arrays.copyOf(nanos, count * 2);
+                long requestEndNanos = System.nanoTime();
+                if (count == latencyNanos.length) {
+                    latencyNanos = Arrays.copyOf(latencyNanos, count * 2);
                 }
-                nanos[count++] = after - before;
-                before = after;
+                latencyNanos[count++] = requestEndNanos - requestStartNanos;
+                requestStartNanos = requestEndNanos;
             }
         }
-        return Arrays.copyOf(nanos, count);
+        return Arrays.copyOf(latencyNanos, count);
     }
 }

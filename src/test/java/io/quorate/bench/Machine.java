@@ -25,10 +25,10 @@ final class Machine {
                 System.getProperty("os.name"),
                 System.getProperty("os.version"),
                 LocalDate.now(ZoneOffset.UTC),
-                load());
+                loadAverage());
     }
 
-    static String load() {
+    static String loadAverage() {
         return firstLine("/proc/loadavg", "").split(" ", 2)[0];
     }
 
@@ -51,9 +51,9 @@ final class Machine {
         return digits.isEmpty() ? 0 : Long.parseLong(digits);
     }
 
-    private static String firstLine(String file, String start) {
+    private static String firstLine(String file, String prefix) {
         try (Stream<String> lines = Files.lines(Path.of(file))) {
-            return lines.filter(line -> line.startsWith(start)).findFirst().orElse("?");
+            return lines.filter(line -> line.startsWith(prefix)).findFirst().orElse("?");
         } catch (IOException e) {
             return "?";
         }

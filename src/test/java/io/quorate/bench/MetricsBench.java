@@ -48,8 +48,8 @@ import java.util.stream.Stream;
  */
 public final class MetricsBench {
 
-    private static final Duration POLL = Duration.ofSeconds(5);
-    private static final int SCRAPE_SECONDS = 15;
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+    private static final int SCRAPE_INTERVAL_SECONDS = 15;
 
     private MetricsBench() {}
 
@@ -57,7 +57,7 @@ public final class MetricsBench {
         int servers = args.length > 0 ? Integer.parseInt(args[0]) : 1000;
         int seconds = args.length > 1 ? Integer.parseInt(args[1]) : 60;
         Report.begin("Metrics of " + servers + " servers");
-        ExecutorService background =
+        ExecutorService backgroundExecutor =
                 Executors.newSingleThreadExecutor(task -> new Thread(task, "quorate-metrics-readiness"));
         try (TestNode node = new TestNode()) {
             node.readModel.view().clusters().forEach(cluster -> node.readModel.withdraw(cluster.name()));
@@ -73,7 +73,7 @@ public final class MetricsBench {
                                 true, isPerServer, StoreQuota.configured(0), HttpSettings.onLoopback(0)::thresholds),
                         ports,
                         samples,
-                        background);
+                        backgroundExecutor);
                 HttpServer server =
                         TestNode.await(HttpServer.start(node.system, HttpSettings.onLoopback(0), ports, metrics));
                 try (PlainHttp http = new PlainHttp(server.address(), Duration.ofSeconds(30))) {
@@ -85,7 +85,7 @@ public final class MetricsBench {
                 }
             }
         } finally {
-            background.shutdown();
+            backgroundExecutor.shutdown();
         }
     }
 
@@ -122,8 +122,8 @@ public final class MetricsBench {
      */
     private static void runFirstPolls(PlainHttp http, Samples samples, List<Topology> fleet) throws IOException {
         for (int poll = 0; poll < 2; poll++) {
-            fleet.forEach(cluster -> cluster.members().forEach(member -> samples.probed(member.observation())));
-            Waiting.pause(POLL);
+            fleet.forEach(cluster -> cluster.members().forEach(member -> samples.recordProbe(member.observation())));
+            Waiting.pause(POLL_INTERVAL);
         }
         http.get("/api/health");
     }
@@ -150,29 +150,33 @@ public final class MetricsBench {
     private static void measureCpu(
             PlainHttp http, Samples samples, LiveReadModel readModel, List<Topology> fleet, int seconds)
             throws Exception {
-        int rate = fleet.size() * FleetServer.CLUSTER_SIZE / (int) POLL.toSeconds();
+        int probesPerSecond = fleet.size() * FleetServer.CLUSTER_SIZE / (int) POLL_INTERVAL.toSeconds();
         try (Sandbox sandbox = Sandbox.open(message -> {});
                 ServerGateway gateway = ProbeBench.gateways()
                         .forProbing(sandbox.start(ServerDistribution.MYSQL_8_0).key())) {
             long totalCpuBefore = cpuNanos("");
             long metricsCpuBefore = cpuNanos("quorate-metrics");
-            long start = System.nanoTime();
-            for (int probe = 1; probe <= rate * seconds; probe++) {
-                LockSupport.parkNanos(start + probe * 1_000_000_000L / rate - System.nanoTime());
+            long startNanos = System.nanoTime();
+            for (int probe = 1; probe <= probesPerSecond * seconds; probe++) {
+                LockSupport.parkNanos(startNanos + probe * 1_000_000_000L / probesPerSecond - System.nanoTime());
                 Instant startedAt = Instant.now();
-                samples.probed(
+                samples.recordProbe(
                         Observation.unprobed(gateway.key()).succeeded(gateway.probe(), startedAt, Instant.now()));
                 readModel.publish(fleet.get(probe % fleet.size()));
-                if (probe % (rate * SCRAPE_SECONDS) == 0) {
+                if (probe % (probesPerSecond * SCRAPE_INTERVAL_SECONDS) == 0) {
                     http.get("/metrics");
                 }
             }
             Waiting.pause(Duration.ofSeconds(2)); // lets the last readiness check finish
-            double metrics = (cpuNanos("quorate-metrics") - metricsCpuBefore) / 1e6 / seconds;
-            double total = (cpuNanos("") - totalCpuBefore) / 1e6 / seconds;
+            double metricsCpuMillis = (cpuNanos("quorate-metrics") - metricsCpuBefore) / 1e6 / seconds;
+            double totalCpuMillis = (cpuNanos("") - totalCpuBefore) / 1e6 / seconds;
             Report.line(
                     "%d probes/s, a scrape every %d s: metrics use %.2f of %.1f ms CPU per second (%.1f%%)",
-                    rate, SCRAPE_SECONDS, metrics, total, 100 * metrics / total);
+                    probesPerSecond,
+                    SCRAPE_INTERVAL_SECONDS,
+                    metricsCpuMillis,
+                    totalCpuMillis,
+                    100 * metricsCpuMillis / totalCpuMillis);
         }
     }
 

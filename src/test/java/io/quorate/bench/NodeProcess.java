@@ -29,7 +29,7 @@ final class NodeProcess implements AutoCloseable {
 
     private NodeProcess(List<InstanceKey> seeds) throws IOException {
         this.folder = Files.createTempDirectory("quorate-bench");
-        this.port = FreePort.take();
+        this.port = FreePort.allocate();
         Path configuration = folder.resolve("quorate.conf.json");
         String hosts = seeds.stream().map(key -> "\"" + key + "\"").collect(Collectors.joining(", "));
         Files.writeString(configuration, """
@@ -38,7 +38,7 @@ final class NodeProcess implements AutoCloseable {
                  "MySQLHostnameResolveMethod": "none", "DiscoverySeeds": [%s]}
                 """.formatted(folder.resolve("quorate.db"), port, hosts));
         long startNanos = System.nanoTime();
-        this.process = new ProcessBuilder(script(), "server", "--config", configuration.toString())
+        this.process = new ProcessBuilder(launcherPath(), "server", "--config", configuration.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
                 .start();
@@ -51,7 +51,7 @@ final class NodeProcess implements AutoCloseable {
         return new NodeProcess(seeds);
     }
 
-    private static String script() {
+    private static String launcherPath() {
         return System.getProperty("quorate.home", ".") + File.separator + "bin" + File.separator + "quorate";
     }
 
@@ -73,9 +73,9 @@ final class NodeProcess implements AutoCloseable {
             socket.getOutputStream()
                     .write("GET /api/health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
                             .getBytes(StandardCharsets.US_ASCII));
-            String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return answer.startsWith("HTTP/1.1 200");
-        } catch (IOException notYet) {
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return response.startsWith("HTTP/1.1 200");
+        } catch (IOException notListeningYet) {
             return false;
         }
     }
@@ -95,7 +95,7 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /** The CPU time that the process has used so far. */
-    Duration cpu() {
+    Duration cpuTime() {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
     }
 

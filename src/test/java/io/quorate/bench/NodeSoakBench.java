@@ -28,49 +28,50 @@ public final class NodeSoakBench {
     public static void main(String[] args) {
         int rounds = args.length > 0 ? Integer.parseInt(args[0]) : 20;
         long seed = args.length > 1 ? Long.parseLong(args[1]) : System.nanoTime();
-        int first = args.length > 2 ? Integer.parseInt(args[2]) : 1;
+        int firstRound = args.length > 2 ? Integer.parseInt(args[2]) : 1;
         List<String> scripts = new ArrayList<>(Stream.of(args).skip(3).toList());
-        boolean keepsGoing = scripts.remove(KEEP_GOING);
-        Duration limit = Duration.ofSeconds(scripts.remove(BUSY_MACHINE) ? 120 : 30);
-        SoakOptions soakOptions = new SoakOptions(seed, first, rounds, limit, keepsGoing, scripts);
-        Report.begin("Node soak: " + rounds + " rounds with seed " + seed + ", limit " + limit.toSeconds() + " s");
-        List<Round> passed = new ArrayList<>();
+        boolean continuesAfterFailure = scripts.remove(KEEP_GOING);
+        Duration timeLimit = Duration.ofSeconds(scripts.remove(BUSY_MACHINE) ? 120 : 30);
+        SoakOptions soakOptions = new SoakOptions(seed, firstRound, rounds, timeLimit, continuesAfterFailure, scripts);
+        Report.begin("Node soak: " + rounds + " rounds with seed " + seed + ", limit " + timeLimit.toSeconds() + " s");
+        List<Round> passedRounds = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             NodeSoak.run(
                     sandbox,
                     soakOptions,
                     round -> {
-                        passed.add(round);
+                        passedRounds.add(round);
                         print(round);
                     },
                     failure -> Report.line("%s", failure));
         } catch (AssertionError | IllegalArgumentException e) {
             Report.line("%s", String.valueOf(e.getMessage()));
         }
-        Report.line("%n%d of %d rounds passed; load average after: %s", passed.size(), rounds, Machine.load());
-        if (!passed.isEmpty()) {
+        Report.line(
+                "%n%d of %d rounds passed; load average after: %s", passedRounds.size(), rounds, Machine.loadAverage());
+        if (!passedRounds.isEmpty()) {
             Report.line("Seconds, median (min to max)");
-            Report.line("until every node is healthy  %s", summary(passed, Round::healing));
-            Report.line("failover                     %s", summary(passed, Round::failover));
-            Report.line("round                        %s", summary(passed, Round::length));
+            Report.line("until every node is healthy  %s", summary(passedRounds, Round::healingTime));
+            Report.line("failover                     %s", summary(passedRounds, Round::failoverTime));
+            Report.line("round                        %s", summary(passedRounds, Round::totalTime));
         }
-        System.exit(passed.size() == rounds ? 0 : 1);
+        System.exit(passedRounds.size() == rounds ? 0 : 1);
     }
 
     private static void print(Round round) {
         Report.line(
                 "%4d  healthy after %4.1f s, failover %4.1f s, round %3.0f s  %s",
                 round.number(),
-                seconds(round.healing()),
-                seconds(round.failover()),
-                seconds(round.length()),
+                seconds(round.healingTime()),
+                seconds(round.failoverTime()),
+                seconds(round.totalTime()),
                 round.script());
-        round.exits().forEach(exit -> Report.line("      %s", exit));
+        round.exitReasons().forEach(exit -> Report.line("      %s", exit));
     }
 
-    private static String summary(List<Round> rounds, Function<Round, Duration> part) {
+    private static String summary(List<Round> rounds, Function<Round, Duration> durationOf) {
         return new Series(rounds.stream()
-                        .map(part)
+                        .map(durationOf)
                         .mapToDouble(NodeSoakBench::seconds)
                         .toArray())
                 .summary("%.1f");

@@ -49,31 +49,32 @@ public final class PlannedTakeoverBench {
         double[] outages = new double[runs];
         double[] takeoverMillis = new double[runs];
         for (int i = -2; i < runs; i++) {
-            SandboxServer from = servers.servers().get((i + 2) % (REPLICAS + 1));
-            SandboxServer to = servers.servers().get((i + 3) % (REPLICAS + 1));
-            long before = writer.acknowledgedCount();
-            Waiting.until("the writer is writing", () -> writer.acknowledgedCount() > before + 300);
+            SandboxServer oldPrimary = servers.servers().get((i + 2) % (REPLICAS + 1));
+            SandboxServer newPrimary = servers.servers().get((i + 3) % (REPLICAS + 1));
+            long rowsBefore = writer.acknowledgedCount();
+            Waiting.until("the writer is writing", () -> writer.acknowledgedCount() > rowsBefore + 300);
             Waiting.untilDiscovered(node.readModel(), REPLICAS);
-            double baselineGap = writer.takeLongestGap().toNanos() / 1e6;
+            double baselineGap = writer.getAndResetLongestGap().toNanos() / 1e6;
             long startNanos = System.nanoTime();
-            JsonNode answer = node.operator()
-                    .command("graceful-master-takeover-auto/" + hostPortPath(from) + "/" + hostPortPath(to));
-            double took = (System.nanoTime() - startNanos) / 1e6;
-            long after = writer.acknowledgedCount();
-            Waiting.until("the writer is writing again", () -> writer.acknowledgedCount() > after + 50);
-            double outage = writer.takeLongestGap().toNanos() / 1e6;
+            JsonNode response = node.operator()
+                    .command("graceful-master-takeover-auto/" + hostPortPath(oldPrimary) + "/"
+                            + hostPortPath(newPrimary));
+            double elapsedMillis = (System.nanoTime() - startNanos) / 1e6;
+            long rowsAfter = writer.acknowledgedCount();
+            Waiting.until("the writer is writing again", () -> writer.acknowledgedCount() > rowsAfter + 50);
+            double outage = writer.getAndResetLongestGap().toNanos() / 1e6;
             Report.line(
                     "%-8s outage %6.1f ms, whole takeover %6.0f ms, longest gap before the takeover %5.1f ms%s",
                     i < 0 ? "warm-up" : "run " + (i + 1),
                     outage,
-                    took,
+                    elapsedMillis,
                     baselineGap,
-                    answer.path("Message").asText().contains("but:")
-                            ? "  " + answer.path("Message").asText()
+                    response.path("Message").asText().contains("but:")
+                            ? "  " + response.path("Message").asText()
                             : "");
             if (i >= 0) {
                 outages[i] = outage;
-                takeoverMillis[i] = took;
+                takeoverMillis[i] = elapsedMillis;
             }
         }
         writer.stop();
@@ -83,18 +84,19 @@ public final class PlannedTakeoverBench {
                 new Series(outages).summary("%.1f"),
                 p95(outages),
                 new Series(takeoverMillis).summary("%.0f"),
-                Machine.load());
-        servers.servers().forEach(server -> awaitAll(writer, server));
+                Machine.loadAverage());
+        servers.servers().forEach(server -> awaitAllRows(writer, server));
         Report.line("rows acknowledged: %d, missing anywhere: 0", writer.acknowledgedCount());
     }
 
-    private static void awaitAll(RetryingWriter writer, SandboxServer server) {
+    private static void awaitAllRows(RetryingWriter writer, SandboxServer server) {
         try {
             Waiting.until(
-                    "all rows are on " + server, () -> writer.missingOn(server).isEmpty());
+                    "all rows are on " + server,
+                    () -> writer.rowsMissingOn(server).isEmpty());
         } catch (TimeoutException e) {
-            Set<Long> missing = writer.missingOn(server);
-            throw new IllegalStateException(missing.size() + " acknowledged rows are missing on " + server, e);
+            Set<Long> missingRows = writer.rowsMissingOn(server);
+            throw new IllegalStateException(missingRows.size() + " acknowledged rows are missing on " + server, e);
         }
     }
 

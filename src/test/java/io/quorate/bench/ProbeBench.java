@@ -48,48 +48,50 @@ public final class ProbeBench {
 
     public static void main(String[] args)
             throws InterruptedException, ExecutionException, ServerException, TimeoutException {
-        int wanted = args.length > 0 ? Integer.parseInt(args[0]) : 40;
+        int requestedServers = args.length > 0 ? Integer.parseInt(args[0]) : 40;
         Duration duration = Duration.ofSeconds(args.length > 1 ? Integer.parseInt(args[1]) : 10);
         Report.begin("Full probes of " + ServerDistribution.MYSQL_8_0);
-        int count = (int) Math.min(wanted, Math.max(1, Machine.availableMegabytes() / MEGABYTES_PER_SERVER));
+        int serverCount =
+                (int) Math.min(requestedServers, Math.max(1, Machine.availableMegabytes() / MEGABYTES_PER_SERVER));
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
-            List<InstanceKey> keys = start(sandbox, count);
+            List<InstanceKey> keys = startServers(sandbox, serverCount);
             Report.line("%d servers are running, each in its own process", keys.size());
             measureSingleProbe(keys.get(0), duration);
-            for (int servers : IntStream.of(1, 10, 40)
+            for (int probedServers : IntStream.of(1, 10, 40)
                     .map(n -> Math.min(n, keys.size()))
                     .distinct()
                     .toArray()) {
-                probesPerSecond(keys.subList(0, servers), duration);
+                measureProbeRate(keys.subList(0, probedServers), duration);
             }
             measureNode(keys, duration);
-            Report.line("load average after: %s", Machine.load());
+            Report.line("load average after: %s", Machine.loadAverage());
         }
     }
 
-    private static List<InstanceKey> start(Sandbox sandbox, int count) throws InterruptedException, ExecutionException {
-        ExecutorService starters = Executors.newFixedThreadPool(PARALLEL_STARTS);
+    private static List<InstanceKey> startServers(Sandbox sandbox, int serverCount)
+            throws InterruptedException, ExecutionException {
+        ExecutorService executor = Executors.newFixedThreadPool(PARALLEL_STARTS);
         try {
-            List<Future<SandboxServer>> starting = new ArrayList<>();
-            for (int i = 0; i < count; i++) {
-                starting.add(starters.submit(() -> sandbox.start(ServerDistribution.MYSQL_8_0)));
+            List<Future<SandboxServer>> futures = new ArrayList<>();
+            for (int i = 0; i < serverCount; i++) {
+                futures.add(executor.submit(() -> sandbox.start(ServerDistribution.MYSQL_8_0)));
             }
             List<InstanceKey> keys = new ArrayList<>();
-            for (Future<SandboxServer> server : starting) {
-                keys.add(server.get().key());
+            for (Future<SandboxServer> future : futures) {
+                keys.add(future.get().key());
             }
             return keys;
         } finally {
-            starters.shutdown();
+            executor.shutdown();
         }
     }
 
     static JdbcServerGateways gateways() {
-        MySqlSettings.Names names = MySqlSettings.Names.DEFAULT;
+        MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
         MySqlSettings settings = MySqlSettings.withAccount("quorate", Secret.of("quorate"))
-                .with(new MySqlSettings.Names(
+                .with(new MySqlSettings.NameResolution(
                         names.resolve(),
-                        MySqlSettings.Names.OwnName.AS_CONNECTED,
+                        MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
                         names.rejectPattern(),
                         names.expiry(),
                         names.dnsTimeout(),
@@ -102,12 +104,12 @@ public final class ProbeBench {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         try (ServerGateway gateway = gateways().forProbing(key)) {
             probeFor(gateway, duration);
-            long cpu = threads.getCurrentThreadCpuTime();
+            long cpuNanosBefore = threads.getCurrentThreadCpuTime();
             long startNanos = System.nanoTime();
             int probes = probeFor(gateway, duration);
             Report.line(
                     "one probe: %.3f ms CPU of its thread, %.3f ms elapsed (n=%d)",
-                    (threads.getCurrentThreadCpuTime() - cpu) / 1e6 / probes,
+                    (threads.getCurrentThreadCpuTime() - cpuNanosBefore) / 1e6 / probes,
                     (System.nanoTime() - startNanos) / 1e6 / probes,
                     probes);
         }
@@ -122,29 +124,29 @@ public final class ProbeBench {
     }
 
     /** Uses one thread per server. The servers run on the same machine and use more CPU than this process. */
-    private static void probesPerSecond(List<InstanceKey> keys, Duration duration)
+    private static void measureProbeRate(List<InstanceKey> keys, Duration duration)
             throws InterruptedException, ExecutionException {
         JdbcServerGateways gateways = gateways();
         ExecutorService threads = Executors.newFixedThreadPool(keys.size());
         try {
-            long cpu = processCpu();
+            long cpuNanosBefore = processCpuNanos();
             long startNanos = System.nanoTime();
-            List<Future<Integer>> running = new ArrayList<>();
+            List<Future<Integer>> futures = new ArrayList<>();
             for (InstanceKey key : keys) {
-                running.add(threads.submit(() -> {
+                futures.add(threads.submit(() -> {
                     try (ServerGateway gateway = gateways.forProbing(key)) {
                         return probeFor(gateway, duration);
                     }
                 }));
             }
             int probes = 0;
-            for (Future<Integer> server : running) {
-                probes += server.get();
+            for (Future<Integer> future : futures) {
+                probes += future.get();
             }
             double seconds = (System.nanoTime() - startNanos) / 1e9;
             Report.line(
                     "%2d server(s): %6.0f probes/s, %.3f ms CPU of this process per probe",
-                    keys.size(), probes / seconds, (processCpu() - cpu) / 1e6 / probes);
+                    keys.size(), probes / seconds, (processCpuNanos() - cpuNanosBefore) / 1e6 / probes);
         } finally {
             threads.shutdown();
         }
@@ -153,8 +155,8 @@ public final class ProbeBench {
     /** Runs a node in this process, first with one server and then with all, each probed every second. */
     private static void measureNode(List<InstanceKey> keys, Duration duration) throws TimeoutException {
         Map<String, ?> fastPolling = Map.of("InstancePollSeconds", 1);
-        long heapWithOneServer = heapOfNode(keys.subList(0, 1), fastPolling, duration);
-        long heapWithAllServers = heapOfNode(keys, fastPolling, duration);
+        long heapWithOneServer = measureNodeHeap(keys.subList(0, 1), fastPolling, duration);
+        long heapWithAllServers = measureNodeHeap(keys, fastPolling, duration);
         if (keys.size() > 1) {
             Report.line(
                     "memory: %.0f KB of heap for each additional server",
@@ -162,17 +164,18 @@ public final class ProbeBench {
         }
     }
 
-    private static long heapOfNode(List<InstanceKey> keys, Map<String, ?> settings, Duration duration)
+    private static long measureNodeHeap(List<InstanceKey> keys, Map<String, ?> settings, Duration duration)
             throws TimeoutException {
         try (LocalNode node = LocalNode.withSeeds(keys, settings)) {
             Waiting.until(
-                    "all servers are discovered", () -> node.readModel().view().keys().size() == keys.size());
+                    "all servers are discovered",
+                    () -> node.readModel().view().serverKeys().size() == keys.size());
             Waiting.pause(duration.multipliedBy(NODE_WARM_UP_FACTOR));
-            long cpu = processCpu();
+            long cpuNanosBefore = processCpuNanos();
             long startNanos = System.nanoTime();
             Waiting.pause(duration.multipliedBy(NODE_MEASUREMENT_FACTOR));
             double seconds = (System.nanoTime() - startNanos) / 1e9;
-            double millisPerSecond = (processCpu() - cpu) / 1e6 / seconds;
+            double millisPerSecond = (processCpuNanos() - cpuNanosBefore) / 1e6 / seconds;
             Report.line(
                     "a node that probes %d server(s) once a second: %.1f ms CPU per second, %.2f ms per probe",
                     keys.size(), millisPerSecond, millisPerSecond / keys.size());
@@ -188,7 +191,7 @@ public final class ProbeBench {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
-    private static long processCpu() {
+    private static long processCpuNanos() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }
 }

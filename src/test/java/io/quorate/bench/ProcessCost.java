@@ -17,22 +17,24 @@ import java.util.stream.Stream;
  */
 record ProcessCost(double cpuMillis, double contextSwitches, double writtenBytes) {
 
-    private static final String CONTEXT_SWITCHES = "voluntary_ctxt_switches:";
-    private static final String WRITTEN = "write_bytes:";
+    private static final String CONTEXT_SWITCHES_FIELD = "voluntary_ctxt_switches:";
+    private static final String WRITTEN_BYTES_FIELD = "write_bytes:";
 
     static ProcessCost of(long pid) {
         Path process = Path.of("/proc", Long.toString(pid));
-        try (Stream<Path> all = Files.list(process.resolve("task"))) {
-            List<Path> threads = all.filter(thread -> !isCompiler(thread)).toList();
+        try (Stream<Path> allThreads = Files.list(process.resolve("task"))) {
+            List<Path> threads =
+                    allThreads.filter(thread -> !isCompiler(thread)).toList();
             return new ProcessCost(
                     threads.stream()
-                                    .mapToLong(thread -> nanos(text(thread.resolve("schedstat"))))
+                                    .mapToLong(thread -> cpuNanos(readOrEmpty(thread.resolve("schedstat"))))
                                     .sum()
                             / 1e6,
                     threads.stream()
-                            .mapToLong(thread -> number(text(thread.resolve("status")), CONTEXT_SWITCHES))
+                            .mapToLong(
+                                    thread -> fieldValue(readOrEmpty(thread.resolve("status")), CONTEXT_SWITCHES_FIELD))
                             .sum(),
-                    number(text(process.resolve("io")), WRITTEN));
+                    fieldValue(readOrEmpty(process.resolve("io")), WRITTEN_BYTES_FIELD));
         } catch (IOException e) {
             throw new UncheckedIOException("process " + pid + " cannot be read from /proc", e);
         }
@@ -40,9 +42,10 @@ record ProcessCost(double cpuMillis, double contextSwitches, double writtenBytes
 
     /** The CPU time of the JIT compiler threads. */
     static double compilerMillis(long pid) {
-        try (Stream<Path> all = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-            return all.filter(ProcessCost::isCompiler)
-                            .mapToLong(thread -> nanos(text(thread.resolve("schedstat"))))
+        try (Stream<Path> allThreads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
+            return allThreads
+                            .filter(ProcessCost::isCompiler)
+                            .mapToLong(thread -> cpuNanos(readOrEmpty(thread.resolve("schedstat"))))
                             .sum()
                     / 1e6;
         } catch (IOException e) {
@@ -51,15 +54,15 @@ record ProcessCost(double cpuMillis, double contextSwitches, double writtenBytes
     }
 
     private static boolean isCompiler(Path thread) {
-        return text(thread.resolve("comm")).matches("C[12] Compiler.*\\s*");
+        return readOrEmpty(thread.resolve("comm")).matches("C[12] Compiler.*\\s*");
     }
 
     /** Returns the first field of {@code schedstat}, the time spent on a CPU. */
-    private static long nanos(String schedstat) {
+    private static long cpuNanos(String schedstat) {
         return schedstat.isEmpty() ? 0 : Long.parseLong(schedstat.split(" ", 2)[0]);
     }
 
-    private static long number(String lines, String name) {
+    private static long fieldValue(String lines, String name) {
         return lines.lines()
                 .filter(line -> line.startsWith(name))
                 .mapToLong(line -> Long.parseLong(line.substring(name.length()).strip()))
@@ -68,19 +71,19 @@ record ProcessCost(double cpuMillis, double contextSwitches, double writtenBytes
     }
 
     /** Returns an empty string if the thread has exited. */
-    private static String text(Path file) {
+    private static String readOrEmpty(Path file) {
         try {
             return Files.readString(file);
-        } catch (IOException gone) {
+        } catch (IOException threadExited) {
             return "";
         }
     }
 
-    ProcessCost minus(ProcessCost before) {
+    ProcessCost minus(ProcessCost earlierCost) {
         return new ProcessCost(
-                cpuMillis - before.cpuMillis,
-                contextSwitches - before.contextSwitches,
-                writtenBytes - before.writtenBytes);
+                cpuMillis - earlierCost.cpuMillis,
+                contextSwitches - earlierCost.contextSwitches,
+                writtenBytes - earlierCost.writtenBytes);
     }
 
     ProcessCost dividedBy(double count) {

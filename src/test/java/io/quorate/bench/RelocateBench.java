@@ -49,10 +49,10 @@ public final class RelocateBench {
         double[] singleMoveTimes = new double[runs];
         double[] bulkMoveTimes = new double[runs];
         for (int i = -2; i < runs; i++) {
-            double singleMoveMillis = call("relocate/", replica(1), replica(0));
-            call("relocate/", replica(1), servers.primary());
-            double bulkMoveMillis = call("relocate-replicas/", servers.primary(), replica(0));
-            call("relocate-replicas/", replica(0), servers.primary());
+            double singleMoveMillis = timeRequest("relocate/", replica(1), replica(0));
+            timeRequest("relocate/", replica(1), servers.primary());
+            double bulkMoveMillis = timeRequest("relocate-replicas/", servers.primary(), replica(0));
+            timeRequest("relocate-replicas/", replica(0), servers.primary());
             Report.line("%-8s %7.0f %7.0f", i < 0 ? "warm-up" : "run " + (i + 1), singleMoveMillis, bulkMoveMillis);
             if (i >= 0) {
                 singleMoveTimes[i] = singleMoveMillis;
@@ -64,7 +64,7 @@ public final class RelocateBench {
                 new Series(singleMoveTimes).summary("%.0f"));
         Report.line(
                 "relocate-replicas of %d, median (min to max): %s ms, target: 600 ms; load average after: %s",
-                REPLICAS - 1, new Series(bulkMoveTimes).summary("%.0f"), Machine.load());
+                REPLICAS - 1, new Series(bulkMoveTimes).summary("%.0f"), Machine.loadAverage());
     }
 
     private SandboxServer replica(int index) {
@@ -72,15 +72,16 @@ public final class RelocateBench {
     }
 
     /** Returns the request's duration in milliseconds. */
-    private double call(String path, SandboxServer first, SandboxServer second) {
+    private double timeRequest(String path, SandboxServer server, SandboxServer destination) {
         long startNanos = System.nanoTime();
-        JsonNode answer = node.operator().command(path + hostPortPath(first.key()) + "/" + hostPortPath(second.key()));
-        double took = (System.nanoTime() - startNanos) / 1e6;
-        String message = answer.path("Message").asText();
+        JsonNode response =
+                node.operator().command(path + hostPortPath(server.key()) + "/" + hostPortPath(destination.key()));
+        double elapsedMillis = (System.nanoTime() - startNanos) / 1e6;
+        String message = response.path("Message").asText();
         if (path.startsWith("relocate-replicas") && !message.endsWith("0 errors: []")) {
             throw new IllegalStateException(message);
         }
-        return took;
+        return elapsedMillis;
     }
 
     private static String hostPortPath(InstanceKey key) {

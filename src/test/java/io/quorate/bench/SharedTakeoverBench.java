@@ -40,7 +40,8 @@ public final class SharedTakeoverBench {
             }
         }
         Report.line(
-                "leader killed -> another node answers leader-check with 200: %s ms", new Series(millis).summary("%.0f"));
-        Report.line("load average after: %s", Machine.load());
+                "leader killed -> another node answers leader-check with 200: %s ms",
+                new Series(millis).summary("%.0f"));
+        Report.line("load average after: %s", Machine.loadAverage());
     }
 }

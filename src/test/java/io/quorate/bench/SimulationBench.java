@@ -13,7 +13,7 @@ public final class SimulationBench {
 
     public static void main(String[] args) {
         int seeds = args.length > 0 ? Integer.parseInt(args[0]) : 10_000;
-        long first = args.length > 1 ? Long.parseLong(args[1]) : 1;
+        long firstSeed = args.length > 1 ? Long.parseLong(args[1]) : 1;
         int threads = args.length > 2
                 ? Integer.parseInt(args[2])
                 : Runtime.getRuntime().availableProcessors();
@@ -22,10 +22,10 @@ public final class SimulationBench {
         }
         Report.begin("Simulated failures, threads: " + threads);
 
-        SeedSeries series = SeedSeries.run(first, seeds, threads);
+        SeedSeries series = SeedSeries.run(firstSeed, seeds, threads);
 
         Report.line("%s", series);
-        Report.line("target: 20 seeds per second; load average after: %s", Machine.load());
+        Report.line("target: 20 seeds per second; load average after: %s", Machine.loadAverage());
         series.failureReport().ifPresent(System.out::println);
         System.exit(series.failureReport().isPresent() ? 1 : 0);
     }

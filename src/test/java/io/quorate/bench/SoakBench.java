@@ -32,17 +32,17 @@ public final class SoakBench {
     public static void main(String[] args) {
         int rounds = args.length > 0 ? Integer.parseInt(args[0]) : 20;
         long seed = args.length > 1 ? Long.parseLong(args[1]) : System.nanoTime();
-        int first = args.length > 2 ? Integer.parseInt(args[2]) : 1;
+        int firstRound = args.length > 2 ? Integer.parseInt(args[2]) : 1;
         ServerDistribution distribution =
                 args.length > 3 ? ServerDistribution.valueOf(args[3]) : ServerDistribution.MYSQL_8_0;
         List<String> scripts = Arrays.stream(args)
                 .skip(4)
-                .filter(word -> word.equals(word.toUpperCase(Locale.ROOT)))
+                .filter(argument -> argument.equals(argument.toUpperCase(Locale.ROOT)))
                 .toList();
         Set<SoakOption> soakOptions = Arrays.stream(args)
                 .skip(4)
-                .filter(word -> !scripts.contains(word))
-                .map(word -> SoakOption.valueOf(word.replace('-', '_').toUpperCase(Locale.ROOT)))
+                .filter(argument -> !scripts.contains(argument))
+                .map(argument -> SoakOption.valueOf(argument.replace('-', '_').toUpperCase(Locale.ROOT)))
                 .collect(Collectors.toSet());
         Report.begin("Soak: " + rounds + " random failures of " + distribution
                 + (soakOptions.isEmpty() ? "" : ", " + soakOptions) + ", 4 replicas, three nodes, default settings");
@@ -50,7 +50,7 @@ public final class SoakBench {
         List<Round> passedRounds = new ArrayList<>();
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
             SoakPlan soakPlan =
-                    new SoakPlan(distribution, soakOptions, seed, first, rounds, Duration.ofDays(1), scripts);
+                    new SoakPlan(distribution, soakOptions, seed, firstRound, rounds, Duration.ofDays(1), scripts);
             Soak.run(
                     sandbox,
                     soakPlan,
@@ -60,11 +60,11 @@ public final class SoakBench {
                                 "%4d  %-38s %s %6d ms outage, %d rows lost, %d rows before fencing, %2d s %s%n      %s",
                                 round.number(),
                                 round.fault(),
-                                round.isReplaced() ? "primary replaced " : "primary unchanged",
+                                round.wasPrimaryReplaced() ? "primary replaced " : "primary unchanged",
                                 round.outage().toMillis(),
-                                round.lost(),
+                                round.lostRows(),
                                 round.rowsBeforeFencing(),
-                                round.length().toSeconds(),
+                                round.duration().toSeconds(),
                                 round.circumstances(),
                                 String.join(", ", round.phases()));
                     },
@@ -79,13 +79,13 @@ public final class SoakBench {
     }
 
     private static void report(List<Round> passedRounds) {
-        Map<String, List<Round>> byFault = passedRounds.stream()
+        Map<String, List<Round>> roundsByFault = passedRounds.stream()
                 .collect(Collectors.groupingBy(
-                        round -> round.fault() + (round.isReplaced() ? "" : " (primary unchanged)"),
+                        round -> round.fault() + (round.wasPrimaryReplaced() ? "" : " (primary unchanged)"),
                         TreeMap::new,
                         Collectors.toList()));
         Report.line("%nLongest time without an acknowledged row, in milliseconds: median (min to max)");
-        byFault.forEach((fault, rounds) -> Report.line(
+        roundsByFault.forEach((fault, rounds) -> Report.line(
                 "%-58s %s",
                 fault,
                 new Series(rounds.stream()
@@ -95,13 +95,13 @@ public final class SoakBench {
         Report.line(
                 "rounds passed %d, primaries replaced %d, lost rows (on no reachable server) %d, load average after %s",
                 passedRounds.size(),
-                passedRounds.stream().filter(Round::isReplaced).count(),
-                passedRounds.stream().mapToInt(Round::lost).sum(),
-                Machine.load());
+                passedRounds.stream().filter(Round::wasPrimaryReplaced).count(),
+                passedRounds.stream().mapToInt(Round::lostRows).sum(),
+                Machine.loadAverage());
         Report.line(
                 "mean length of a round: %.1f s",
                 passedRounds.stream()
-                                .mapToLong(round -> round.length().toMillis())
+                                .mapToLong(round -> round.duration().toMillis())
                                 .average()
                                 .orElse(0)
                         / 1000);

@@ -19,8 +19,8 @@ import java.util.List;
  */
 public final class TakeoverBench {
 
-    private static final String CHECK = "/api/leader-check";
-    private static final Duration PAUSE = Duration.ofMillis(1);
+    private static final String LEADER_CHECK_PATH = "/api/leader-check";
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
     private TakeoverBench() {}
 
@@ -29,27 +29,27 @@ public final class TakeoverBench {
         Report.begin("Leader change, 3 nodes on loopback, default timeouts");
         try (Network network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(network, KeyValueBench.options()).start()) {
-            List<Double> transfers = new ArrayList<>();
+            List<Double> transferMillis = new ArrayList<>();
             for (int i = 0; i <= runs; i++) {
-                double millis = transfer(group);
+                double millis = timeLeadershipTransfer(group);
                 Report.line("transfer %2d  %6.0f ms%s", i, millis, i == 0 ? "  (not counted)" : "");
                 if (i > 0) {
-                    transfers.add(millis);
+                    transferMillis.add(millis);
                 }
             }
-            List<Double> kills = new ArrayList<>();
-            List<Double> writes = new ArrayList<>();
+            List<Double> electionMillis = new ArrayList<>();
+            List<Double> firstWriteMillis = new ArrayList<>();
             for (int i = 1; i <= runs; i++) {
-                double[] millis = kill(group);
+                double[] millis = timeLeaderKill(group);
                 Report.line("kill %2d  new leader %6.0f ms  first write %6.0f ms", i, millis[0], millis[1]);
-                kills.add(millis[0]);
-                writes.add(millis[1]);
+                electionMillis.add(millis[0]);
+                firstWriteMillis.add(millis[1]);
             }
-            Report.line("planned transfer -> the new leader acknowledged a write: %s ms", summary(transfers));
-            Report.line("leader killed -> another node answers leader-check with 200: %s ms", summary(kills));
-            Report.line("leader killed -> the new leader acknowledged a write: %s ms", summary(writes));
+            Report.line("planned transfer -> the new leader acknowledged a write: %s ms", summary(transferMillis));
+            Report.line("leader killed -> another node answers leader-check with 200: %s ms", summary(electionMillis));
+            Report.line("leader killed -> the new leader acknowledged a write: %s ms", summary(firstWriteMillis));
         }
-        Report.line("load average after: %s", Machine.load());
+        Report.line("load average after: %s", Machine.loadAverage());
     }
 
     private static String summary(List<Double> values) {
@@ -64,11 +64,11 @@ public final class TakeoverBench {
         Candidate(ClusterNode node) throws IOException {
             this.node = node;
             this.http = node.connect();
-            http.get(CHECK);
+            http.get(LEADER_CHECK_PATH);
         }
 
         boolean isLeader() throws IOException {
-            return http.get(CHECK).isOk();
+            return http.get(LEADER_CHECK_PATH).isOk();
         }
 
         void write() throws IOException {
@@ -79,7 +79,7 @@ public final class TakeoverBench {
         }
     }
 
-    private static double transfer(NodeGroup group) throws IOException {
+    private static double timeLeadershipTransfer(NodeGroup group) throws IOException {
         group.awaitHealthy();
         ClusterNode oldLeader = group.leader();
         Candidate target = new Candidate(group.others(oldLeader).get(0));
@@ -87,7 +87,7 @@ public final class TakeoverBench {
         Thread transferThread =
                 new Thread(() -> oldLeader.get("/api/raft-yield/" + target.node.raftAddress()), "transfer");
         transferThread.start();
-        firstLeader(List.of(target)).write();
+        awaitLeaderAmong(List.of(target)).write();
         double millis = (System.nanoTime() - startNanos) / 1e6;
         target.http.close();
         join(transferThread);
@@ -102,26 +102,26 @@ public final class TakeoverBench {
         }
     }
 
-    private static double[] kill(NodeGroup group) throws IOException {
+    private static double[] timeLeaderKill(NodeGroup group) throws IOException {
         group.awaitHealthy();
         ClusterNode oldLeader = group.leader();
-        List<Candidate> others = new ArrayList<>();
-        for (ClusterNode other : group.others(oldLeader)) {
-            others.add(new Candidate(other));
+        List<Candidate> candidates = new ArrayList<>();
+        for (ClusterNode follower : group.others(oldLeader)) {
+            candidates.add(new Candidate(follower));
         }
         long startNanos = System.nanoTime();
         oldLeader.process().destroyForcibly();
-        Candidate successor = firstLeader(others);
+        Candidate successor = awaitLeaderAmong(candidates);
         double millisToLeader = (System.nanoTime() - startNanos) / 1e6;
         successor.write();
         double millisToFirstWrite = (System.nanoTime() - startNanos) / 1e6;
-        others.forEach(candidate -> candidate.http.close());
+        candidates.forEach(candidate -> candidate.http.close());
         oldLeader.awaitExit();
         oldLeader.start();
         return new double[] {millisToLeader, millisToFirstWrite};
     }
 
-    private static Candidate firstLeader(List<Candidate> candidates) throws IOException {
+    private static Candidate awaitLeaderAmong(List<Candidate> candidates) throws IOException {
         long deadline = System.nanoTime() + Waiting.TIMEOUT.toNanos();
         while (System.nanoTime() < deadline) {
             for (Candidate candidate : candidates) {
@@ -129,7 +129,7 @@ public final class TakeoverBench {
                     return candidate;
                 }
             }
-            Waiting.pause(PAUSE);
+            Waiting.pause(POLL_INTERVAL);
         }
         throw new IOException("no node became the leader");
     }

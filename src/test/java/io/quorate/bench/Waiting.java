@@ -44,9 +44,11 @@ final class Waiting {
     }
 
     static void pause(Duration duration) {
-        long end = System.nanoTime() + duration.toNanos();
-        for (long left = duration.toNanos(); left > 0; left = end - System.nanoTime()) {
-            LockSupport.parkNanos(left);
+        long deadlineNanos = System.nanoTime() + duration.toNanos();
+        for (long remainingNanos = duration.toNanos();
+                remainingNanos > 0;
+                remainingNanos = deadlineNanos - System.nanoTime()) {
+            LockSupport.parkNanos(remainingNanos);
         }
     }
 }

@@ -12,8 +12,8 @@ import java.util.stream.DoubleStream;
  */
 public final class WebBench {
 
-    private static final int WARM_UPS = 3;
-    private static final String PAINTED = """
+    private static final int WARM_UP_LOADS = 3;
+    private static final String FIRST_PAINT_SCRIPT = """
             new Promise(done => new PerformanceObserver(list => list.getEntriesByName('fleet-painted')
                 .forEach(mark => done(mark.startTime))).observe({type: 'mark', buffered: true}))""";
 
@@ -32,23 +32,23 @@ public final class WebBench {
                     browser.texts(".card").size(),
                     browser.evaluateAsync("Promise.resolve(document.querySelector('.canvas').offsetHeight)"));
         }
-        Report.line("load average after: %s", Machine.load());
+        Report.line("load average after: %s", Machine.loadAverage());
     }
 
     private static String measure(Browser browser, String address, int runs) {
-        for (int i = 0; i < WARM_UPS; i++) {
-            load(browser, address);
+        for (int i = 0; i < WARM_UP_LOADS; i++) {
+            timePageLoad(browser, address);
         }
-        return new Series(DoubleStream.generate(() -> load(browser, address))
+        return new Series(DoubleStream.generate(() -> timePageLoad(browser, address))
                         .limit(runs)
                         .toArray())
                 .summary("%.0f");
     }
 
-    private static double load(Browser browser, String address) {
+    private static double timePageLoad(Browser browser, String address) {
         browser.navigateTo("about:blank");
         browser.clearCache();
         browser.navigateTo(address);
-        return Double.parseDouble(browser.evaluateAsync(PAINTED));
+        return Double.parseDouble(browser.evaluateAsync(FIRST_PAINT_SCRIPT));
     }
 }

@@ -33,16 +33,16 @@ class CommandLineTest {
         node.close();
     }
 
-    private int run(Map<String, String> variables, String... line) {
-        return terminal.run(variables, List.of(line));
+    private int run(Map<String, String> variables, String... arguments) {
+        return terminal.run(variables, List.of(arguments));
     }
 
-    private int run(String... line) {
-        return run(Map.of("QUORATE_API", node.address()), line);
+    private int run(String... arguments) {
+        return run(Map.of("QUORATE_API", node.address()), arguments);
     }
 
     @Test
-    void prefersQuorateVariablesThenOrchestratorThenHam4db() {
+    void environmentVariablePrecedenceIsQuorateThenOrchestratorThenHam4db() {
         assertThat(run(
                         Map.of(
                                 "QUORATE_API",
@@ -90,14 +90,14 @@ class CommandLineTest {
     }
 
     @Test
-    void takesLongOptionsInAllForms() {
-        for (String[] line : new String[][] {
+    void acceptsEveryOptionSyntax() {
+        for (String[] arguments : new String[][] {
             {"-command", "which-cluster", "-alias", "shop"},
             {"--command=which-cluster", "--alias=shop"},
             {"-cwhich-cluster", "-ashop"}
         }) {
             terminal = RecordedTerminal.nonInteractive();
-            assertThat(run(line)).isZero();
+            assertThat(run(arguments)).isZero();
             assertThat(terminal.stdout()).isEqualTo("db1:3306");
         }
     }
@@ -133,7 +133,7 @@ class CommandLineTest {
     }
 
     @Test
-    void pointsToHelpWhenNoCommandIsGiven() {
+    void suggestsHelpWhenNoCommandIsGiven() {
         assertThat(run()).isEqualTo(2);
         assertThat(terminal.stderr()).isEqualTo("quorate-client: No command given; see quorate-client help");
     }
@@ -342,7 +342,7 @@ class CommandLineTest {
     }
 
     @Test
-    void textOutputPrintsOrchestratorsTree() {
+    void textOutputPrintsTheTreeInOrchestratorFormat() {
         assertThat(run("topology", "shop", "--output", "text")).isZero();
         assertThat(terminal.stdout()).startsWith("db1:3306   [0s,ok]");
     }
@@ -425,14 +425,14 @@ class CommandLineTest {
                     + "\"CommandHint\":\"graceful-master-takeover\"}}";
 
     @Test
-    void listsATakeoverByItsCommandInsteadOfDeadMaster() {
+    void labelsATakeoverWithItsCommandInsteadOfDeadMaster() {
         node.answer("audit-recovery", Reply.json("[" + TAKEOVER_RECOVERY + "]"));
         assertThat(run("recoveries", "--output", "table")).isZero();
         assertThat(terminal.stdout()).contains("graceful-master-takeover").doesNotContain("DeadMaster");
     }
 
     @Test
-    void failedTakeoverPointsToItsRecoverySteps() {
+    void failedTakeoverPrintsTheCommandThatShowsItsSteps() {
         node.answer("graceful-master-takeover-auto/shop", Reply.error(500, "vetoed", TAKEOVER_RECOVERY));
         assertThat(run("takeover", "shop")).isEqualTo(1);
         assertThat(terminal.stderr()).isEqualTo("vetoed");

@@ -14,22 +14,24 @@ class ControlCharactersTest {
     /** Text with JSON-escaped control characters. The client must print it with the same escapes. */
     private static final String ESCAPED = "a\\nb\\u001b[2J\\u009b";
 
-    private static RecordedTerminal run(ScriptedNode.Reply reply, String... line) {
+    private static RecordedTerminal run(ScriptedNode.Reply reply, String... arguments) {
         try (ScriptedNode node = new ScriptedNode()) {
             node.script(request -> reply);
             RecordedTerminal terminal = RecordedTerminal.nonInteractive();
-            terminal.run(Map.of("QUORATE_API", node.address()), List.of(line));
+            terminal.run(Map.of("QUORATE_API", node.address()), List.of(arguments));
             return terminal;
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"text", "table", "json"})
-    void aliasesAndTagsAreEscaped(String output) {
-        var clusters = ScriptedNode.Reply.json(
+    void aliasesAndTagsAreEscaped(String outputFormat) {
+        var clustersReply = ScriptedNode.Reply.json(
                 "[{\"ClusterName\":\"db1:3306\",\"ClusterAlias\":\"" + ESCAPED + "\",\"CountInstances\":3}]");
-        assertThat(run(clusters, "clusters-alias", "--output", output).stdout()).containsIgnoringCase(ESCAPED);
-        assertThat(run(ScriptedNode.Reply.json("[\"" + ESCAPED + "\"]"), "tags", "db1:3306", "--output", output)
+        assertThat(run(clustersReply, "clusters-alias", "--output", outputFormat)
+                        .stdout())
+                .containsIgnoringCase(ESCAPED);
+        assertThat(run(ScriptedNode.Reply.json("[\"" + ESCAPED + "\"]"), "tags", "db1:3306", "--output", outputFormat)
                         .stdout())
                 .containsIgnoringCase(ESCAPED);
     }

@@ -67,9 +67,9 @@ class LegacyCommandLineTest {
                 "-c replication-analysis | db1:3306 (cluster db1:3306): DeadMaster;"
                         + "db2:3306 (cluster db1:3306): NoLoggingReplicasStructureWarning"
             })
-    void printsTheSameOutputAsOrchestrator(String line, String output) {
+    void printsTheSameOutputAsOrchestrator(String line, String expectedOutput) {
         assertThat(run(line)).as(() -> terminal.stderr()).isZero();
-        assertThat(terminal.stdout().replace("\n", ";")).isEqualTo(output.replace("\\t", "\t"));
+        assertThat(terminal.stdout().replace("\n", ";")).isEqualTo(expectedOutput.replace("\\t", "\t"));
     }
 
     @Test
@@ -93,9 +93,9 @@ class LegacyCommandLineTest {
                 "-c repoint-replicas -i db2:3306 -d db1:3306 | repoint-replicas/db2/3306/db1/3306",
                 "-c begin-maintenance -i db2 -owner me -reason x -duration 2h | begin-maintenance/db2/3306/me/x/2h",
             })
-    void mapsCommandsToApiPaths(String line, String path) {
+    void mapsCommandsToApiPaths(String line, String expectedPath) {
         assertThat(run(line)).as(() -> terminal.stderr()).isZero();
-        assertThat(node.paths()).containsExactly(path);
+        assertThat(node.paths()).containsExactly(expectedPath);
     }
 
     @Test
@@ -114,12 +114,12 @@ class LegacyCommandLineTest {
     void parsesConfigAndIgnoreRaftSetupFlags() {
         LegacyCommandLine commandLine = LegacyCommandLine.parse(
                 List.of("-config", "a.json", "--config=b.json", "-ignore-raft-setup", "-c", "clusters"));
-        assertThat(commandLine.configurations()).containsExactly("a.json", "b.json");
+        assertThat(commandLine.configFiles()).containsExactly("a.json", "b.json");
         assertThat(commandLine.ignoresRaft()).isTrue();
     }
 
     @Test
-    void noopMeansDryRunAndRefusesChangesThatDoNotSupportIt() {
+    void noopMeansDryRunAndIsRefusedForChangesWithoutDryRunSupport() {
         assertThat(LegacyCommandLine.parse(List.of("-noop", "-c", "relocate")).options())
                 .containsExactly("--dry-run");
         assertThat(LegacyCommandLine.parse(List.of("--noop", "-c", "clusters")).options())
@@ -147,7 +147,7 @@ class LegacyCommandLineTest {
     }
 
     @Test
-    void inMaintenancePrintsNothingWithoutMaintenance() {
+    void inMaintenanceCommandPrintsNothingForAServerNotInMaintenance() {
         node.answer("in-maintenance/db2/3306", Reply.ok("false", "\"\""));
         assertThat(run("-c in-maintenance -i db2")).isZero();
         assertThat(terminal.rawStdout()).isEmpty();

@@ -26,9 +26,9 @@ class PolicyCommandTest {
         node.close();
     }
 
-    private int run(String... line) {
+    private int run(String... arguments) {
         node.script(request -> ScriptedNode.Reply.json(POLICY_JSON));
-        return terminal.run(Map.of("QUORATE_API", node.address()), List.of(line));
+        return terminal.run(Map.of("QUORATE_API", node.address()), List.of(arguments));
     }
 
     @Test
@@ -43,7 +43,7 @@ class PolicyCommandTest {
     }
 
     @Test
-    void setsSeveralSettingsWithOnePatch() {
+    void setsSeveralSettingsWithOnePatchRequest() {
         assertThat(run("policy", "shop", "set", "recoverPrimary=true", "neverPromote=^a=b$"))
                 .isZero();
         assertThat(node.requests().get(node.requests().size() - 1).method()).isEqualTo("PATCH");
@@ -61,7 +61,7 @@ class PolicyCommandTest {
     }
 
     @Test
-    void invalidArgumentsExitWith2() {
+    void invalidArgumentsCauseExitCode2() {
         assertThat(run("policy", "shop", "set")).isEqualTo(2);
         assertThat(run("policy", "shop", "set", "recoverPrimary")).isEqualTo(2);
         assertThat(run("policy", "shop", "drop", "recoverPrimary")).isEqualTo(2);

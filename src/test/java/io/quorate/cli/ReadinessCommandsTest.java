@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.v2.DocumentCodec;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
-import io.quorate.api.v2.WhyDocument;
+import io.quorate.api.v2.RecoveryExplanationDocument;
 import io.quorate.client.ScriptedNode;
 import io.quorate.model.Topologies;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -40,10 +40,10 @@ class ReadinessCommandsTest {
         node.close();
     }
 
-    private int run(Object document, String... line) {
+    private int run(Object document, String... arguments) {
         node.script(request ->
                 ScriptedNode.Reply.json(new String(DocumentCodec.toBytes(document), StandardCharsets.UTF_8)));
-        return terminal.run(Map.of("QUORATE_API", node.address()), List.of(line));
+        return terminal.run(Map.of("QUORATE_API", node.address()), List.of(arguments));
     }
 
     private static FleetReadiness fleet(Readiness... clusters) {
@@ -68,12 +68,13 @@ class ReadinessCommandsTest {
 
     @Test
     void plainOutputHasOneLinePerClusterWorstFirst() {
-        UnmatchedFilterEntry unmatched = new UnmatchedFilterEntry("RecoverMasterClusterFilters", "ordres", "cluster");
+        UnmatchedFilterEntry unmatchedEntry =
+                new UnmatchedFilterEntry("RecoverMasterClusterFilters", "ordres", "cluster");
         run(
                 FleetReadiness.of(
                         Topologies.NOW,
                         List.of(READY_CLUSTER, Readiness.of(CLUSTER_WITHOUT_RECOVERY_FILTER)),
-                        List.of(unmatched)),
+                        List.of(unmatchedEntry)),
                 "readiness");
         assertThat(terminal.stdout()).isEqualTo("""
                 not_ready orders no filter for automatic recovery covers the cluster db1:3306, alias 'orders' \
@@ -100,9 +101,9 @@ class ReadinessCommandsTest {
     }
 
     @Test
-    void whyPrintsTheVerdictAndThenEachCheck() {
+    void whyCommandPrintsTheVerdictAndThenEachCheck() {
         run(
-                WhyDocument.of(
+                RecoveryExplanationDocument.of(
                         Readiness.of(CLUSTER_WITHOUT_RECOVERY_FILTER),
                         List.of(),
                         CLUSTER_WITHOUT_RECOVERY_FILTER.currentFailures().subList(0, 1),
@@ -132,17 +133,17 @@ class ReadinessCommandsTest {
 
     /** A check is undecided while a recovery runs or while the failure is being confirmed. */
     @Test
-    void whyMarksUndecidedChecks() {
+    void whyCommandMarksUndecidedChecks() {
         ReadinessForecast deadPrimaryForecast =
                 CLUSTER_WITHOUT_RECOVERY_FILTER.currentFailures().get(0);
-        Check pending = Check.unknown(Gate.EVIDENCE, "1 of 2 attempts", "FailureConfirmationAttempts");
-        ReadinessForecast undecided = new ReadinessForecast(
-                deadPrimaryForecast.diagnosis(), false, List.of(pending), deadPrimaryForecast.successorForecast());
+        Check pendingCheck = Check.unknown(Gate.EVIDENCE, "1 of 2 attempts", "FailureConfirmationAttempts");
+        ReadinessForecast undecidedForecast = new ReadinessForecast(
+                deadPrimaryForecast.diagnosis(), false, List.of(pendingCheck), deadPrimaryForecast.successorForecast());
         run(
-                WhyDocument.of(
+                RecoveryExplanationDocument.of(
                         Readiness.of(CLUSTER_WITHOUT_RECOVERY_FILTER),
                         List.of(),
-                        List.of(undecided),
+                        List.of(undecidedForecast),
                         RecoveryHistory.EMPTY),
                 "why",
                 "orders",
@@ -160,9 +161,10 @@ class ReadinessCommandsTest {
     }
 
     @Test
-    void whyPrintsRemarksBeforeTheForecast() {
+    void whyCommandPrintsRemarksBeforeTheForecast() {
         run(
-                WhyDocument.of(READY_CLUSTER, List.of("nobody can write: …"), List.of(), RecoveryHistory.EMPTY),
+                RecoveryExplanationDocument.of(
+                        READY_CLUSTER, List.of("nobody can write: …"), List.of(), RecoveryHistory.EMPTY),
                 "why",
                 "orders");
         assertThat(terminal.stdout()).startsWith("nobody can write: …\n\nIf db1:3306 died now, it would be recovered");

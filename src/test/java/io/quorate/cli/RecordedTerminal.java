@@ -15,11 +15,11 @@ final class RecordedTerminal implements Terminal {
     private final PrintStream out = new PrintStream(outBytes, true, StandardCharsets.UTF_8);
     private final PrintStream err = new PrintStream(errBytes, true, StandardCharsets.UTF_8);
     private final boolean isInteractive;
-    private int pauses;
+    private int remainingPauses;
 
-    private RecordedTerminal(boolean isInteractive, int pauses) {
+    private RecordedTerminal(boolean isInteractive, int remainingPauses) {
         this.isInteractive = isInteractive;
-        this.pauses = pauses;
+        this.remainingPauses = remainingPauses;
     }
 
     static RecordedTerminal nonInteractive() {
@@ -27,17 +27,17 @@ final class RecordedTerminal implements Terminal {
     }
 
     /** Creates an interactive terminal whose {@link #pause} returns true the given number of times. */
-    static RecordedTerminal interactive(int pauses) {
-        return new RecordedTerminal(true, pauses);
+    static RecordedTerminal interactive(int remainingPauses) {
+        return new RecordedTerminal(true, remainingPauses);
     }
 
-    int run(Map<String, String> variables, List<String> line) {
-        return runAs("quorate-client", variables, line);
+    int run(Map<String, String> variables, List<String> arguments) {
+        return runAs("quorate-client", variables, arguments);
     }
 
     /** @param program the name that the client is invoked as */
-    int runAs(String program, Map<String, String> variables, List<String> line) {
-        return ClientMain.run(line, new Environment(variables, program, "somebody"), this);
+    int runAs(String program, Map<String, String> variables, List<String> arguments) {
+        return ClientMain.run(arguments, new Environment(variables, program, "somebody"), this);
     }
 
     @Override
@@ -62,7 +62,7 @@ final class RecordedTerminal implements Terminal {
 
     @Override
     public boolean pause(Duration duration) {
-        return pauses-- > 0;
+        return remainingPauses-- > 0;
     }
 
     String rawStdout() {

@@ -47,8 +47,8 @@ final class SampleNode {
         String path = request.uri().contains("?")
                 ? request.uri().substring(0, request.uri().indexOf('?'))
                 : request.uri();
-        List<String> elements = List.of(path.split("/"));
-        return switch (elements.get(0)) {
+        List<String> pathSegments = List.of(path.split("/"));
+        return switch (pathSegments.get(0)) {
             case "clusters" -> Reply.json("[\"db1:3306\",\"pay1:3306\"]");
             case "clusters-info" -> Reply.json(CLUSTERS);
             case "cluster-info" -> Reply.json(CLUSTER_DETAILS);
@@ -59,7 +59,7 @@ final class SampleNode {
                     "cluster-osc-replicas",
                     "masters",
                     "downtimed" -> Reply.json(SERVERS);
-            case "instance" -> Reply.json(serverJson(elements.get(1)));
+            case "instance" -> Reply.json(serverJson(pathSegments.get(1)));
             case "master" -> Reply.json(DB1);
             case "topology", "topology-tabulated", "topology-tags" -> Reply.ok(TOPOLOGY);
             case "replication-analysis" -> Reply.ok(DIAGNOSES);
@@ -69,7 +69,7 @@ final class SampleNode {
             case "raft-leader" -> Reply.json("\"10.0.0.1:10008\"");
             case "raft-health" -> Reply.json("\"healthy\"");
             case "refused" -> Reply.error(500, "it's   so", "null");
-            default -> answerChange(elements);
+            default -> answerChange(pathSegments);
         };
     }
 
@@ -81,37 +81,37 @@ final class SampleNode {
         };
     }
 
-    private static Reply answerChange(List<String> elements) {
-        return switch (elements.get(0)) {
+    private static Reply answerChange(List<String> pathSegments) {
+        return switch (pathSegments.get(0)) {
             case "relocate-replicas", "move-up-replicas", "repoint-replicas", "heuristic-cluster-pool-instances" ->
                 Reply.ok(SERVERS);
             case "move-replicas-gtid", "match-up-replicas" -> Reply.ok(key("db3"));
             case "untag", "untag-all" -> Reply.ok(KEYS);
             case "forget", "forget-cluster", "async-discover" -> Reply.ok("null");
             case "snapshot-topologies" -> Reply.ok("\"Took 3ms\"");
-            case "delay-replication" -> Reply.ok(elements.get(3));
+            case "delay-replication" -> Reply.ok(pathSegments.get(3));
             case "restart-replica-statements" -> Reply.ok("[\"stop slave\",\"change  x\"]");
             case "locate-gtid-errant" -> Reply.ok("[\"bin.000001\",\"bin.000002\"]");
             case "last-pseudo-gtid" -> Reply.ok("\"drop view if exists `meta`.`_pseudo  gtid`\"");
-            case "submit-pool-instances", "raft-yield-hint" -> Reply.ok("\"" + elements.get(1) + "\"");
+            case "submit-pool-instances", "raft-yield-hint" -> Reply.ok("\"" + pathSegments.get(1) + "\"");
             case "submit-masters-to-kv-stores" ->
                 Reply.ok("[{\"Key\":\"mysql/master/shop\",\"Value\":\"db1:3306\"},"
                         + "{\"Key\":\"mysql/master/shop/port\",\"Value\":\"3306\"}]");
-            default -> answerRecovery(elements);
+            default -> answerRecovery(pathSegments);
         };
     }
 
-    private static Reply answerRecovery(List<String> elements) {
-        return switch (elements.get(0)) {
+    private static Reply answerRecovery(List<String> pathSegments) {
+        return switch (pathSegments.get(0)) {
             case "can-replicate-from", "can-replicate-from-gtid" ->
-                Reply.json("{\"Code\":\"OK\",\"Message\":\"" + elements.get(1).equals("db2") + "\",\"Details\":"
-                        + key(elements.get(3)) + "}");
+                Reply.json("{\"Code\":\"OK\",\"Message\":\""
+                        + pathSegments.get(1).equals("db2") + "\",\"Details\":" + key(pathSegments.get(3)) + "}");
             case "recover" ->
-                elements.get(1).equals("pay1")
+                pathSegments.get(1).equals("pay1")
                         ? Reply.error(500, "Recovery not attempted", key("pay1"))
                         : Reply.ok(key("db2"));
             case "begin-maintenance" ->
-                elements.get(1).equals("db9") ? Reply.error(500, "db9:3306 is locked", "0") : Reply.ok(key("db2"));
+                pathSegments.get(1).equals("db9") ? Reply.error(500, "db9:3306 is locked", "0") : Reply.ok(key("db2"));
             case "graceful-master-takeover",
                     "graceful-master-takeover-auto",
                     "force-master-failover",

@@ -58,7 +58,7 @@ class ClientGroupIT {
     }
 
     @Test
-    void sendsChangesThroughAFollowerAsTheOnlyEndpoint() {
+    void sendsChangesWhenTheOnlyEndpointIsAFollower() {
         QuorateClient client = QuorateClient.forOneQuestion(
                 ClientSettings.of(address(RAFT_CLUSTER.anyFollower())).withPatience(Duration.ofMinutes(1)));
         QuorateClient.await(client.recoveries().disable());

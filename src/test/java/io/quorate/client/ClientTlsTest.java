@@ -40,8 +40,8 @@ class ClientTlsTest {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        makeCertificate("server");
-        makeCertificate("client");
+        createCertificate("server");
+        createCertificate("client");
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         SSLContext context = ClientTls.context(
                 Optional.of(folder.resolve("client.crt")),
@@ -70,19 +70,20 @@ class ClientTlsTest {
         server.stop(0);
     }
 
-    private static void makeCertificate(String name) throws IOException, InterruptedException {
-        Path store = folder.resolve(name + ".p12");
-        keytool("-genkeypair", name, store, "-keyalg", "EC", "-dname", "CN=" + name, "-ext", "san=ip:127.0.0.1");
-        keytool(
+    private static void createCertificate(String name) throws IOException, InterruptedException {
+        Path keyStoreFile = folder.resolve(name + ".p12");
+        runKeytool(
+                "-genkeypair", name, keyStoreFile, "-keyalg", "EC", "-dname", "CN=" + name, "-ext", "san=ip:127.0.0.1");
+        runKeytool(
                 "-exportcert",
                 name,
-                store,
+                keyStoreFile,
                 "-rfc",
                 "-file",
                 folder.resolve(name + ".crt").toString());
         try {
-            Key key =
-                    KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray()).getKey(name, PASSWORD.toCharArray());
+            Key key = KeyStore.getInstance(keyStoreFile.toFile(), PASSWORD.toCharArray())
+                    .getKey(name, PASSWORD.toCharArray());
             String pem = Base64.getMimeEncoder().encodeToString(key.getEncoded());
             Files.writeString(
                     folder.resolve(name + ".key"),
@@ -92,19 +93,20 @@ class ClientTlsTest {
         }
     }
 
-    private static void keytool(String command, String alias, Path store, String... extraArguments)
+    private static void runKeytool(String command, String alias, Path keyStoreFile, String... extraArguments)
             throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(List.of(
+        List<String> commandLine = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 command,
                 "-alias",
                 alias,
                 "-keystore",
-                store.toString(),
+                keyStoreFile.toString(),
                 "-storepass",
                 PASSWORD));
-        line.addAll(List.of(extraArguments));
-        Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
+        commandLine.addAll(List.of(extraArguments));
+        Process process =
+                new ProcessBuilder(commandLine).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
     }
@@ -152,7 +154,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void namesAnUnusableFileAndTheRemedy() {
+    void errorNamesAMissingFileOrExplainsHowToConvertAKey() {
         assertThatThrownBy(() -> ClientTls.trusting(folder.resolve("missing.crt"), ""))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("missing.crt");

@@ -30,7 +30,7 @@ class DocumentsTest {
     }
 
     @Test
-    void readsAServerAndToleratesUnknownFields() {
+    void parsesAServerAndToleratesUnknownFields() {
         Server server = Server.of(json("""
             {"Key":{"Hostname":"db2","Port":3306},"MasterKey":{"Hostname":"db1","Port":3306},
              "ReplicationIOThreadState":1,"ReplicationSQLThreadState":1,"IsLastCheckValid":true,
@@ -56,7 +56,7 @@ class DocumentsTest {
     }
 
     @Test
-    void readsARecoveryThatPromotedNothing() {
+    void parsesARecoveryWithoutASuccessor() {
         Recovery recovery = Recovery.of(json("{\"Id\":7,\"UID\":\"u\",\"AnalysisEntry\":{\"Analysis\":\"DeadMaster\"},"
                 + "\"SuccessorKey\":null,\"AllErrors\":[\"\"],\"RecoveryEndTimestamp\":\"\",\"Acknowledged\":false}"));
         assertThat(recovery.successor()).isEmpty();
@@ -70,7 +70,7 @@ class DocumentsTest {
      * failover forecast for the primary and for each intermediate source.
      */
     @Test
-    void readsClusterReadiness() {
+    void parsesClusterReadiness() {
         String summary = """
             {"cluster":"db1:3306","alias":"shop","state":"not_ready","sentence":"No filter covers it","obstacle":"cluster_filter",
              "remedy":"quorate-client policy shop set recoverPrimary=true","primary":"db1:3306","successor":"db2:3306",
@@ -91,11 +91,11 @@ class DocumentsTest {
     }
 
     @Test
-    void readsWhyAClusterIsNotRecovered() {
-        Why why = Why.of(json("{\"cluster\":\"db1:3306\",\"alias\":\"shop\",\"remarks\":[],\"failures\":["
+    void parsesTheReportOnWhyAClusterIsNotRecovered() {
+        Why whyReport = Why.of(json("{\"cluster\":\"db1:3306\",\"alias\":\"shop\",\"remarks\":[],\"failures\":["
                 + FORECAST_JSON + "],\"primary\":null,\"lastRecovery\":null,\"steps\":[]}"));
-        assertThat(why.primary()).isEmpty();
-        assertThat(why.failures()).singleElement().satisfies(failure -> {
+        assertThat(whyReport.primary()).isEmpty();
+        assertThat(whyReport.failures()).singleElement().satisfies(failure -> {
             assertThat(failure.gates()).extracting(Outlook.Gate::result).containsExactly("pass", "fail");
             assertThat(failure.obstacle()).contains(failure.gates().get(1));
             assertThat(failure.obstacle().orElseThrow().setBy()).contains("RecoverMasterClusterFilters");
@@ -104,7 +104,7 @@ class DocumentsTest {
     }
 
     @Test
-    void keepsNumbersOfSixtyFourBitsAndMore() {
+    void preservesNumbersThatExceedTheRangeOfLong() {
         assertThat(JsonTree.text(json("{\"t\":18446744073709551615}"))).isEqualTo("{\"t\":18446744073709551615}");
     }
 
@@ -128,7 +128,7 @@ class DocumentsTest {
     }
 
     @Test
-    void namesAnInvalidPort() {
+    void errorMessageQuotesAnInvalidPort() {
         assertThatThrownBy(() -> ServerKey.parse("db1:x"))
                 .hasMessageContaining("'db1:x'")
                 .hasMessageContaining("'x'");

@@ -32,7 +32,7 @@ class QuorateClientTest {
         }
     }
 
-    static Stream<ClientFactory> ways() {
+    static Stream<ClientFactory> clientFactories() {
         return Stream.of(
                 new ClientFactory("JDK's client", QuorateClient::of),
                 new ClientFactory("sockets", QuorateClient::forOneQuestion));
@@ -122,15 +122,15 @@ class QuorateClientTest {
 
     @Test
     void findsTheNewLeaderAfterALeaderChange() {
-        AtomicInteger leader = new AtomicInteger(1);
+        AtomicInteger leaderNumber = new AtomicInteger(1);
         firstNode.script(request -> request.uri().equals("leader-check")
-                ? leaderCheckReply(leader.get() == 1)
+                ? leaderCheckReply(leaderNumber.get() == 1)
                 : Reply.error(503, "Nothing was changed: no leader is known", "null"));
         secondNode.script(request ->
-                request.uri().equals("leader-check") ? leaderCheckReply(leader.get() == 2) : Reply.ok(DB2_KEY));
+                request.uri().equals("leader-check") ? leaderCheckReply(leaderNumber.get() == 2) : Reply.ok(DB2_KEY));
         QuorateClient client = twoNodeClient();
         await(client.endpoint());
-        leader.set(2);
+        leaderNumber.set(2);
         assertThat(await(client.operations().startReplica(new ServerKey("db2", 3306)))
                         .message())
                 .isEqualTo("done");
@@ -141,7 +141,8 @@ class QuorateClientTest {
     @Test
     void retriesAReadAfterABrokenConnection() {
         AtomicInteger attempts = new AtomicInteger();
-        firstNode.script(request -> attempts.incrementAndGet() < 3 ? Reply.broken() : Reply.json("[\"a=1\"]"));
+        firstNode.script(
+                request -> attempts.incrementAndGet() < 3 ? Reply.droppedConnection() : Reply.json("[\"a=1\"]"));
         QuorateClient retryingClient =
                 client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
         assertThat(await(retryingClient.notes().tags(new ServerKey("db1", 3306))))
@@ -152,7 +153,7 @@ class QuorateClientTest {
     @Test
     void retriesAMetadataChangeWithTheSameRequestId() {
         AtomicInteger attempts = new AtomicInteger();
-        firstNode.script(request -> attempts.incrementAndGet() == 1 ? Reply.broken() : Reply.ok(DB2_KEY));
+        firstNode.script(request -> attempts.incrementAndGet() == 1 ? Reply.droppedConnection() : Reply.ok(DB2_KEY));
         QuorateClient retryingClient =
                 client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
         await(retryingClient.notes().tag(new ServerKey("db2", 3306), "role=backup & more"));
@@ -168,7 +169,7 @@ class QuorateClientTest {
     @Test
     void retriesAnOperationWithTheSameRequestId() {
         AtomicInteger attempts = new AtomicInteger();
-        firstNode.script(request -> attempts.incrementAndGet() == 1 ? Reply.broken() : Reply.ok(DB2_KEY));
+        firstNode.script(request -> attempts.incrementAndGet() == 1 ? Reply.droppedConnection() : Reply.ok(DB2_KEY));
         QuorateClient retryingClient =
                 client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(30)));
         await(retryingClient.operations().stopReplica(new ServerKey("db2", 3306)));
@@ -193,16 +194,16 @@ class QuorateClientTest {
 
     @Test
     void retriesARecoveryWithTheSameIdThenReportsAnUnknownOutcome() {
-        firstNode.script(request -> Reply.broken());
+        firstNode.script(request -> Reply.droppedConnection());
         // Three seconds allow two attempts, even on a busy machine.
         QuorateClient client = client(ClientSettings.of(firstNode.address()).withPatience(Duration.ofSeconds(3)));
         assertThatThrownBy(() -> await(client.recoveries().recover(new ServerKey("db2", 3306))))
-                .isInstanceOfSatisfying(QuorateException.OutcomeUnknown.class, unknown -> {
-                    assertThat(unknown.isCertainlyNotDone()).isFalse();
+                .isInstanceOfSatisfying(QuorateException.OutcomeUnknown.class, exception -> {
+                    assertThat(exception.isCertainlyNotDone()).isFalse();
                     assertThat(firstNode.requests())
                             .hasSizeGreaterThan(1)
                             .allSatisfy(request ->
-                                    assertThat(request.header("X-Request-Id")).contains(unknown.requestId()));
+                                    assertThat(request.header("X-Request-Id")).contains(exception.requestId()));
                 });
     }
 
@@ -230,10 +231,10 @@ class QuorateClientTest {
     @Test
     void retriesLeaderDetectionAndSendsTheOperationOnce() {
         secondNode.close();
-        AtomicInteger checks = new AtomicInteger();
+        AtomicInteger leaderCheckCount = new AtomicInteger();
         firstNode.script(request -> {
             if (request.uri().equals("leader-check")) {
-                return leaderCheckReply(checks.incrementAndGet() > 2);
+                return leaderCheckReply(leaderCheckCount.incrementAndGet() > 2);
             }
             return request.uri().startsWith("routed") ? Reply.text(503, "none") : Reply.ok(DB2_KEY);
         });
@@ -253,8 +254,8 @@ class QuorateClientTest {
     @Test
     void honorsReadAndChangeTimeouts() {
         firstNode.script(request -> {
-            firstNode.hang();
-            return Reply.broken();
+            firstNode.blockUntilClosed();
+            return Reply.droppedConnection();
         });
         ClientSettings shortTimeouts = ClientSettings.of(firstNode.address())
                 .withReadTimeout(Duration.ofMillis(1_500))
@@ -284,7 +285,7 @@ class QuorateClientTest {
     }
 
     @Test
-    void acknowledgesByClusterServerUidOrAll() {
+    void acknowledgesRecoveriesByClusterByServerByUidAndAllAtOnce() {
         firstNode.answer("audit-recovery/0", "[{\"UID\":\"17:ab\"}]").script(request -> Reply.ok("\"\""));
         Recoveries recoveries = singleNodeClient().recoveries();
         await(recoveries.acknowledge("shop", "seen"));
@@ -304,9 +305,9 @@ class QuorateClientTest {
     void refusalCarriesMessageAndDetails() {
         firstNode.answer("recover/db1/3306", Reply.error(500, "Recovery not attempted: db1:3306 is healthy", DB2_KEY));
         assertThatThrownBy(() -> await(singleNodeClient().recoveries().recover(new ServerKey("db1", 3306))))
-                .isInstanceOfSatisfying(QuorateException.Refused.class, refused -> {
-                    assertThat(refused).hasMessage("Recovery not attempted: db1:3306 is healthy");
-                    assertThat(refused.details())
+                .isInstanceOfSatisfying(QuorateException.Refused.class, exception -> {
+                    assertThat(exception).hasMessage("Recovery not attempted: db1:3306 is healthy");
+                    assertThat(exception.details())
                             .hasValueSatisfying(key ->
                                     assertThat(key.path("Hostname").asText()).isEqualTo("db2"));
                 });
@@ -335,7 +336,7 @@ class QuorateClientTest {
     }
 
     @Test
-    void sendsConfiguredAndUrlCredentialsAndHidesThemInToString() {
+    void sendsCredentialsFromSettingsAndUrlAndHidesThemInToString() {
         firstNode.script(request -> Reply.json("[]"));
         ClientSettings settings = ClientSettings.of(firstNode.address().replace("http://", "http://me:p%40ss@"))
                 .with(Credentials.header("X-Forwarded-User", "ops"))

@@ -24,12 +24,13 @@ class ReleasedClientTest {
 
     @Test
     void everyReleasedSignatureStillExists() throws IOException {
-        List<String> released = Files.readAllLines(Path.of("src/test/resources/released/client-signatures.txt"));
-        List<String> current = signatures();
+        List<String> releasedSignatures =
+                Files.readAllLines(Path.of("src/test/resources/released/client-signatures.txt"));
+        List<String> currentSignatures = signatures();
 
-        assertThat(released)
+        assertThat(releasedSignatures)
                 .isNotEmpty()
-                .filteredOn(line -> !current.contains(line))
+                .filteredOn(line -> !currentSignatures.contains(line))
                 .isEmpty();
     }
 

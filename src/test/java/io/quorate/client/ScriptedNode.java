@@ -29,7 +29,8 @@ public final class ScriptedNode implements AutoCloseable {
         }
     }
 
-    public record Reply(int status, String type, String body, Optional<String> requestId, boolean dropsConnection) {
+    public record Reply(
+            int status, String contentType, String body, Optional<String> requestId, boolean dropsConnection) {
 
         public static Reply json(int status, String body) {
             return new Reply(status, "application/json; charset=UTF-8", body, Optional.empty(), false);
@@ -56,12 +57,12 @@ public final class ScriptedNode implements AutoCloseable {
         }
 
         /** Closes the connection without a response. */
-        public static Reply broken() {
+        public static Reply droppedConnection() {
             return new Reply(0, "", "", Optional.empty(), true);
         }
 
         public Reply withRequestId(String id) {
-            return new Reply(status, type, body, Optional.of(id), dropsConnection);
+            return new Reply(status, contentType, body, Optional.of(id), dropsConnection);
         }
     }
 
@@ -69,9 +70,9 @@ public final class ScriptedNode implements AutoCloseable {
     public static final Reply NOT_FOUND = Reply.text(404, "404 page not found\n");
 
     private final HttpServer server;
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ExecutorService executor = Executors.newCachedThreadPool();
     private final List<Request> requests = Collections.synchronizedList(new ArrayList<>());
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CountDownLatch closedLatch = new CountDownLatch(1);
     private volatile Function<Request, Reply> script = request -> NOT_FOUND;
     private final Map<String, Reply> fixedReplies = new ConcurrentHashMap<>();
 
@@ -82,7 +83,7 @@ public final class ScriptedNode implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         server.createContext("/api/", this::handle);
-        server.setExecutor(threads);
+        server.setExecutor(executor);
         server.start();
     }
 
@@ -116,9 +117,9 @@ public final class ScriptedNode implements AutoCloseable {
     }
 
     /** Blocks the caller until this node is closed. */
-    public void hang() {
+    public void blockUntilClosed() {
         try {
-            closed.await();
+            closedLatch.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -142,7 +143,7 @@ public final class ScriptedNode implements AutoCloseable {
             return;
         }
         byte[] body = reply.body().getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", reply.type());
+        exchange.getResponseHeaders().set("Content-Type", reply.contentType());
         reply.requestId().ifPresent(id -> exchange.getResponseHeaders().set("X-Request-Id", id));
         // Length 0 selects chunked encoding, which the client must also handle.
         exchange.sendResponseHeaders(reply.status(), uri.length() % 2 == 0 ? body.length : 0);
@@ -152,8 +153,8 @@ public final class ScriptedNode implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        closedLatch.countDown();
         server.stop(0);
-        threads.shutdownNow();
+        executor.shutdownNow();
     }
 }

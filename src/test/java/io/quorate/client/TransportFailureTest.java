@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class TransportFailureTest {
 
     @Test
-    void schemeMismatchSuggestsTheOtherScheme() {
+    void messageSuggestsTheOtherSchemeWhenHttpAndHttpsAreMixedUp() {
         assertThat(TransportFailure.sentence(new IOException("HTTP/1.1 header parser received no bytes")))
                 .endsWith("connect with https://");
         assertThat(TransportFailure.sentence(new SSLException("Unsupported or unrecognized SSL message")))

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** The nodes know each other by host name, and one name later resolves to a new address, as in a cloud. */
 class AddressChangeIT {
 
-    private static final int SIZE = 3;
-    private static final List<String> NAMES = IntStream.rangeClosed(1, SIZE)
+    private static final int NODE_COUNT = 3;
+    private static final List<String> HOST_NAMES = IntStream.rangeClosed(1, NODE_COUNT)
             .mapToObj(number -> "node" + number + ".quorate.test")
             .toList();
 
-    private static final LoopbackNetwork NETWORK = new LoopbackNetwork(SIZE);
+    private static final LoopbackNetwork NETWORK = new LoopbackNetwork(NODE_COUNT);
 
     @TempDir
     private static Path folder;
@@ -37,15 +37,15 @@ class AddressChangeIT {
     @BeforeAll
     static void start() {
         NETWORK.nodeHosts().forEach(nodeHost -> ADDRESSES.add(nodeHost.peerAddress()));
-        writeHosts();
+        writeHostsFile();
         group = NodeGroup.of(
                 NETWORK,
                 NodeOptions.fromClasspath().withJvmOption("-Djdk.net.hosts.file=" + hostsFile()),
-                NAMES,
+                HOST_NAMES,
                 Map.of());
         group.nodes().forEach(node -> {
-            String name = NAMES.get(node.number());
-            node.file()
+            String name = HOST_NAMES.get(node.number());
+            node.configFile()
                     .set("RaftBind", NodeConfigFile.jsonString(name))
                     .set("ListenAddress", NodeConfigFile.jsonString(name + ":" + NETWORK.httpPort()))
                     .set("HTTPAdvertise", NodeConfigFile.jsonString("http://" + name + ":" + NETWORK.httpPort()));
@@ -64,9 +64,9 @@ class AddressChangeIT {
         return folder.resolve("hosts");
     }
 
-    private static void writeHosts() {
+    private static void writeHostsFile() {
         List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
-        IntStream.range(0, SIZE).forEach(i -> lines.add(ADDRESSES.get(i) + " " + NAMES.get(i)));
+        IntStream.range(0, NODE_COUNT).forEach(i -> lines.add(ADDRESSES.get(i) + " " + HOST_NAMES.get(i)));
         try {
             Path temporaryFile = Files.write(folder.resolve("hosts.new"), lines);
             Files.move(temporaryFile, hostsFile(), StandardCopyOption.REPLACE_EXISTING);
@@ -77,41 +77,42 @@ class AddressChangeIT {
 
     @Test
     void theClusterFindsANodeAtItsNewAddress() {
-        ClusterNode moved = group.anyFollower();
-        keyClient.write(moved, "before", "1");
-        moved.kill();
-        ADDRESSES.set(moved.number(), NETWORK.secondAddress(moved.number()));
-        writeHosts();
-        moved.setHttpHost(ADDRESSES.get(moved.number()));
-        moved.start();
+        ClusterNode movedNode = group.anyFollower();
+        keyClient.write(movedNode, "before", "1");
+        movedNode.kill();
+        ADDRESSES.set(movedNode.number(), NETWORK.secondAddress(movedNode.number()));
+        writeHostsFile();
+        movedNode.setHttpHost(ADDRESSES.get(movedNode.number()));
+        movedNode.start();
         group.awaitHealthy();
-        assertThat(keyClient.read(moved, "before")).isEqualTo("1");
+        assertThat(keyClient.read(movedNode, "before")).isEqualTo("1");
 
         // With the third node down, a write needs the moved node's acknowledgement.
-        ClusterNode third = group.others(moved, group.leader()).get(0);
-        third.kill();
-        keyClient.write(moved, "counted", "2");
-        third.start();
+        ClusterNode thirdNode = group.others(movedNode, group.leader()).get(0);
+        thirdNode.kill();
+        keyClient.write(movedNode, "counted", "2");
+        thirdNode.start();
         group.awaitHealthy();
 
-        assertRequestsAreForwardedToNewAddress(moved, third);
+        assertRequestsAreForwardedToNewAddress(movedNode, thirdNode);
     }
 
-    private static void assertRequestsAreForwardedToNewAddress(ClusterNode moved, ClusterNode third) {
-        String name = NAMES.get(moved.number()) + ":" + NETWORK.raftPort();
+    private static void assertRequestsAreForwardedToNewAddress(ClusterNode movedNode, ClusterNode thirdNode) {
+        String name = HOST_NAMES.get(movedNode.number()) + ":" + NETWORK.raftPort();
         group.await("leadership is transferred to " + name, () -> {
-            if (!moved.isLeader()) {
-                third.request("POST", "/api/v2/raft/transfer/" + name, "", "");
+            if (!movedNode.isLeader()) {
+                thirdNode.request("POST", "/api/v2/raft/transfer/" + name, "", "");
             }
-            return moved.isLeader();
+            return movedNode.isLeader();
         });
         group.await(
-                third + " forwards requests to " + name,
-                () -> third.get("/api/headers?consistency=leader")
+                thirdNode + " forwards requests to " + name,
+                () -> thirdNode
+                        .get("/api/headers?consistency=leader")
                         .filter(response -> response.isOk() && response.body().contains("X-Quorate-Forwarded"))
                         .isPresent());
-        assertThat(moved.isLeader()).isTrue();
-        keyClient.write(third, "passed-on", "3");
-        assertThat(keyClient.read(moved, "passed-on")).isEqualTo("3");
+        assertThat(movedNode.isLeader()).isTrue();
+        keyClient.write(thirdNode, "passed-on", "3");
+        assertThat(keyClient.read(movedNode, "passed-on")).isEqualTo("3");
     }
 }

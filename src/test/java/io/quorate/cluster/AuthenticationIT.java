@@ -38,8 +38,8 @@ class AuthenticationIT {
         GROUP.nodes().forEach(node -> node.useCredentials(USER, PASSWORD));
         String nodes = NodeConfigFile.jsonArray(
                 members().stream().map(ClusterNode::raftAddress).toList());
-        members().forEach(node -> node.file().set("RaftNodes", nodes));
-        GROUP.node(2).file().set("AuthenticationMethod", "\"basic\"");
+        members().forEach(node -> node.configFile().set("RaftNodes", nodes));
+        GROUP.node(2).configFile().set("AuthenticationMethod", "\"basic\"");
         GROUP.start(members());
     }
 
@@ -84,7 +84,7 @@ class AuthenticationIT {
     void aFollowerForwardsAnAuthenticatedWriteExactlyOnce() {
         String authorization = PlainHttp.basicAuthHeader(USER, PASSWORD);
         // The first leader writes the key quorate/series, which also increments the revision.
-        GROUP.await("the key quorate/series exists", () -> keys().contains("\"quorate/series\""));
+        GROUP.await("the key quorate/series exists", () -> keyListJson().contains("\"quorate/series\""));
         long revision = revision();
         for (ClusterNode follower : followers()) {
             Response writeResponse =
@@ -102,10 +102,10 @@ class AuthenticationIT {
 
     /** The store's revision, which every key write increments. */
     private static long revision() {
-        return Long.parseLong(keys().replaceFirst("^\\{\"revision\":(\\d+).*$", "$1"));
+        return Long.parseLong(keyListJson().replaceFirst("^\\{\"revision\":(\\d+).*$", "$1"));
     }
 
-    private static String keys() {
+    private static String keyListJson() {
         return request(
                         GROUP.leaderAmong(members()),
                         "GET",
@@ -118,7 +118,7 @@ class AuthenticationIT {
     @Test
     @Order(2)
     void aFollowerRefusesWritesFromAnonymousAndReadOnlyUsers() {
-        String before = keysAndTags();
+        String stateBefore = keysAndTags();
         for (ClusterNode follower : followers()) {
             assertThat(request(follower, "GET", "/api/tag/db1/3306?tag=x%3Dy", NO_CREDENTIALS, "")
                             .status())
@@ -133,15 +133,16 @@ class AuthenticationIT {
                     .isEqualTo(401);
             String readOnlyAuthorization = PlainHttp.basicAuthHeader("readonly", "anything");
             boolean hasReadOnlyUser = follower.number() != 2;
-            Response read = request(follower, "GET", "/api/tags/db1/3306", readOnlyAuthorization, "");
-            assertThat(read.status()).isEqualTo(hasReadOnlyUser ? 200 : 401);
-            Response refused = request(follower, "GET", "/api/tag/db1/3306?tag=x%3Dy", readOnlyAuthorization, "");
-            assertThat(refused.status()).isEqualTo(hasReadOnlyUser ? 500 : 401);
-            assertThat(refused.body()).contains(hasReadOnlyUser ? "Unauthorized" : "Not Authorized");
+            Response readResponse = request(follower, "GET", "/api/tags/db1/3306", readOnlyAuthorization, "");
+            assertThat(readResponse.status()).isEqualTo(hasReadOnlyUser ? 200 : 401);
+            Response refusedResponse =
+                    request(follower, "GET", "/api/tag/db1/3306?tag=x%3Dy", readOnlyAuthorization, "");
+            assertThat(refusedResponse.status()).isEqualTo(hasReadOnlyUser ? 500 : 401);
+            assertThat(refusedResponse.body()).contains(hasReadOnlyUser ? "Unauthorized" : "Not Authorized");
             Response keyResponse = request(follower, "POST", "/hraftd/key", readOnlyAuthorization, "{\"x\":\"y\"}");
             assertThat(keyResponse.status()).isEqualTo(hasReadOnlyUser ? 403 : 401);
         }
-        assertThat(keysAndTags()).isEqualTo(before);
+        assertThat(keysAndTags()).isEqualTo(stateBefore);
     }
 
     private static String keysAndTags() {
@@ -171,7 +172,7 @@ class AuthenticationIT {
     void aJoiningNodeMustAuthenticate() {
         ClusterNode joiningNode = GROUP.node(3);
         joiningNode
-                .file()
+                .configFile()
                 .set("RaftNodes", "[]")
                 .set("HTTPAuthPassword", "\"wrong\"")
                 .set(
@@ -187,11 +188,11 @@ class AuthenticationIT {
                 .doesNotContain(PASSWORD);
 
         joiningNode
-                .file()
+                .configFile()
                 .set("HTTPAuthPassword", NodeConfigFile.jsonString(PASSWORD))
                 .set("RaftJoinTimeoutSeconds", "60");
         joiningNode.start();
-        GROUP.await("the joining node is a voter", () -> RaftStats.voters(GROUP.leaderAmong(members())) == 4);
+        GROUP.await("the joining node is a voter", () -> RaftStats.voterCount(GROUP.leaderAmong(members())) == 4);
         GROUP.await("the joining node is healthy", joiningNode::isHealthy);
     }
 
@@ -199,23 +200,23 @@ class AuthenticationIT {
     @Order(5)
     void aFollowerForwardsTheUserNameWithProxyAuthentication() {
         GROUP.nodes().stream().filter(ClusterNode::isRunning).forEach(node -> {
-            node.file().set("AuthenticationMethod", "\"proxy\"").set("PowerAuthUsers", "[\"alice\"]");
+            node.configFile().set("AuthenticationMethod", "\"proxy\"").set("PowerAuthUsers", "[\"alice\"]");
             node.kill();
         });
         GROUP.start(members());
-        String alice = "X-Forwarded-User: alice\r\n";
-        String bob = "X-Forwarded-User: bob\r\n";
+        String aliceHeader = "X-Forwarded-User: alice\r\n";
+        String bobHeader = "X-Forwarded-User: bob\r\n";
         for (ClusterNode follower : followers()) {
             Response writeResponse =
-                    request(follower, "POST", "/hraftd/key", alice, "{\"proxy\":\"" + follower.number() + "\"}");
+                    request(follower, "POST", "/hraftd/key", aliceHeader, "{\"proxy\":\"" + follower.number() + "\"}");
             assertThat(writeResponse.status()).as(writeResponse.body()).isEqualTo(200);
-            assertThat(request(follower, "GET", "/api/tag/db1/3306?tag=by%3Dalice", alice, "")
+            assertThat(request(follower, "GET", "/api/tag/db1/3306?tag=by%3Dalice", aliceHeader, "")
                             .status())
                     .isEqualTo(200);
-            assertThat(request(follower, "POST", "/hraftd/key", bob, "{\"proxy\":\"bob\"}")
+            assertThat(request(follower, "POST", "/hraftd/key", bobHeader, "{\"proxy\":\"bob\"}")
                             .status())
                     .isEqualTo(403);
-            assertThat(request(follower, "GET", "/api/tag/db1/3306?tag=by%3Dbob", bob, "")
+            assertThat(request(follower, "GET", "/api/tag/db1/3306?tag=by%3Dbob", bobHeader, "")
                             .body())
                     .contains("Unauthorized");
             assertThat(request(follower, "GET", "/hraftd/key/proxy", NO_CREDENTIALS, "")

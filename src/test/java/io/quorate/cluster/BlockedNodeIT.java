@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BlockedNodeIT {
 
     /** Sends the output of node 0 into a full pipe, and replaces its {@code logger} by a program that reads nothing. */
-    private static final String WITH_BLOCKED_OUTPUT = """
+    private static final String BLOCK_OUTPUT_SCRIPT = """
             case $PWD in */node0) ;; *) exec "$@" ;; esac
             printf '#!/bin/sh\\nwhile kill -0 $PPID; do sleep 1; done\\n' >logger && chmod +x logger
             mkfifo pipe && exec 3<>pipe
@@ -33,13 +33,13 @@ class BlockedNodeIT {
             """;
 
     private static NodeOptions withBlockedOutput() {
-        List<String> program = new ArrayList<>(List.of("sh", "-c", WITH_BLOCKED_OUTPUT, "sh"));
+        List<String> program = new ArrayList<>(List.of("sh", "-c", BLOCK_OUTPUT_SCRIPT, "sh"));
         program.addAll(NodeOptions.fromClasspath().program());
         return new NodeOptions(program, Map.of("EnableSyslog", "true", "AuditToSyslog", "true"));
     }
 
     @Test
-    void aNodeWithBlockedOutputServesAndExits() {
+    void aNodeWithBlockedOutputStillServesRequestsAndExitsOnSigterm() {
         try (Network network = new LoopbackNetwork(1);
                 NodeGroup group = NodeGroup.of(network, withBlockedOutput().with("RaftEnabled", "false"))) {
             ClusterNode node = group.node(0);
@@ -58,7 +58,7 @@ class BlockedNodeIT {
     @Test
     @Tag("long")
     void aLeaderWithBlockedOutputAndAHungDiskIsReplacedAndExits() {
-        SmallDisk.whyFreezingUnavailable().ifPresent(Assumptions::abort);
+        SmallDisk.freezingUnavailabilityReason().ifPresent(Assumptions::abort);
         try (SmallDisk disk = SmallDisk.mountFreezable(64);
                 Network network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(
@@ -89,8 +89,8 @@ class BlockedNodeIT {
 
     @Test
     @Tag("long")
-    void aSingleNodeReportsAHungDiskRecoversAndCanBeStopped() {
-        SmallDisk.whyFreezingUnavailable().ifPresent(Assumptions::abort);
+    void aSingleNodeIsUnhealthyOnlyWhileItsDiskHangsAndCanStillBeStopped() {
+        SmallDisk.freezingUnavailabilityReason().ifPresent(Assumptions::abort);
         try (SmallDisk disk = SmallDisk.mountFreezable(64);
                 Network network = new LoopbackNetwork(1);
                 NodeGroup group = NodeGroup.of(

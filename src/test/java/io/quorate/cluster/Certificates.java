@@ -29,18 +29,18 @@ public record Certificates(Path folder) {
         List<String> arguments = new ArrayList<>(List.of("req", "-x509", "-days", "2", "-subj", "/CN=" + name));
         arguments.addAll(NEW_KEY_OPTIONS);
         arguments.addAll(List.of("-keyout", name + ".key", "-out", name + ".crt"));
-        openssl(arguments);
+        runOpenssl(arguments);
     }
 
     /** @param subjectAltName the subject alternative name in openssl's syntax, such as {@code IP:127.0.0.1} */
     public IssuedCertificate issue(String authority, String name, String subjectAltName)
             throws IOException, InterruptedException {
-        List<String> request = new ArrayList<>(List.of("req", "-subj", "/CN=" + name));
-        request.addAll(NEW_KEY_OPTIONS);
-        request.addAll(List.of("-keyout", name + ".key", "-out", name + ".csr"));
-        openssl(request);
+        List<String> csrArguments = new ArrayList<>(List.of("req", "-subj", "/CN=" + name));
+        csrArguments.addAll(NEW_KEY_OPTIONS);
+        csrArguments.addAll(List.of("-keyout", name + ".key", "-out", name + ".csr"));
+        runOpenssl(csrArguments);
         Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=" + subjectAltName + "\n");
-        openssl(List.of(
+        runOpenssl(List.of(
                 "x509",
                 "-req",
                 "-in",
@@ -60,7 +60,7 @@ public record Certificates(Path folder) {
                 folder.resolve(name + ".crt"), folder.resolve(name + ".key"), folder.resolve(authority + ".crt"));
     }
 
-    public void openssl(List<String> arguments) throws IOException, InterruptedException {
+    public void runOpenssl(List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("openssl"));
         command.addAll(arguments);
         Path log = folder.resolve("openssl.log");

@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClockStepIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration AHEAD = Duration.ofHours(2);
-    private static final Duration BEHIND = Duration.ofHours(-2);
+    private static final Duration TWO_HOURS_AHEAD = Duration.ofHours(2);
+    private static final Duration TWO_HOURS_BEHIND = Duration.ofHours(-2);
 
     private final List<FakeClock> clocks = new ArrayList<>();
     private final List<SandboxServer> servers = new ArrayList<>();
@@ -54,10 +54,10 @@ class ClockStepIT {
     }
 
     @BeforeEach
-    void requireFakeTime() {
+    void requireLibfaketime() {
         assumeTrue(
-                FakeClock.whyUnavailable().isEmpty(),
-                () -> FakeClock.whyUnavailable().orElseThrow());
+                FakeClock.unavailabilityReason().isEmpty(),
+                () -> FakeClock.unavailabilityReason().orElseThrow());
     }
 
     @AfterEach
@@ -72,12 +72,12 @@ class ClockStepIT {
         FakeClock clock = newClock("node");
         try (NodeGroup group = startNodes(1, clock.commandPrefix())) {
             ClusterNode node = group.leader();
-            stepClock(group, node, clock, BEHIND);
+            stepClock(group, node, clock, TWO_HOURS_BEHIND);
             primary.kill();
 
             assertThat(Instant.parse(
                             awaitFailover(group, node).path("startedAt").asText()))
-                    .isCloseTo(Instant.now().plus(BEHIND), within(10, ChronoUnit.MINUTES));
+                    .isCloseTo(Instant.now().plus(TWO_HOURS_BEHIND), within(10, ChronoUnit.MINUTES));
         }
     }
 
@@ -90,7 +90,7 @@ class ClockStepIT {
             Instant downtimeEnd = beginDowntime(group, group.leader(), primary);
 
             steppedNode.kill();
-            clock.set(AHEAD);
+            clock.setOffset(TWO_HOURS_AHEAD);
             steppedNode.start();
             // A starting node forwards reads to the leader, and considers the downtime expired until it has
             // aligned its clock with the Raft cluster's. Only after that does the node itself answer, with the
@@ -101,12 +101,18 @@ class ClockStepIT {
                 JsonNode reportedEnd = get(steppedNode, "instances/" + primary.key() + "/downtime")
                         .path("until");
                 return reportedEnd.isTextual()
-                        && Instant.parse(reportedEnd.asText()).isAfter(downtimeEnd.plus(AHEAD.dividedBy(2)));
+                        && Instant.parse(reportedEnd.asText()).isAfter(downtimeEnd.plus(TWO_HOURS_AHEAD.dividedBy(2)));
             });
-            for (Duration offset : List.of(AHEAD, Duration.ZERO, AHEAD.multipliedBy(2))) {
+            for (Duration offset : List.of(TWO_HOURS_AHEAD, Duration.ZERO, TWO_HOURS_AHEAD.multipliedBy(2))) {
                 stepClock(group, steppedNode, clock, offset);
-                await(group, "the skew is reported", () -> isSkewed(steppedNode, group.node(1), offset.negated()));
-                await(group, "another node reports the skew", () -> isSkewed(group.node(1), steppedNode, offset));
+                await(
+                        group,
+                        "the skew is reported",
+                        () -> reportsClockSkew(steppedNode, group.node(1), offset.negated()));
+                await(
+                        group,
+                        "another node reports the skew",
+                        () -> reportsClockSkew(group.node(1), steppedNode, offset));
                 assertThat(downtimeEnd(steppedNode, primary))
                         .isCloseTo(downtimeEnd.plus(offset), within(5, ChronoUnit.SECONDS));
             }
@@ -135,7 +141,7 @@ class ClockStepIT {
         SandboxServer primary = startServers(distribution, clock.commandPrefix());
         try (NodeGroup group = startNodes(1, List.of())) {
             ClusterNode node = group.leader();
-            clock.set(Duration.ofHours(hours));
+            clock.setOffset(Duration.ofHours(hours));
             for (SandboxServer server : servers) {
                 await(
                         group,
@@ -164,9 +170,9 @@ class ClockStepIT {
      * Starts a primary with two replicas. Semi-sync is enabled so that a recovery has to check whether the replicas
      * have restarted.
      */
-    private SandboxServer startServers(ServerDistribution distribution, List<String> prefix) {
+    private SandboxServer startServers(ServerDistribution distribution, List<String> commandPrefix) {
         Sandbox sandbox = TestServers.sandbox(distribution);
-        SandboxHost host = new SandboxHost(SandboxHost.LOOPBACK.address(), prefix);
+        SandboxHost host = new SandboxHost(SandboxHost.LOOPBACK.address(), commandPrefix);
         ServerSpec spec = ServerSpec.of(distribution);
         SandboxServer primary = sandbox.start(spec.with("loose-rpl-semi-sync-master-enabled=ON"), host);
         servers.add(primary);
@@ -174,20 +180,20 @@ class ClockStepIT {
             SandboxServer replica =
                     sandbox.start(spec.with("read-only=ON", "loose-rpl-semi-sync-slave-enabled=ON"), host);
             servers.add(replica);
-            replica.replication().follow(primary, ReplicationLink.standard());
+            replica.replication().replicateFrom(primary, ReplicationLink.standard());
             SandboxTopology.awaitReplicating(replica, Duration.ofMinutes(1));
         }
         return primary;
     }
 
-    /** @param prefix the command prefix for node 0 */
-    private NodeGroup startNodes(int count, List<String> prefix) {
+    /** @param commandPrefix the command prefix for node 0 */
+    private NodeGroup startNodes(int count, List<String> commandPrefix) {
         LoopbackNetwork loopback = new LoopbackNetwork(count);
         List<NodeHost> nodeHosts = IntStream.range(0, count)
                 .mapToObj(i -> new NodeHost(
                         loopback.nodeHosts().get(i).peerAddress(),
                         loopback.nodeHosts().get(i).clientAddress(),
-                        i == 0 ? prefix : List.of()))
+                        i == 0 ? commandPrefix : List.of()))
                 .toList();
         NodeOptions options = NodeOptions.fromClasspath()
                 .withJvmOption("-Dquorate.rehearsal=false")
@@ -230,7 +236,7 @@ class ClockStepIT {
     }
 
     private void stepClock(NodeGroup group, ClusterNode node, FakeClock clock, Duration offset) {
-        clock.set(offset);
+        clock.setOffset(offset);
         await(
                 group,
                 node + " shows the new time",
@@ -241,12 +247,12 @@ class ClockStepIT {
                         .anyMatch(age -> age.abs().toMinutes() < 10));
     }
 
-    private static boolean isSkewed(ClusterNode observer, ClusterNode subject, Duration expected) {
-        String id = get(subject, "nodes").path("self").asText();
+    private static boolean reportsClockSkew(ClusterNode observer, ClusterNode observedNode, Duration expectedSkew) {
+        String id = get(observedNode, "nodes").path("self").asText();
         return get(observer, "nodes").findParents("clockSkewMillis").stream()
                 .filter(entry -> entry.path("id").asText().equals(id))
                 .map(entry -> entry.path("clockSkewMillis"))
-                .anyMatch(skew -> skew.isNumber() && Math.abs(skew.asLong() - expected.toMillis()) < 2000);
+                .anyMatch(skew -> skew.isNumber() && Math.abs(skew.asLong() - expectedSkew.toMillis()) < 2000);
     }
 
     private static Instant beginDowntime(NodeGroup group, ClusterNode node, SandboxServer server) {
@@ -279,7 +285,7 @@ class ClockStepIT {
                 .as("%s", recovery)
                 .isTrue();
         assertThat(servers.subList(1, servers.size()))
-                .filteredOn(server -> !server.isSeenReadOnly())
+                .filteredOn(server -> !server.reportsReadOnly())
                 .hasSize(1);
         return recovery;
     }

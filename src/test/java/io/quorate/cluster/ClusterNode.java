@@ -27,32 +27,32 @@ public final class ClusterNode {
     private final int number;
     private final Path folder;
     private final Path dataFolder;
-    private final Optional<NodeConfigFile> file;
+    private final Optional<NodeConfigFile> configFile;
     private final List<String> command;
     private final String raftAddress;
     private InetSocketAddress httpAddress;
-    private String credentials = "";
+    private String authorizationHeader = "";
     private Optional<Process> process = Optional.empty();
-    private SocketFactory sockets = SocketFactory.getDefault();
+    private SocketFactory socketFactory = SocketFactory.getDefault();
 
     /**
      * @param folder the working directory, which also holds the process's output
      * @param dataFolder the directory of the database and the Raft log
-     * @param file the configuration file, if the node has one
+     * @param configFile the configuration file, if the node has one
      * @param command the full command line
      */
     ClusterNode(
             int number,
             Path folder,
             Path dataFolder,
-            Optional<NodeConfigFile> file,
+            Optional<NodeConfigFile> configFile,
             List<String> command,
             InetSocketAddress httpAddress,
             String raftAddress) {
         this.number = number;
         this.folder = folder;
         this.dataFolder = dataFolder;
-        this.file = file;
+        this.configFile = configFile;
         this.command = List.copyOf(command);
         this.httpAddress = httpAddress;
         this.raftAddress = raftAddress;
@@ -73,8 +73,8 @@ public final class ClusterNode {
     }
 
     /** The configuration file. Changes take effect at the next start. */
-    NodeConfigFile file() {
-        return file.orElseThrow(() -> new IllegalStateException(this + " has no configuration file"));
+    NodeConfigFile configFile() {
+        return configFile.orElseThrow(() -> new IllegalStateException(this + " has no configuration file"));
     }
 
     void setHttpHost(String host) {
@@ -82,7 +82,7 @@ public final class ClusterNode {
     }
 
     void useCredentials(String user, String password) {
-        credentials = PlainHttp.basicAuthHeader(user, password);
+        authorizationHeader = PlainHttp.basicAuthHeader(user, password);
     }
 
     /** The directory of the database and the Raft log. */
@@ -174,11 +174,11 @@ public final class ClusterNode {
         if (isRunning()) {
             throw new IllegalStateException("node " + number + " must be stopped before it is wiped");
         }
-        Folders.empty(dataFolder);
+        Folders.deleteContents(dataFolder);
     }
 
     void useTls(SSLContext tls) {
-        sockets = tls.getSocketFactory();
+        socketFactory = tls.getSocketFactory();
     }
 
     public PlainHttp connect() {
@@ -186,7 +186,7 @@ public final class ClusterNode {
     }
 
     public PlainHttp connect(Duration timeout) {
-        return new PlainHttp(httpAddress, timeout, sockets);
+        return new PlainHttp(httpAddress, timeout, socketFactory);
     }
 
     /** Sends a GET request. Returns empty if the node does not respond. */
@@ -200,7 +200,7 @@ public final class ClusterNode {
      */
     Optional<PlainHttp.Response> request(String method, String path, String headers, String body) {
         try (PlainHttp connection = connect()) {
-            return Optional.of(connection.send(method, path, credentials + headers, body));
+            return Optional.of(connection.send(method, path, authorizationHeader + headers, body));
         } catch (IOException noResponse) {
             return Optional.empty();
         }
@@ -217,8 +217,8 @@ public final class ClusterNode {
     }
 
     void killIfRunning() {
-        process.filter(Process::isAlive).ifPresent(running -> {
-            running.destroyForcibly();
+        process.filter(Process::isAlive).ifPresent(runningProcess -> {
+            runningProcess.destroyForcibly();
             awaitExit();
         });
     }

@@ -25,7 +25,7 @@ final class Commands {
     static boolean succeeds(String... command) {
         try {
             return runUnchecked(List.of(command)).status == 0;
-        } catch (UncheckedIOException missing) {
+        } catch (UncheckedIOException commandNotFound) {
             return false;
         }
     }

@@ -50,15 +50,15 @@ final class ConsumerProject {
         }
     }
 
-    Process start(String nodes, String server) throws IOException {
+    Process start(String nodeUrls, String serverKey) throws IOException {
         return new ProcessBuilder(
                         System.getProperty("java.home") + "/bin/java",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         "target/classes:target/dependency/*",
                         "example.Tagger",
-                        nodes,
-                        server)
+                        nodeUrls,
+                        serverKey)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .start();

@@ -82,17 +82,17 @@ class CrashIT {
     @Test
     void aWipedNodeIsReadmittedAsAVoter() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(GROUP, "wiped")) {
-            ClusterNode wiped = GROUP.anyFollower();
+            ClusterNode wipedNode = GROUP.anyFollower();
             long configurationIndexBefore = RaftStats.configurationIndex(GROUP.leader());
-            wiped.kill();
-            wiped.wipe();
-            wiped.start();
+            wipedNode.kill();
+            wipedNode.wipe();
+            wipedNode.start();
             GROUP.awaitHealthy();
             GROUP.await(
-                    wiped + " is readmitted as a voter",
+                    wipedNode + " is readmitted as a voter",
                     () -> RaftStats.configurationIndex(GROUP.leader()) > configurationIndexBefore
-                            && RaftStats.voters(GROUP.leader()) == 3);
-            List<ClusterNode> others = GROUP.others(wiped);
+                            && RaftStats.voterCount(GROUP.leader()) == 3);
+            List<ClusterNode> others = GROUP.others(wipedNode);
             others.get(0).kill();
             checkedWorkload.awaitProgress();
             others.get(0).start();

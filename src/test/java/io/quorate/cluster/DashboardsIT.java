@@ -84,10 +84,10 @@ class DashboardsIT {
                 folder, group.nodes().stream().map(DashboardsIT::address).toList()));
         group.start();
         console = closeAfterAll(new TmuxConsole(folder, "QUORATE_API=http://" + address(group.leader())));
-        Matcher port = Pattern.compile("Remote JMX listens on \\S+:(\\d+)")
+        Matcher portMatcher = Pattern.compile("Remote JMX listens on \\S+:(\\d+)")
                 .matcher(group.anyFollower().logOutput());
-        assertThat(port.find()).isTrue();
-        jmx = new JmxClient(Integer.parseInt(port.group(1)), "dba", "jmx-secret");
+        assertThat(portMatcher.find()).isTrue();
+        jmx = new JmxClient(Integer.parseInt(portMatcher.group(1)), "dba", "jmx-secret");
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(() -> jmx.get(SHOP_MBEAN, "ServerCount").equals(3));
@@ -152,12 +152,12 @@ class DashboardsIT {
         console.press("c", "Enter");
         console.awaitScreen("└─ ", "readiness +ready");
 
-        try (TmuxConsole plain =
+        try (TmuxConsole monochromeConsole =
                 new TmuxConsole(folder, "NO_COLOR=1", "QUORATE_API=http://" + address(group.anyFollower()))) {
-            plain.awaitScreen("shop +healthy");
-            assertThat(plain.hasColor()).isFalse();
-            plain.press("C-c");
-            plain.awaitScreen("exit=0\nrestored");
+            monochromeConsole.awaitScreen("shop +healthy");
+            assertThat(monochromeConsole.hasColor()).isFalse();
+            monochromeConsole.press("C-c");
+            monochromeConsole.awaitScreen("exit=0\nrestored");
         }
     }
 
@@ -221,9 +221,9 @@ class DashboardsIT {
 
     @Test
     @Order(4)
-    void promtoolAcceptsMetricsAndRulesAndEveryQueryHasData() throws IOException {
-        Prometheus.promtool(group.leader().get("/metrics").orElseThrow().body(), "check", "metrics");
-        Prometheus.promtool("", "check", "rules", Prometheus.RULES.toString());
+    void promtoolAcceptsMetricsAndRulesAndEveryDashboardQueryReturnsData() throws IOException {
+        Prometheus.runPromtool(group.leader().get("/metrics").orElseThrow().body(), "check", "metrics");
+        Prometheus.runPromtool("", "check", "rules", Prometheus.RULES.toString());
         Pattern.compile("quorate_\\w+")
                 .matcher(Files.readString(Prometheus.RULES))
                 .results()
@@ -241,7 +241,7 @@ class DashboardsIT {
 
     @Test
     @Order(5)
-    void jmxShowsOpenTypesAndTransfersLeadership() throws Exception {
+    void jmxAttributesAreOpenTypesAndAJmxOperationTransfersLeadership() throws Exception {
         try (JmxClient client = jmx) {
             for (String type : List.of("Node", "Raft", SHOP_MBEAN)) {
                 for (MBeanAttributeInfo attribute :
@@ -270,7 +270,7 @@ class DashboardsIT {
 
     @Test
     @Order(6)
-    void theConsoleOutlivesItsNodeAndMarksStaleData() {
+    void theConsoleSwitchesToAnotherNodeAndShowsStaleDataWhenAllNodesAreDown() {
         String header = console.screen()
                 .lines()
                 .filter(line -> line.startsWith("Quorate"))

@@ -19,7 +19,7 @@ class DataCenterIT {
 
     @BeforeAll
     void start() {
-        NamespaceNetwork.whyUnavailable().ifPresent(Assumptions::abort);
+        NamespaceNetwork.unavailabilityReason().ifPresent(Assumptions::abort);
         network = NamespaceNetwork.open(5);
         group = NodeGroup.of(network, NodeOptions.fromClasspath()).start();
     }

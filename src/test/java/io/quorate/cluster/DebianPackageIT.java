@@ -24,7 +24,7 @@ class DebianPackageIT {
     private static final String CONFIGURATION_FILE = "/etc/quorate.conf.json";
     private static final String INSTALL_COMMAND = "dpkg --no-triggers --install /tmp/quorate.deb";
 
-    private final String address = "127.0.0.1:" + FreePort.take();
+    private final String address = "127.0.0.1:" + FreePort.allocate();
 
     @Test
     void lintianReportsNothing() {
@@ -40,9 +40,9 @@ class DebianPackageIT {
     }
 
     @Test
-    void failsOverAndKeepsItsDataThroughUpgradeRemovalAndPurge() throws IOException {
+    void theInstalledServiceFailsOverAndItsDataSurvivesUpgradeRemovalAndPurge() throws IOException {
         Distribution.assumeInstalled("dpkg");
-        Path deb = Distribution.debianPackage();
+        Path packageFile = Distribution.debianPackage();
         assumeTrue(
                 !Files.exists(Path.of(CONFIGURATION_FILE)) && !Files.exists(Path.of("/var/lib/quorate")),
                 "Quorate is installed on this machine; the test must not start a copy of that node");
@@ -50,7 +50,7 @@ class DebianPackageIT {
                 SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(2)
                         .start()) {
-            Files.copy(deb, root.file("/tmp/quorate.deb"));
+            Files.copy(packageFile, root.file("/tmp/quorate.deb"));
             root.run("root", INSTALL_COMMAND);
             checkInstallation(root);
             String configuration = Files.readString(root.file(CONFIGURATION_FILE))
@@ -58,20 +58,21 @@ class DebianPackageIT {
                     .replace("Password\": \"\"", "Password\": \"quorate\", \"MySQLHostnameResolveMethod\": \"none\"");
             Files.writeString(root.file(CONFIGURATION_FILE), configuration);
 
-            String server = servers.replicas().get(0).key().toString();
-            withService(root, () -> {
-                servers.servers().forEach(each -> runClient(root, "discover " + each.key()));
-                runClient(root, "tag -i " + server + " --tag kept=yes");
-                awaitSuccess(root, "quorate-client -U http://" + address + " readiness " + server);
-                PackagedFailover.killPrimaryAndAwaitFailover(servers, () -> log(root));
+            String replicaKey = servers.replicas().get(0).key().toString();
+            withRunningService(root, () -> {
+                servers.servers().forEach(sandboxServer -> runClient(root, "discover " + sandboxServer.key()));
+                runClient(root, "tag -i " + replicaKey + " --tag kept=yes");
+                awaitSuccess(root, "quorate-client -U http://" + address + " readiness " + replicaKey);
+                PackagedFailover.killPrimaryAndAwaitFailover(servers, () -> serviceLog(root));
             });
 
             root.run("root", INSTALL_COMMAND);
             root.run("root", "dpkg --no-triggers --remove quorate; test ! -e /usr/share/quorate");
             root.run("root", INSTALL_COMMAND);
             assertThat(root.file(CONFIGURATION_FILE)).hasContent(configuration);
-            withService(
-                    root, () -> assertThat(runClient(root, "tags -i " + server)).contains("kept=yes"));
+            withRunningService(
+                    root,
+                    () -> assertThat(runClient(root, "tags -i " + replicaKey)).contains("kept=yes"));
 
             String checksumCommand = "find /var/lib/quorate -type f -exec sha256sum {} +";
             String checksumsBefore = root.run("quorate", checksumCommand);
@@ -99,18 +100,19 @@ class DebianPackageIT {
                 """)).contains("check-config", "readiness");
     }
 
-    private void withService(PrivateRoot root, Runnable test) throws IOException {
-        Properties unit = new Properties();
+    private void withRunningService(PrivateRoot root, Runnable test) throws IOException {
+        Properties systemdUnit = new Properties();
         try (BufferedReader reader = Files.newBufferedReader(root.file("/lib/systemd/system/quorate.service"))) {
-            unit.load(reader);
+            systemdUnit.load(reader);
         }
         Process node = new ProcessBuilder(root.command(
-                        unit.getProperty("User"),
-                        unit.getProperty("Environment"),
+                        systemdUnit.getProperty("User"),
+                        systemdUnit.getProperty("Environment"),
                         Distribution.JAVA_OPTIONS,
                         "sh",
                         "-c",
-                        "cd " + unit.getProperty("WorkingDirectory") + " && exec " + unit.getProperty("ExecStart")))
+                        "cd " + systemdUnit.getProperty("WorkingDirectory") + " && exec "
+                                + systemdUnit.getProperty("ExecStart")))
                 .redirectErrorStream(true)
                 .redirectOutput(root.file("/tmp/service.log").toFile())
                 .start();
@@ -118,8 +120,8 @@ class DebianPackageIT {
             awaitSuccess(root, "curl --silent --fail --max-time 10 http://" + address + "/api/leader-check");
             test.run();
             node.destroy();
-            PackagedFailover.await(() -> log(root), () -> !node.isAlive());
-            assertThat(node.exitValue()).as(log(root)).isZero();
+            PackagedFailover.await(() -> serviceLog(root), () -> !node.isAlive());
+            assertThat(node.exitValue()).as(serviceLog(root)).isZero();
         } finally {
             node.destroyForcibly();
         }
@@ -131,13 +133,13 @@ class DebianPackageIT {
 
     private static void awaitSuccess(PrivateRoot root, String script) {
         PackagedFailover.await(
-                () -> script + "\n" + log(root),
+                () -> script + "\n" + serviceLog(root),
                 () -> Commands.runUnchecked(root.command("nobody", "sh", "-c", script))
                                 .status()
                         == 0);
     }
 
-    private static String log(PrivateRoot root) {
+    private static String serviceLog(PrivateRoot root) {
         return root.run("root", "cat /tmp/service.log");
     }
 }

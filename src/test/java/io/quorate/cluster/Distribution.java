@@ -11,7 +11,7 @@ import org.xml.sax.InputSource;
 /** The output of {@code mvn -Pdist package}. A test that needs a missing file or tool is skipped. */
 final class Distribution {
 
-    static final String VERSION = fromPom("/*/*[name()='version']");
+    static final String VERSION = readFromPom("/*/*[name()='version']");
 
     /** Saves CPU time in short-lived nodes. */
     static final String JAVA_OPTIONS = "QUORATE_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Dquorate.rehearsal=false";
@@ -33,7 +33,7 @@ final class Distribution {
     /** The coordinates of a plugin that Quorate's own build has downloaded. */
     static String mavenPlugin(String name) {
         return "org.apache.maven.plugins:" + name + ":"
-                + fromPom("//*[*[name()='artifactId']='" + name + "']/*[name()='version']");
+                + readFromPom("//*[*[name()='artifactId']='" + name + "']/*[name()='version']");
     }
 
     static void assumeInstalled(String program) {
@@ -46,11 +46,11 @@ final class Distribution {
         return file;
     }
 
-    private static String fromPom(String path) {
+    private static String readFromPom(String xpath) {
         try {
-            return XPathFactory.newInstance().newXPath().evaluate(path, new InputSource("pom.xml"));
+            return XPathFactory.newInstance().newXPath().evaluate(xpath, new InputSource("pom.xml"));
         } catch (XPathExpressionException e) {
-            throw new IllegalStateException("Cannot read " + path + " from pom.xml", e);
+            throw new IllegalStateException("Cannot read " + xpath + " from pom.xml", e);
         }
     }
 }

@@ -37,19 +37,20 @@ class ExportersIT {
     private Path folder;
 
     @Test
-    void exportsToTheConfiguredListeners() throws Exception {
-        CertificateFiles.create(folder).sign("node", "dba");
+    void exportsToGraphiteAndSyslogAndServesJmxOverTls() throws Exception {
+        CertificateFiles.create(folder).issueCertificate("node", "dba");
         try (ServerSocket graphite = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
                 DatagramSocket syslog = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             graphite.setSoTimeout(TIMEOUT_MILLIS);
             syslog.setSoTimeout(TIMEOUT_MILLIS);
-            Process node = start(graphite.getLocalPort(), syslog.getLocalPort());
+            Process node = startNode(graphite.getLocalPort(), syslog.getLocalPort());
             try {
                 disableRecoveriesOverTls(
-                        Integer.parseInt(receive(syslog, "<14>.* quorate.*JMX listens on \\S+:(\\d+)")));
-                assertThat(receive(syslog, "auditType:(\\S+) .*jmx:dba")).isEqualTo("disable-global-recoveries");
-                try (Socket sender = graphite.accept()) {
-                    assertThat(new String(sender.getInputStream().readAllBytes(), UTF_8).lines())
+                        Integer.parseInt(awaitSyslogMessage(syslog, "<14>.* quorate.*JMX listens on \\S+:(\\d+)")));
+                assertThat(awaitSyslogMessage(syslog, "auditType:(\\S+) .*jmx:dba"))
+                        .isEqualTo("disable-global-recoveries");
+                try (Socket graphiteConnection = graphite.accept()) {
+                    assertThat(new String(graphiteConnection.getInputStream().readAllBytes(), UTF_8).lines())
                             .allMatch(line -> line.matches("sys\\.[\\w-]+\\.[\\w.]+ \\d+ \\d{10}"))
                             .anyMatch(line -> line.contains(".health.is_healthy.value 1 "));
                 }
@@ -59,7 +60,7 @@ class ExportersIT {
         }
     }
 
-    private Process start(int graphitePort, int syslogPort) throws IOException {
+    private Process startNode(int graphitePort, int syslogPort) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("node.json"),
                 new ObjectMapper()
@@ -95,7 +96,7 @@ class ExportersIT {
     }
 
     /** Waits for a syslog message that matches the pattern, and returns the first capturing group. */
-    private static String receive(DatagramSocket syslog, String pattern) throws IOException {
+    private static String awaitSyslogMessage(DatagramSocket syslog, String pattern) throws IOException {
         while (true) {
             DatagramPacket packet = new DatagramPacket(new byte[4096], 4096);
             syslog.receive(packet);
@@ -108,21 +109,22 @@ class ExportersIT {
     }
 
     private void disableRecoveriesOverTls(int port) throws Exception {
-        SSLContext original = SSLContext.getDefault();
+        SSLContext originalContext = SSLContext.getDefault();
         // RMI's TLS sockets always use the default context.
         SSLContext.setDefault(
                 ClientTls.context(Optional.of(folder.resolve("ca.pem")), "", Optional.empty(), Optional.empty()));
-        SslRMIClientSocketFactory tls = new SslRMIClientSocketFactory();
-        try (JmxClient client = new JmxClient(tls, port, "dba", "secret")) {
+        SslRMIClientSocketFactory tlsSocketFactory = new SslRMIClientSocketFactory();
+        try (JmxClient client = new JmxClient(tlsSocketFactory, port, "dba", "secret")) {
             assertThatThrownBy(() -> new JmxClient(port, "dba", "secret")).isInstanceOf(IOException.class);
-            assertThatThrownBy(() -> new JmxClient(tls, port, "dba", "wrong")).isInstanceOf(SecurityException.class);
+            assertThatThrownBy(() -> new JmxClient(tlsSocketFactory, port, "dba", "wrong"))
+                    .isInstanceOf(SecurityException.class);
             await().atMost(Duration.ofMillis(TIMEOUT_MILLIS))
                     .until(() -> client.server().isRegistered(JmxClient.name("Node")));
             client.call("Node", "disableRecoveries");
             await().atMost(Duration.ofMillis(TIMEOUT_MILLIS))
                     .until(() -> client.get("Node", "RecoveriesEnabled").equals(false));
         } finally {
-            SSLContext.setDefault(original);
+            SSLContext.setDefault(originalContext);
         }
     }
 }

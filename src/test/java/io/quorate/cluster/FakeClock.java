@@ -15,22 +15,22 @@ import java.util.stream.Stream;
 final class FakeClock implements AutoCloseable {
 
     private static final Optional<Path> LIBRARY = Stream.of("x86_64", "aarch64")
-            .map(machine -> Path.of("/usr/lib", machine + "-linux-gnu", "faketime", "libfaketimeMT.so.1"))
+            .map(architecture -> Path.of("/usr/lib", architecture + "-linux-gnu", "faketime", "libfaketimeMT.so.1"))
             .filter(Files::exists)
             .findFirst();
 
-    private final Path file;
-    private final Path processIds;
+    private final Path offsetFile;
+    private final Path pidFile;
     private Duration offset = Duration.ZERO;
 
-    /** @param file the file that will hold the clock offset; helper files are created in the same folder */
-    FakeClock(Path file) {
-        this.file = file;
-        this.processIds = file.resolveSibling(file.getFileName() + ".pids");
-        set(Duration.ZERO);
+    /** @param offsetFile the file that will hold the clock offset; helper files are created in the same folder */
+    FakeClock(Path offsetFile) {
+        this.offsetFile = offsetFile;
+        this.pidFile = offsetFile.resolveSibling(offsetFile.getFileName() + ".pids");
+        setOffset(Duration.ZERO);
     }
 
-    static Optional<String> whyUnavailable() {
+    static Optional<String> unavailabilityReason() {
         return LIBRARY.isPresent() ? Optional.empty() : Optional.of("libfaketime is not installed");
     }
 
@@ -40,9 +40,9 @@ final class FakeClock implements AutoCloseable {
                 "sh",
                 "-c",
                 "echo $$ >>\"$0\"; exec env \"$@\"",
-                processIds.toString(),
+                pidFile.toString(),
                 "LD_PRELOAD=" + LIBRARY.orElseThrow(),
-                "FAKETIME_TIMESTAMP_FILE=" + file,
+                "FAKETIME_TIMESTAMP_FILE=" + offsetFile,
                 "FAKETIME_CACHE_DURATION=1",
                 "FAKETIME_DONT_FAKE_MONOTONIC=1",
                 // With this libfaketime workaround enabled, every timed wait of a JVM returns immediately.
@@ -55,15 +55,15 @@ final class FakeClock implements AutoCloseable {
     }
 
     /** Sets the difference from the real time. Running processes see the change within two seconds. */
-    void set(Duration newOffset) {
+    void setOffset(Duration newOffset) {
         offset = newOffset;
         try {
             Path temporaryFile = Files.writeString(
-                    file.resolveSibling(file.getFileName() + ".new"),
+                    offsetFile.resolveSibling(offsetFile.getFileName() + ".new"),
                     String.format(Locale.ROOT, "%+d%n", newOffset.toSeconds()));
-            Files.move(temporaryFile, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporaryFile, offsetFile, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            throw new UncheckedIOException(file + " cannot be written: " + e.getMessage(), e);
+            throw new UncheckedIOException(offsetFile + " cannot be written: " + e.getMessage(), e);
         }
     }
 
@@ -74,7 +74,7 @@ final class FakeClock implements AutoCloseable {
     @Override
     public void close() {
         try {
-            for (String id : Files.exists(processIds) ? Files.readAllLines(processIds) : List.<String>of()) {
+            for (String id : Files.exists(pidFile) ? Files.readAllLines(pidFile) : List.<String>of()) {
                 if (ProcessHandle.of(Long.parseLong(id)).isEmpty()) {
                     Files.deleteIfExists(Path.of("/dev/shm/faketime_shm_" + id));
                     Files.deleteIfExists(Path.of("/dev/shm/sem.faketime_sem_" + id));

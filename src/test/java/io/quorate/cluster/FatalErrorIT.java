@@ -22,17 +22,19 @@ class FatalErrorIT {
 
         public static void main(String[] arguments) throws IOException {
             new Thread(() -> Main.main(arguments)).start();
-            String name = new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
-            Thread victim = Thread.getAllStackTraces().keySet().stream()
-                    .filter(thread -> thread.getName().startsWith(name))
+            String threadNamePrefix = new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
+            Thread targetThread = Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> thread.getName().startsWith(threadNamePrefix))
                     .findFirst()
                     .orElseThrow();
-            victim.getUncaughtExceptionHandler().uncaughtException(victim, new OutOfMemoryError("injected"));
+            targetThread
+                    .getUncaughtExceptionHandler()
+                    .uncaughtException(targetThread, new OutOfMemoryError("injected"));
         }
     }
 
     @Test
-    void onlyARequestedStopExitsWithZero() throws IOException {
+    void exitStatusIsNonZeroAfterAFatalErrorAndZeroAfterSigterm() throws IOException {
         String classPath = Stream.of(System.getProperty("java.class.path").split(":"))
                 .map(entry -> Path.of(entry).toAbsolutePath().toString())
                 .collect(Collectors.joining(":"));

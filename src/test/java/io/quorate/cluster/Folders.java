@@ -12,12 +12,12 @@ final class Folders {
     private Folders() {}
 
     /** Deletes the folder's contents. Does nothing if the folder is missing. */
-    static void empty(Path folder) {
+    static void deleteContents(Path folder) {
         if (!Files.isDirectory(folder)) {
             return;
         }
-        try (Stream<Path> all = Files.walk(folder)) {
-            for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
+        try (Stream<Path> paths = Files.walk(folder)) {
+            for (Path file : paths.sorted(Comparator.reverseOrder()).toList()) {
                 if (!file.equals(folder)) {
                     Files.deleteIfExists(file);
                 }
@@ -40,7 +40,7 @@ final class Folders {
     }
 
     static void delete(Path folder) {
-        empty(folder);
+        deleteContents(folder);
         try {
             Files.deleteIfExists(folder);
         } catch (IOException e) {

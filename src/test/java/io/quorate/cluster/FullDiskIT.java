@@ -25,7 +25,7 @@ class FullDiskIT {
 
     @BeforeEach
     void mount() {
-        SmallDisk.whyUnavailable().ifPresent(Assumptions::abort);
+        SmallDisk.unavailabilityReason().ifPresent(Assumptions::abort);
         for (int i = 0; i < NODE_COUNT; i++) {
             disks.add(SmallDisk.mount(DISK_MEGABYTES));
         }
@@ -37,7 +37,7 @@ class FullDiskIT {
     }
 
     @Test
-    void aNodeWithAFullDiskExitsWithTheReasonAndTheOthersKeepServing() {
+    void aNodeWithAFullDiskExitsWithAnErrorMessageAndTheOthersKeepServing() {
         Map<Integer, Path> dataFolders = new HashMap<>();
         for (int i = 0; i < NODE_COUNT; i++) {
             dataFolders.put(i, disks.get(i).folder().resolve("data"));
@@ -75,7 +75,7 @@ class FullDiskIT {
     }
 
     private void freeDiskAndRestart(NodeGroup group, ClusterNode node) {
-        disks.get(node.number()).free();
+        disks.get(node.number()).freeSpace();
         node.start();
         group.awaitHealthy();
     }

@@ -40,7 +40,7 @@ class GettingStartedIT {
     private static final Pattern SERVICE_COMMAND = Pattern.compile("ssh (db\\d) sudo systemctl (stop|start) mysql");
     private static final Pattern READ_COMMAND = Pattern.compile("quorate-client (topology|readiness|why) .*");
 
-    private final String address = "127.0.0.1:" + FreePort.take();
+    private final String address = "127.0.0.1:" + FreePort.allocate();
     private final List<Process> processes = new ArrayList<>();
 
     @TempDir
@@ -70,7 +70,7 @@ class GettingStartedIT {
     }
 
     @Test
-    void theCommandsOfThePageSwitchThePrimaryFailOverAndRejoin() throws Exception {
+    void theDocumentedCommandsPerformASwitchoverAFailoverAndARejoin() throws Exception {
         String page = Files.readString(PAGE);
         List<String> configurations = codeBlocks(page, "json");
         assertThat(configurations).singleElement().asString().contains("127.0.0.1:3000");
@@ -90,7 +90,7 @@ class GettingStartedIT {
         for (SandboxServer server : servers.values()) {
             if (!server.equals(primary)) {
                 assertThat(server.replication().source()).contains(primary.key());
-                assertThat(server.isSeenReadOnly()).isTrue();
+                assertThat(server.reportsReadOnly()).isTrue();
                 SandboxTopology.awaitCaughtUp(server, primary, TIMEOUT);
             }
         }
@@ -110,9 +110,9 @@ class GettingStartedIT {
 
     /** Runs one command, and waits for its effect as a reader would. Only commands that change nothing are repeated. */
     private void runDocumentedCommand(String command) throws IOException, InterruptedException {
-        Matcher service = SERVICE_COMMAND.matcher(command);
-        if (service.matches()) {
-            controlService(server(service.group(1)), service.group(2));
+        Matcher serviceMatcher = SERVICE_COMMAND.matcher(command);
+        if (serviceMatcher.matches()) {
+            controlService(server(serviceMatcher.group(1)), serviceMatcher.group(2));
         } else if (command.startsWith("quorate server ")) {
             start(command, directory.resolve("node.log"));
             eventually(() -> run("quorate-client clusters"));
@@ -131,7 +131,9 @@ class GettingStartedIT {
 
     private void controlService(SandboxServer server, String action) {
         if (action.equals("stop")) {
-            assertThat(server.isSeenReadOnly()).as("the server to stop must be the writable primary").isFalse();
+            assertThat(server.reportsReadOnly())
+                    .as("the server to stop must be the writable primary")
+                    .isFalse();
             server.stop();
             awaitPrimaryOtherThan(server);
         } else {
@@ -147,7 +149,7 @@ class GettingStartedIT {
 
     private List<SandboxServer> writableServers() {
         return servers.values().stream()
-                .filter(server -> server.isRunning() && !server.isSeenReadOnly())
+                .filter(server -> server.isRunning() && !server.reportsReadOnly())
                 .toList();
     }
 
@@ -168,8 +170,8 @@ class GettingStartedIT {
 
     /** Starts the command in Bash. Shell functions replace the two launcher scripts and run the classes under test. */
     private Process start(String command, Path outputFile) throws IOException {
-        String script = launcher("quorate", Main.class)
-                + launcher("quorate-client", ClientMain.class)
+        String script = launcherFunction("quorate", Main.class)
+                + launcherFunction("quorate-client", ClientMain.class)
                 + SERVER_NAME
                         .matcher(command)
                         .replaceAll(name -> server(name.group(1)).key().toString());
@@ -184,7 +186,7 @@ class GettingStartedIT {
         return process;
     }
 
-    private static String launcher(String name, Class<?> mainClass) {
+    private static String launcherFunction(String name, Class<?> mainClass) {
         String java =
                 NodeOptions.javaCommand().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
         return name + "() { exec " + java + " " + mainClass.getName() + " \"$@\"; }\n";

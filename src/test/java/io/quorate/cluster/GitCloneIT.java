@@ -15,17 +15,17 @@ import org.junit.jupiter.api.io.TempDir;
 class GitCloneIT {
 
     @Test
-    void aCloneBuildsItselfAndFailsOver(@TempDir Path clone) {
+    void theFailoverDemoBuildsAndRunsInAFreshClone(@TempDir Path cloneFolder) {
         assumeTrue(Files.exists(Path.of(".git")), "the sources are not a git repository");
-        Commands.run("git", "clone", "--quiet", "--depth=1", Path.of("").toUri().toString(), clone.toString());
+        Commands.run("git", "clone", "--quiet", "--depth=1", Path.of("").toUri().toString(), cloneFolder.toString());
 
         // The demo fails unless exactly one server is writable and the replicas receive its writes.
         Commands.Outcome demo = Commands.runUnchecked(
-                List.of("env", "--chdir=" + clone, "timeout", "20m", "bin/quorate", "demo", "--failover"));
+                List.of("env", "--chdir=" + cloneFolder, "timeout", "20m", "bin/quorate", "demo", "--failover"));
 
         assertThat(demo.status()).as(demo.output()).isZero();
         assertThat(demo.output()).contains("SIGKILL");
-        assertThat(Commands.run("git", "-C", clone.toString(), "status", "--porcelain"))
+        assertThat(Commands.run("git", "-C", cloneFolder.toString(), "status", "--porcelain"))
                 .isEmpty();
     }
 }

@@ -27,12 +27,12 @@ class HaProxyIT {
         try (LoopbackNetwork network = new LoopbackNetwork(3);
                 NodeGroup group =
                         NodeGroup.of(network, NodeOptions.fromClasspath()).start()) {
-            InetSocketAddress proxyAddress = new InetSocketAddress(network.secondAddress(0), FreePort.take());
+            InetSocketAddress proxyAddress = new InetSocketAddress(network.secondAddress(0), FreePort.allocate());
             Process haproxy = new ProcessBuilder(
                             HAPROXY.toString(),
                             "-db",
                             "-f",
-                            configuration(network, proxyAddress).toString())
+                            writeConfiguration(network, proxyAddress).toString())
                     .redirectErrorStream(true)
                     .redirectOutput(folder.resolve("log").toFile())
                     .start();
@@ -51,7 +51,7 @@ class HaProxyIT {
         }
     }
 
-    private Path configuration(LoopbackNetwork network, InetSocketAddress proxyAddress) throws IOException {
+    private Path writeConfiguration(LoopbackNetwork network, InetSocketAddress proxyAddress) throws IOException {
         String page = Files.readString(DEPLOYMENT_PAGE);
         int start = page.indexOf("listen quorate\n");
         assertThat(start)
@@ -72,9 +72,9 @@ class HaProxyIT {
         return Files.writeString(folder.resolve("haproxy.cfg"), text);
     }
 
-    private static String replaceRequired(String text, String documented, String replacement) {
-        assertThat(text).contains(documented);
-        return text.replace(documented, replacement);
+    private static String replaceRequired(String text, String documentedText, String replacement) {
+        assertThat(text).contains(documentedText);
+        return text.replace(documentedText, replacement);
     }
 
     /** Waits until the proxy routes to the leader. Each attempt uses a new connection. */

@@ -48,9 +48,9 @@ class HelmChartIT {
     @Test
     void passesStrictValidationAndTheRestrictedPodSecurityStandard() throws IOException {
         api.run("helm", "lint", "--strict", CHART, REQUIRED_VALUES);
-        String manifests = render("replicas=3");
+        String manifests = renderChart("replicas=3");
         validate(manifests);
-        validate(render("replicas=5,tlsSecret=tls,storage.className=fast,onePodPerHost=false,networkPolicy=false,"
+        validate(renderChart("replicas=5,tlsSecret=tls,storage.className=fast,onePodPerHost=false,networkPolicy=false,"
                 + "zoneSpread=ScheduleAnyway,podAnnotations.a=b,nodeSelector.a=b,extraEnv[0].name=A,extraEnv[0].value=b,"
                 + "extraVolumes[0].name=hooks,extraVolumes[0].configMap.name=hooks,"
                 + "extraVolumeMounts[0].name=hooks,extraVolumeMounts[0].mountPath=/hooks"));
@@ -65,30 +65,30 @@ class HelmChartIT {
     void rejectsBadValues() {
         for (String value :
                 List.of("replicas=2", "replica=3", "credentialsSecret=", "image.repository=", "zoneSpread=no")) {
-            assertThatThrownBy(() -> render(value)).as(value).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> renderChart(value)).as(value).isInstanceOf(IllegalStateException.class);
         }
     }
 
     @Test
-    void theDisruptionBudgetSpreadConstraintAndServicesSelectThePods() throws IOException {
+    void allSelectorsMatchThePodsOfTheStatefulSet() throws IOException {
         JsonNode statefulSet = api.get("statefulset/quorate").path("spec");
-        JsonNode budget = api.get("poddisruptionbudget/quorate").path("spec");
+        JsonNode disruptionBudget = api.get("poddisruptionbudget/quorate").path("spec");
         JsonNode peerService =
                 api.get("service/" + statefulSet.path("serviceName").asText()).path("spec");
         assertThat(List.of(
-                        budget.at("/selector/matchLabels"),
+                        disruptionBudget.at("/selector/matchLabels"),
                         peerService.path("selector"),
                         api.get("service/quorate").at("/spec/selector"),
                         statefulSet.at("/template/spec/topologySpreadConstraints/0/labelSelector/matchLabels")))
                 .containsOnly(statefulSet.at("/selector/matchLabels"));
-        assertThat(budget.path("maxUnavailable").asInt()).isOne();
+        assertThat(disruptionBudget.path("maxUnavailable").asInt()).isOne();
         assertThat(peerService.path("publishNotReadyAddresses").asBoolean()).isTrue();
         assertThat(statefulSet.path("podManagementPolicy").asText()).isEqualTo("Parallel");
     }
 
     @Test
     void podsAreReadyOnlyWithAQuorum() throws IOException, InterruptedException {
-        NamespaceNetwork.whyUnavailable().ifPresent(Assumptions::abort);
+        NamespaceNetwork.unavailabilityReason().ifPresent(Assumptions::abort);
         JsonNode container = api.get("statefulset/quorate").at("/spec/template/spec/containers/0");
         Certificates.IssuedCertificate tls = new Certificates(folder).issue("kubernetes", "pods", "DNS:*" + DOMAIN);
         List<Process> pods = new ArrayList<>();
@@ -99,7 +99,7 @@ class HelmChartIT {
                 PrivateRoot secondRoot = new PrivateRoot();
                 PrivateRoot thirdRoot = new PrivateRoot()) {
             for (PrivateRoot root : List.of(firstRoot, secondRoot, thirdRoot)) {
-                provision(root, network, tls);
+                provisionPod(root, network, tls);
                 List<String> prefix =
                         new ArrayList<>(network.nodeHosts().get(pods.size()).commandPrefix());
                 prefix.addAll(root.command(USER, environment(container, "quorate-" + pods.size())));
@@ -125,9 +125,9 @@ class HelmChartIT {
     }
 
     /** Creates the files and host names that the image, the volumes and Kubernetes DNS provide in a real pod. */
-    private static void provision(PrivateRoot root, Network network, Certificates.IssuedCertificate tls)
+    private static void provisionPod(PrivateRoot root, Network network, Certificates.IssuedCertificate tls)
             throws IOException {
-        root.unpack("/opt/quorate");
+        root.unpackTarball("/opt/quorate");
         root.run(
                 "root",
                 "for d in /etc/quorate /etc/quorate-tls /var/lib/quorate; do mount -t tmpfs -o X-mount.mkdir tmpfs $d; done");
@@ -149,20 +149,20 @@ class HelmChartIT {
         List<String> variables =
                 new ArrayList<>(List.of("PATH=/opt/quorate/bin:/usr/bin:/bin", Distribution.JAVA_OPTIONS));
         for (JsonNode variable : container.path("env")) {
-            String reference = variable.path("valueFrom").has("fieldRef") ? pod : "a \"secret\"";
+            String referencedValue = variable.path("valueFrom").has("fieldRef") ? pod : "a \"secret\"";
             variables.add(variable.path("name").asText() + "="
-                    + variable.path("value").asText(reference).replace("$(POD_NAME)", pod));
+                    + variable.path("value").asText(referencedValue).replace("$(POD_NAME)", pod));
         }
         return variables.toArray(String[]::new);
     }
 
-    private static List<String> append(List<String> prefix, JsonNode words) {
-        return Stream.concat(prefix.stream(), words.valueStream().map(JsonNode::asText))
+    private static List<String> append(List<String> prefix, JsonNode arguments) {
+        return Stream.concat(prefix.stream(), arguments.valueStream().map(JsonNode::asText))
                 .toList();
     }
 
     /** Renders the chart with the longest release name that Helm accepts. */
-    private static String render(String values) {
+    private static String renderChart(String values) {
         return api.run("helm", "template", "x".repeat(53), CHART, REQUIRED_VALUES, "--set=" + values);
     }
 

@@ -37,7 +37,7 @@ class HelmRolloutIT {
     }
 
     @Test
-    void anUpgradeStopsNoReadyPodWhileAnotherIsNotReady() throws Exception {
+    void anUpgradeDoesNotEvictAReadyPodWhileAnotherPodIsNotReady() throws Exception {
         try (api) {
             api.start();
             api.startControllers();
@@ -52,16 +52,17 @@ class HelmRolloutIT {
             setPodReady("quorate-2", "True");
             Map<String, String> oldPodUids = podUids();
 
-            String[] upgrade = {"helm", "upgrade", "quorate", CHART, REQUIRED_VALUES, CHANGED_VALUE, "--no-hooks"};
-            assertThatThrownBy(() -> api.run(upgrade)).hasMessageContaining(ON_DELETE_PATCH);
+            String[] upgradeCommand = {"helm", "upgrade", "quorate", CHART, REQUIRED_VALUES, CHANGED_VALUE, "--no-hooks"
+            };
+            assertThatThrownBy(() -> api.run(upgradeCommand)).hasMessageContaining(ON_DELETE_PATCH);
             api.run("kubectl", "patch", "statefulset", "quorate", "--patch", ON_DELETE_PATCH);
-            api.run(upgrade);
+            api.run(upgradeCommand);
             JsonNode generation = get("statefulset/quorate").at("/metadata/generation");
             await(() ->
                     get("statefulset/quorate").at("/status/observedGeneration").equals(generation));
             assertThat(podUids()).isEqualTo(oldPodUids);
 
-            Process job = startJob();
+            Process job = startUpgradeJob();
             try {
                 for (String pod : List.of("quorate-0", "quorate-2", "quorate-1")) {
                     String oldUid = oldPodUids.remove(pod);
@@ -83,21 +84,21 @@ class HelmRolloutIT {
     }
 
     /** Runs the Helm hook's script with its environment and the permissions of its service account. */
-    private Process startJob() throws IOException {
+    private Process startUpgradeJob() throws IOException {
         Path manifests = Files.writeString(folder.resolve("hooks.yaml"), api.run("helm", "get", "hooks", "quorate"));
         JsonNode pod = new ObjectMapper()
                 .readTree(api.run("kubectl", "create", "--dry-run=server", "--output=json", "--filename=" + manifests))
                 .at("/spec/template/spec");
-        Path account = Files.createDirectory(folder.resolve("account"));
+        Path serviceAccountFolder = Files.createDirectory(folder.resolve("account"));
         Files.writeString(
-                account.resolve("token"),
+                serviceAccountFolder.resolve("token"),
                 api.run(
                                 "kubectl",
                                 "create",
                                 "token",
                                 pod.path("serviceAccountName").asText())
                         .strip());
-        Files.copy(Path.of(kubeconfigClusterField("certificate-authority")), account.resolve("ca.crt"));
+        Files.copy(Path.of(kubeconfigClusterField("certificate-authority")), serviceAccountFolder.resolve("ca.crt"));
         JsonNode container = pod.at("/containers/0");
         ProcessBuilder job = new ProcessBuilder(
                 "sh", "-c", container.at("/command/4").asText().replace("$$", "$"));
@@ -108,7 +109,7 @@ class HelmRolloutIT {
                 .forEach(variable -> environment.put(
                         variable.path("name").asText(), variable.path("value").asText()));
         environment.put("API", kubeconfigClusterField("server"));
-        environment.put("ACCOUNT", account.toString());
+        environment.put("ACCOUNT", serviceAccountFolder.toString());
         return job.redirectErrorStream(true)
                 .redirectOutput(folder.resolve("job.log").toFile())
                 .start();
@@ -126,11 +127,11 @@ class HelmRolloutIT {
                 .count();
     }
 
-    private void setPodReady(String pod, String isReady) {
+    private void setPodReady(String pod, String readyStatus) {
         api.run("kubectl", "patch", "pod/" + pod, "--subresource=status", """
                 --patch={"status": {"phase": "Running", "conditions": [
                   {"type": "Ready", "status": "%s", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}
-                """.formatted(isReady));
+                """.formatted(readyStatus));
     }
 
     private Map<String, String> podUids() {

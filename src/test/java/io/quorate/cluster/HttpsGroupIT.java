@@ -35,7 +35,7 @@ class HttpsGroupIT {
         for (ClusterNode node : GROUP.nodes()) {
             IssuedCertificate issuedCertificate =
                     certificates.issue("ours", "node" + node.number(), "IP:" + host(node));
-            node.file()
+            node.configFile()
                     .set("HTTPAdvertise", NodeConfigFile.jsonString("https://" + hostAndPort(node)))
                     .set(
                             "SSLCertFile",
@@ -51,7 +51,7 @@ class HttpsGroupIT {
         }
         String nodes = NodeConfigFile.jsonArray(
                 members().stream().map(ClusterNode::raftAddress).toList());
-        members().forEach(node -> node.file().set("RaftNodes", nodes));
+        members().forEach(node -> node.configFile().set("RaftNodes", nodes));
         GROUP.start(members());
     }
 
@@ -79,12 +79,12 @@ class HttpsGroupIT {
         ClusterNode leader = GROUP.leader();
         for (ClusterNode node : members()) {
             try (PlainHttp http = node.connect()) {
-                Response tagged = http.get("/api/tag/db1/3306?tag=by%3D" + node.number());
-                assertThat(tagged.status()).as(tagged.body()).isEqualTo(200);
+                Response tagResponse = http.get("/api/tag/db1/3306?tag=by%3D" + node.number());
+                assertThat(tagResponse.status()).as(tagResponse.body()).isEqualTo(200);
                 assertThat(http.get("/api/tags/db1/3306").body()).isEqualTo("[\"by=" + node.number() + "\"]");
-                Response headers = http.get("/api/headers?consistency=leader");
-                assertThat(headers.body().contains("X-Quorate-Forwarded"))
-                        .as("forwarded by %s: %s", node, headers.body())
+                Response headersResponse = http.get("/api/headers?consistency=leader");
+                assertThat(headersResponse.body().contains("X-Quorate-Forwarded"))
+                        .as("forwarded by %s: %s", node, headersResponse.body())
                         .isEqualTo(node != leader);
             }
         }
@@ -93,8 +93,8 @@ class HttpsGroupIT {
     @Test
     void aPlainHttpRequestIsRefused() {
         ClusterNode node = GROUP.node(0);
-        try (PlainHttp plain = new PlainHttp(node.httpAddress(), Duration.ofSeconds(5))) {
-            assertThat(plain.get("/api/leader-check").status()).isGreaterThanOrEqualTo(400);
+        try (PlainHttp plainHttp = new PlainHttp(node.httpAddress(), Duration.ofSeconds(5))) {
+            assertThat(plainHttp.get("/api/leader-check").status()).isGreaterThanOrEqualTo(400);
         } catch (IOException disconnected) {
             assertThat(disconnected).isNotInstanceOf(PlainHttp.NotSentException.class);
         }
@@ -105,30 +105,30 @@ class HttpsGroupIT {
     void aNodeJoinsOverHttpsAndRaftStatusListsIt() {
         ClusterNode joiningNode = GROUP.node(3);
         joiningNode
-                .file()
+                .configFile()
                 .set("RaftNodes", "[]")
                 .set("RaftJoin", NodeConfigFile.jsonArray(List.of(hostAndPort(GROUP.node(0)))));
         joiningNode.start();
-        GROUP.await("the joining node is a voter", () -> RaftStats.voters(GROUP.leaderAmong(members())) == 4);
+        GROUP.await("the joining node is a voter", () -> RaftStats.voterCount(GROUP.leaderAmong(members())) == 4);
 
-        Outcome status = runRaftCommand(
+        Outcome statusOutcome = runRaftCommand(
                 "status",
                 "--url",
                 "https://" + hostAndPort(joiningNode),
                 "--ca",
                 folder.resolve("ours.crt").toString());
-        assertThat(status.status()).as(status.output()).isZero();
-        assertThat(status.output()).contains(joiningNode.raftAddress());
+        assertThat(statusOutcome.status()).as(statusOutcome.output()).isZero();
+        assertThat(statusOutcome.output()).contains(joiningNode.raftAddress());
 
-        Outcome withoutCa = runRaftCommand("status", "--url", "https://" + hostAndPort(joiningNode));
-        assertThat(withoutCa.status()).isNotZero();
-        assertThat(withoutCa.output()).contains("certification path").contains("--ca");
+        Outcome outcomeWithoutCa = runRaftCommand("status", "--url", "https://" + hostAndPort(joiningNode));
+        assertThat(outcomeWithoutCa.status()).isNotZero();
+        assertThat(outcomeWithoutCa.output()).contains("certification path").contains("--ca");
     }
 
-    private static Outcome runRaftCommand(String... words) {
+    private static Outcome runRaftCommand(String... arguments) {
         List<String> command = new ArrayList<>(OPTIONS.program());
         command.add("raft");
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         return Commands.runUnchecked(command);
     }
 }

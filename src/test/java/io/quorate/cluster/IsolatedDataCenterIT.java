@@ -38,59 +38,61 @@ class IsolatedDataCenterIT {
     @TempDir
     private Path folder;
 
-    private final int writePort = FreePort.take();
-    private final int readPort = FreePort.take();
+    private final int writePort = FreePort.allocate();
+    private final int readPort = FreePort.allocate();
 
     @BeforeEach
     void requireNamespaces() {
-        DataCenterNetwork.whyUnavailable(List.of("unshare", "--net")).ifPresent(Assumptions::abort);
+        DataCenterNetwork.unavailabilityReason(List.of("unshare", "--net")).ifPresent(Assumptions::abort);
     }
 
     @Test
-    void writesStopBeforeThePromotionAndHaProxyFollows() throws Exception {
+    void theIsolatedPrimaryStopsWritesBeforeThePromotionAndHaProxyReroutes() throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(HAPROXY), "HAProxy is not installed");
         try (Sandbox sandbox = Sandbox.open(message -> {});
-                DataCenters centers = new DataCenters(NodeOptions.javaCommand())) {
+                DataCenters dataCenters = new DataCenters(NodeOptions.javaCommand())) {
             // With PrimaryStallSeconds = 0, only the delay that FenceIsolatedPrimary adds prevents the old and the
             // new primary from being writable at the same time.
-            centers.start(
+            dataCenters.start(
                     sandbox,
                     ServerDistribution.MYSQL_8_0,
                     folder,
                     Map.of("PrimaryStallSeconds", 0, "InstancePollSeconds", 1));
-            Process proxy = startProxy(centers);
+            Process proxy = startProxy(dataCenters);
             try {
-                waiting()
-                        .untilAsserted(
-                                () -> assertThat(centersReachedVia(writePort)).containsOnly(0));
-                waiting()
-                        .untilAsserted(
-                                () -> assertThat(centersReachedVia(readPort)).containsOnly(1, 2));
-                waiting()
-                        .untilAsserted(() -> assertThat(warnings(centers, 1))
+                awaitWithTimeout()
+                        .untilAsserted(() ->
+                                assertThat(dataCentersReachedVia(writePort)).containsOnly(0));
+                awaitWithTimeout()
+                        .untilAsserted(() ->
+                                assertThat(dataCentersReachedVia(readPort)).containsOnly(1, 2));
+                awaitWithTimeout()
+                        .untilAsserted(() -> assertThat(warnings(dataCenters, 1))
                                 .as(
                                         "%s%n%s%n%s",
-                                        centers.get(1, "v2/readiness"), centers.get(1, "v2/nodes"), centers.logs())
+                                        dataCenters.get(1, "v2/readiness"),
+                                        dataCenters.get(1, "v2/nodes"),
+                                        dataCenters.logs())
                                 .contains("other_data_center")
                                 .doesNotContain("no_isolation_fence"));
 
-                DataCenters.Isolation isolation = centers.isolate(0);
+                DataCenters.Isolation isolation = dataCenters.isolate(0);
 
-                assertThat(isolation.gap()).as(centers::logs).isPositive();
-                assertThat(centers.servers().get(0).queryOne("SELECT @@super_read_only"))
+                assertThat(isolation.gap()).as(dataCenters::logs).isPositive();
+                assertThat(dataCenters.servers().get(0).queryOne("SELECT @@super_read_only"))
                         .contains("1");
-                centers.healAfterFailover(0);
-                waiting()
-                        .untilAsserted(
-                                () -> assertThat(centersReachedVia(writePort)).containsOnly(isolation.successor()));
-                waiting()
-                        .untilAsserted(
-                                () -> assertThat(centersReachedVia(readPort)).containsOnly(3 - isolation.successor()));
-                waiting().until(centers.servers().get(0)::isSeenReadOnly);
+                dataCenters.healAfterFailover(0);
+                awaitWithTimeout()
+                        .untilAsserted(() ->
+                                assertThat(dataCentersReachedVia(writePort)).containsOnly(isolation.successor()));
+                awaitWithTimeout()
+                        .untilAsserted(() ->
+                                assertThat(dataCentersReachedVia(readPort)).containsOnly(3 - isolation.successor()));
+                awaitWithTimeout().until(dataCenters.servers().get(0)::reportsReadOnly);
 
-                centers.killNode(isolation.successor());
-                waiting()
-                        .untilAsserted(() -> assertThat(warnings(centers, 3 - isolation.successor()))
+                dataCenters.killNode(isolation.successor());
+                awaitWithTimeout()
+                        .untilAsserted(() -> assertThat(warnings(dataCenters, 3 - isolation.successor()))
                                 .contains("no_isolation_fence"));
             } finally {
                 proxy.destroyForcibly();
@@ -103,49 +105,50 @@ class IsolatedDataCenterIT {
     void theFenceIsLiftedAfterAShortPartitionAndNodeCrashesDoNotFenceThePrimary() throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(HAPROXY), "HAProxy is not installed");
         try (Sandbox sandbox = Sandbox.open(message -> {});
-                DataCenters centers = new DataCenters(NodeOptions.javaCommand())) {
-            centers.start(
+                DataCenters dataCenters = new DataCenters(NodeOptions.javaCommand())) {
+            dataCenters.start(
                     sandbox,
                     ServerDistribution.MARIADB_11_4,
                     folder,
                     Map.of("PrimaryStallSeconds", 120, "InstancePollSeconds", 1));
-            SandboxServer primary = centers.servers().get(0);
-            enableSemiSync(centers);
+            SandboxServer primary = dataCenters.servers().get(0);
+            enableSemiSync(dataCenters);
 
-            centers.network().isolate(0);
+            dataCenters.network().isolate(0);
             CompletableFuture<Void> commit =
                     CompletableFuture.runAsync(() -> primary.execute("INSERT INTO shop.orders VALUES ('waiting')"));
-            waiting().until(primary::isSeenReadOnly);
+            awaitWithTimeout().until(primary::reportsReadOnly);
             assertThat(commit).as("a commit that no replica received").failsWithin(Duration.ofSeconds(30));
-            centers.network().heal();
+            dataCenters.network().heal();
 
-            waiting()
+            awaitWithTimeout()
                     .untilAsserted(() -> assertThat(primary.queryOne(
                                     "SELECT CONCAT(@@read_only + 0, @@rpl_semi_sync_master_enabled + 0)"))
-                            .as(centers::logs)
+                            .as(dataCenters::logs)
                             .contains("01"));
-            centers.awaitHealthy(0);
-            assertWritesContinueWithoutNodes(centers);
+            dataCenters.awaitHealthy(0);
+            assertPrimaryStaysWritableWhenNodesAreKilled(dataCenters);
         }
     }
 
-    private static List<String> warnings(DataCenters centers, int center) throws InterruptedException {
-        return centers.get(center, "v2/readiness")
+    private static List<String> warnings(DataCenters dataCenters, int dataCenter) throws InterruptedException {
+        return dataCenters
+                .get(dataCenter, "v2/readiness")
                 .map(response -> response.findValuesAsText("kind"))
                 .orElse(List.of());
     }
 
-    private void assertWritesContinueWithoutNodes(DataCenters centers) throws IOException {
-        Process proxy = startProxy(centers);
+    private void assertPrimaryStaysWritableWhenNodesAreKilled(DataCenters dataCenters) throws IOException {
+        Process proxy = startProxy(dataCenters);
         try {
-            waiting()
+            awaitWithTimeout()
                     .untilAsserted(
-                            () -> assertThat(centersReachedVia(writePort)).containsOnly(0));
-            for (List<Integer> killed : List.of(List.of(1, 2), List.of(0))) {
-                killed.forEach(centers::killNode);
-                waiting().during(Duration.ofSeconds(8)).untilAsserted(() -> {
-                    assertThat(centersReachedVia(writePort)).containsOnly(0);
-                    assertThat(centers.servers().get(0).isSeenReadOnly()).isFalse();
+                            () -> assertThat(dataCentersReachedVia(writePort)).containsOnly(0));
+            for (List<Integer> nodesToKill : List.of(List.of(1, 2), List.of(0))) {
+                nodesToKill.forEach(dataCenters::killNode);
+                awaitWithTimeout().during(Duration.ofSeconds(8)).untilAsserted(() -> {
+                    assertThat(dataCentersReachedVia(writePort)).containsOnly(0);
+                    assertThat(dataCenters.servers().get(0).reportsReadOnly()).isFalse();
                 });
             }
         } finally {
@@ -153,28 +156,29 @@ class IsolatedDataCenterIT {
         }
     }
 
-    private static void enableSemiSync(DataCenters centers) {
-        for (SandboxServer replica : centers.servers().subList(1, 3)) {
+    private static void enableSemiSync(DataCenters dataCenters) {
+        for (SandboxServer replica : dataCenters.servers().subList(1, 3)) {
             replica.execute("SET GLOBAL rpl_semi_sync_slave_enabled = 1");
             replica.replication().reconnect();
         }
-        SandboxServer primary = centers.servers().get(0);
+        SandboxServer primary = dataCenters.servers().get(0);
         primary.execute(
                 "SET GLOBAL rpl_semi_sync_master_timeout = 600000", "SET GLOBAL rpl_semi_sync_master_enabled = 1");
-        waiting()
-                .until(() -> centers.get(0, "instance/" + primary.key().host() + "/" + primary.port())
+        awaitWithTimeout()
+                .until(() -> dataCenters
+                        .get(0, "instance/" + primary.key().host() + "/" + primary.port())
                         .filter(instance ->
                                 instance.path("SemiSyncMasterEnabled").asBoolean())
                         .isPresent());
     }
 
-    private Process startProxy(DataCenters centers) throws IOException {
+    private Process startProxy(DataCenters dataCenters) throws IOException {
         String text = Files.readString(Path.of("conf/haproxy-mysql.cfg"))
-                .replace("3300", Integer.toString(FreePort.take()))
+                .replace("3300", Integer.toString(FreePort.allocate()))
                 .replace("0.0.0.0:3306", "127.0.0.1:" + writePort)
                 .replace("0.0.0.0:3307", "127.0.0.1:" + readPort);
         for (int number = 1; number <= 3; number++) {
-            InstanceKey server = centers.servers().get(number - 1).key();
+            InstanceKey server = dataCenters.servers().get(number - 1).key();
             text = text.replace("db" + number + ".example.com:3306", server.toString())
                     .replace("node" + number + ".example.com", server.host());
         }
@@ -187,21 +191,21 @@ class IsolatedDataCenterIT {
     }
 
     /** Opens several connections through HAProxy, and returns the zero-based numbers of the data centers reached. */
-    private static Set<Integer> centersReachedVia(int port) throws SQLException {
-        Set<Integer> reached = new HashSet<>();
+    private static Set<Integer> dataCentersReachedVia(int port) throws SQLException {
+        Set<Integer> reachedDataCenters = new HashSet<>();
         for (int i = 0; i < 3; i++) {
             try (Connection connection = DriverManager.getConnection(
                             "jdbc:mysql://127.0.0.1:" + port + "/?user=app&sslMode=DISABLED&socketTimeout=10000");
                     Statement statement = connection.createStatement();
                     ResultSet row = statement.executeQuery("SELECT @@server_id - 1")) {
                 row.next();
-                reached.add(row.getInt(1));
+                reachedDataCenters.add(row.getInt(1));
             }
         }
-        return reached;
+        return reachedDataCenters;
     }
 
-    private static ConditionFactory waiting() {
+    private static ConditionFactory awaitWithTimeout() {
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(250))

@@ -28,7 +28,7 @@ final class IsolatedHost implements Network {
     private final List<String> addresses =
             List.of(network.hostAddress(), network.hostAddress().replaceFirst("254$", "253"));
     private int addressIndex;
-    private String ownName = "isolated-node";
+    private String ownHostName = "isolated-node";
 
     IsolatedHost(Path folder) throws IOException {
         this.folder = folder;
@@ -46,7 +46,7 @@ final class IsolatedHost implements Network {
     }
 
     /** Forwards {@code port} on both possible addresses of {@link #SERVERS_HOST_NAME} to a local loopback port. */
-    void expose(int port, int loopbackPort) throws IOException {
+    void exposePort(int port, int loopbackPort) throws IOException {
         for (String address : addresses) {
             relays.add(new TcpRelay(address, port, loopbackPort));
         }
@@ -57,26 +57,26 @@ final class IsolatedHost implements Network {
     }
 
     /** If the argument is false, lookups of {@link #SERVERS_HOST_NAME} go to the unresponsive DNS server. */
-    void setServersResolvable(boolean isListed) {
+    void setServersResolvable(boolean isResolvable) {
         try {
             // Written in place, because a bind mount keeps showing a file that was replaced.
             Files.writeString(
                     folder.resolve("hosts"),
-                    "127.0.0.1 localhost " + ownName + "\n"
-                            + (isListed ? serversAddress() + " " + SERVERS_HOST_NAME + "\n" : ""));
+                    "127.0.0.1 localhost " + ownHostName + "\n"
+                            + (isResolvable ? serversAddress() + " " + SERVERS_HOST_NAME + "\n" : ""));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Sends lookups of the host's own name to the unresponsive DNS server. */
-    void unlistOwnName() {
-        ownName = "";
+    void makeOwnHostNameUnresolvable() {
+        ownHostName = "";
         setServersResolvable(true);
     }
 
     /** Points {@link #SERVERS_HOST_NAME} at the other address, and drops all server traffic at the old address. */
-    void moveServers() {
+    void changeServersAddress() {
         heal();
         dropServerTraffic();
         addressIndex = 1 - addressIndex;
@@ -105,8 +105,8 @@ final class IsolatedHost implements Network {
         return runInNamespace("ss", options, "state", "established", "sport", "!=", ":" + httpPort());
     }
 
-    private void drop(String chain, String packets) {
-        runInNamespace("nft", "add rule inet host " + chain + " " + packets + " drop");
+    private void drop(String chain, String packetFilter) {
+        runInNamespace("nft", "add rule inet host " + chain + " " + packetFilter + " drop");
     }
 
     void heal() {

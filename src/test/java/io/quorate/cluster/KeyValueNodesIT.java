@@ -31,7 +31,7 @@ class KeyValueNodesIT {
         folder = Files.createTempDirectory("quorate-kv");
         int firstPort = freeHttpPortWithFreeRaftPort();
         int secondPort = freeHttpPortWithFreeRaftPort();
-        int thirdPort = FreePort.take();
+        int thirdPort = FreePort.allocate();
         int durablePort = freeHttpPortWithFreeRaftPort();
         String joinAddress = ":" + firstPort;
         group = new NodeGroup(
@@ -45,7 +45,7 @@ class KeyValueNodesIT {
                                 "--haddr",
                                 ":" + thirdPort,
                                 "--raddr",
-                                ":" + FreePort.take(),
+                                ":" + FreePort.allocate(),
                                 "--rjoin",
                                 joinAddress + ",:" + secondPort),
                         node(3, durablePort, "--haddr", ":" + durablePort, "--rmem=false")));
@@ -60,7 +60,7 @@ class KeyValueNodesIT {
     /** The default Raft port is the HTTP port plus 1000. */
     private static int freeHttpPortWithFreeRaftPort() {
         for (int i = 0; i < 100; i++) {
-            int port = FreePort.take();
+            int port = FreePort.allocate();
             if (port < 64_000 && LoopbackNetwork.isFree(port + 1_000)) {
                 return port;
             }
@@ -69,47 +69,47 @@ class KeyValueNodesIT {
                 "found no free HTTP port whose default Raft port (HTTP port + 1000) is also free");
     }
 
-    private ClusterNode node(int number, int http, String... options) throws IOException {
+    private ClusterNode node(int number, int httpPort, String... options) throws IOException {
         Path nodeFolder = Files.createDirectories(folder.resolve("node" + number));
-        Path data = nodeFolder.resolve("data");
+        Path dataFolder = nodeFolder.resolve("data");
         List<String> command = new ArrayList<>(NodeOptions.fromClasspath().program());
         command.add("kv");
         command.addAll(List.of(options));
-        command.addAll(List.of("--rdir", data.toString()));
+        command.addAll(List.of("--rdir", dataFolder.toString()));
         return new ClusterNode(
                 number,
                 nodeFolder,
-                data,
+                dataFolder,
                 Optional.empty(),
                 command,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), http),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), httpPort),
                 "");
     }
 
     @Test
     void aClusterGrowsToThreeNodesSurvivesLeaderLossAndRemovesAMember() {
-        ClusterNode first = group.node(0);
-        first.start();
-        group.await("the first node leads", first::isLeader);
-        keyClient.write(first, "user1", "batman");
-        keyClient.write(first, "user2", "robin");
-        assertThat(first.get("/hraftd/key/user1").map(Response::body)).contains("{\"user1\":\"batman\"}");
+        ClusterNode firstNode = group.node(0);
+        firstNode.start();
+        group.await("the first node leads", firstNode::isLeader);
+        keyClient.write(firstNode, "user1", "batman");
+        keyClient.write(firstNode, "user2", "robin");
+        assertThat(firstNode.get("/hraftd/key/user1").map(Response::body)).contains("{\"user1\":\"batman\"}");
 
-        assertThat(first.get("/key/user2").map(Response::body)).contains("{\"user2\":\"robin\"}");
+        assertThat(firstNode.get("/key/user2").map(Response::body)).contains("{\"user2\":\"robin\"}");
 
-        growToThreeNodes(first);
-        ClusterNode leader = killAndRestartLeader(first);
+        growToThreeNodes(firstNode);
+        ClusterNode leader = killAndRestartLeader(firstNode);
         removeMember(leader);
     }
 
     @Test
     void aNodeWithAnOnDiskLogKeepsItsKeysAfterAKill() {
-        ClusterNode durable = group.node(3);
-        durable.start();
-        keyClient.write(durable, "kept", "1");
-        durable.kill();
-        durable.start();
-        assertThat(keyClient.read(durable, "kept")).isEqualTo("1");
+        ClusterNode durableNode = group.node(3);
+        durableNode.start();
+        keyClient.write(durableNode, "kept", "1");
+        durableNode.kill();
+        durableNode.start();
+        assertThat(keyClient.read(durableNode, "kept")).isEqualTo("1");
     }
 
     @Test
@@ -145,24 +145,25 @@ class KeyValueNodesIT {
         return group.nodes().subList(0, 3);
     }
 
-    private void growToThreeNodes(ClusterNode first) {
+    private void growToThreeNodes(ClusterNode firstNode) {
         group.node(1).start();
         group.node(2).start();
-        awaitVoters(first, 3);
+        awaitVoters(firstNode, 3);
         group.awaitHealthy(members());
         for (ClusterNode node : members()) {
             assertThat(keyClient.read(node, "user2")).isEqualTo("robin");
         }
         keyClient.write(group.node(2), "user3", "joker");
-        assertThat(keyClient.read(first, "user3")).isEqualTo("joker");
+        assertThat(keyClient.read(firstNode, "user3")).isEqualTo("joker");
     }
 
     /**
      * The leader's Raft log is not durable, so the leader restarts as a new node with the same name. That node must not
      * bootstrap a second cluster.
      */
-    private ClusterNode killAndRestartLeader(ClusterNode first) {
-        group.await("the first node knows its peers", () -> peersOf(first).split("\",\"").length == 3);
+    private ClusterNode killAndRestartLeader(ClusterNode firstNode) {
+        group.await(
+                "the first node knows its peers", () -> readPeersFile(firstNode).split("\",\"").length == 3);
         ClusterNode leader = group.leader();
         leader.kill();
         ClusterNode newLeader = group.leaderAmong(group.others(leader));
@@ -176,7 +177,7 @@ class KeyValueNodesIT {
         return group.leader();
     }
 
-    private static String peersOf(ClusterNode node) {
+    private static String readPeersFile(ClusterNode node) {
         try {
             return Files.readString(node.dataFolder().resolve("peers.json"));
         } catch (IOException notCreatedYet) {
@@ -185,16 +186,17 @@ class KeyValueNodesIT {
     }
 
     private void removeMember(ClusterNode leader) {
-        ClusterNode removed = group.others(leader).get(0);
-        String id = removed.get("/hraftd/raft/node")
+        ClusterNode removedNode = group.others(leader).get(0);
+        String id = removedNode
+                .get("/hraftd/raft/node")
                 .map(response -> response.body().replaceFirst("(?s)^.*\"nodeID\":\"([^\"]+)\".*$", "$1"))
                 .orElseThrow();
         assertThat(id).matches(".+:\\d+,.+:\\d+");
-        ClusterNode contactNode = group.others(leader, removed).get(0);
+        ClusterNode contactNode = group.others(leader, removedNode).get(0);
         Optional<Response> response = contactNode.request("DELETE", "/raft/remove", "", "{\"id\":\"" + id + "\"}");
         assertThat(response.map(Response::body)).contains("{\"ok\":true,\"msg\":\"OK\"}");
         awaitVoters(leader, 2);
-        removed.kill();
+        removedNode.kill();
         keyClient.write(contactNode, "user5", "alfred");
         assertThat(keyClient.read(leader, "user5")).isEqualTo("alfred");
         assertCleanShutdown(leader);
@@ -205,14 +207,15 @@ class KeyValueNodesIT {
      * end.
      */
     private static void assertCleanShutdown(ClusterNode leader) {
-        Path log = Path.of(leader.logOutput().replaceFirst("(?s)^.*Journal open \\[SQLite file ([^\\]]+)].*$", "$1"));
-        assertThat(log).exists();
+        Path journalFile =
+                Path.of(leader.logOutput().replaceFirst("(?s)^.*Journal open \\[SQLite file ([^\\]]+)].*$", "$1"));
+        assertThat(journalFile).exists();
         leader.terminate();
         assertThat(leader.logOutput()).doesNotContain("was deleted or moved", "could not delete");
-        assertThat(log).doesNotExist();
+        assertThat(journalFile).doesNotExist();
     }
 
     private void awaitVoters(ClusterNode contactNode, int count) {
-        group.await("there are " + count + " voters", () -> RaftStats.voters(contactNode) == count);
+        group.await("there are " + count + " voters", () -> RaftStats.voterCount(contactNode) == count);
     }
 }

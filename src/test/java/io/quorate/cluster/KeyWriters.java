@@ -28,8 +28,8 @@ final class KeyWriters implements AutoCloseable {
     /** Must be lower than the maximum number of keys in a list response. */
     private static final int KEYS_PER_PREFIX = 5_000;
 
-    private final AtomicInteger numbers = new AtomicInteger();
-    private final List<Integer> acknowledged = Collections.synchronizedList(new ArrayList<>());
+    private final AtomicInteger keyCounter = new AtomicInteger();
+    private final List<Integer> acknowledgedKeyNumbers = Collections.synchronizedList(new ArrayList<>());
     private final Map<ClusterNode, Long> lastAcknowledgedSendNanos = new ConcurrentHashMap<>();
     private volatile String padding = "";
     private volatile boolean isClosed;
@@ -37,19 +37,19 @@ final class KeyWriters implements AutoCloseable {
     KeyWriters(NodeGroup group) {
         Duration pause = WRITE_INTERVAL.multipliedBy(group.nodes().size());
         for (ClusterNode node : group.nodes()) {
-            Thread writer = new Thread(() -> write(node, pause), "key-writer-" + node.number());
+            Thread writer = new Thread(() -> writeUntilClosed(node, pause), "key-writer-" + node.number());
             writer.setDaemon(true);
             writer.start();
         }
     }
 
-    private void write(ClusterNode node, Duration pause) {
+    private void writeUntilClosed(ClusterNode node, Duration pause) {
         try (PlainHttp http = node.connect(RESPONSE_TIMEOUT)) {
             while (!isClosed) {
-                int number = numbers.incrementAndGet();
+                int number = keyCounter.incrementAndGet();
                 long sentAtNanos = System.nanoTime();
-                if (isAcknowledged(http, number)) {
-                    acknowledged.add(number);
+                if (tryWrite(http, number)) {
+                    acknowledgedKeyNumbers.add(number);
                     lastAcknowledgedSendNanos.put(node, sentAtNanos);
                 }
                 LockSupport.parkNanos(pause.toNanos());
@@ -57,7 +57,7 @@ final class KeyWriters implements AutoCloseable {
         }
     }
 
-    private boolean isAcknowledged(PlainHttp http, int number) {
+    private boolean tryWrite(PlainHttp http, int number) {
         String body = "{\"%s\":\"%d\",\"padding\":\"%s\"}".formatted(key(number), number, padding);
         try {
             return http.send("POST", "/hraftd/key", "", body).isOk();
@@ -80,7 +80,7 @@ final class KeyWriters implements AutoCloseable {
     }
 
     int acknowledgedCount() {
-        return acknowledged.size();
+        return acknowledgedKeyNumbers.size();
     }
 
     /** Whether the node acknowledged a write that was sent after this {@link System#nanoTime}. */
@@ -89,9 +89,9 @@ final class KeyWriters implements AutoCloseable {
     }
 
     /** The acknowledged keys that a linearizable read at this node lacks; empty if the node does not answer. */
-    Optional<List<String>> missingOn(ClusterNode node) {
-        List<Integer> expected = List.of(acknowledged.toArray(Integer[]::new));
-        Map<String, String> stored = new HashMap<>();
+    Optional<List<String>> missingKeysOn(ClusterNode node) {
+        List<Integer> expected = List.of(acknowledgedKeyNumbers.toArray(Integer[]::new));
+        Map<String, String> storedValues = new HashMap<>();
         for (String prefix :
                 expected.stream().map(KeyWriters::prefix).distinct().toList()) {
             Optional<PlainHttp.Response> response = node.get(
@@ -101,11 +101,11 @@ final class KeyWriters implements AutoCloseable {
                 return Optional.empty();
             }
             for (JsonNode entry : parse(response.get().body()).path("keys")) {
-                stored.put(entry.path("key").asText(), entry.path("value").asText());
+                storedValues.put(entry.path("key").asText(), entry.path("value").asText());
             }
         }
         return Optional.of(expected.stream()
-                .filter(number -> !number.toString().equals(stored.get(key(number))))
+                .filter(number -> !number.toString().equals(storedValues.get(key(number))))
                 .map(KeyWriters::key)
                 .toList());
     }

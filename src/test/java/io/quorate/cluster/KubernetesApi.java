@@ -31,7 +31,7 @@ final class KubernetesApi implements AutoCloseable {
         Certificates.IssuedCertificate tls = certificates.issue("kubernetes", "api", "IP:127.0.0.1");
         String token = UUID.randomUUID().toString();
         Files.writeString(folder.resolve("tokens"), token + ",test,test,system:masters\n");
-        int port = FreePort.take();
+        int port = FreePort.allocate();
         Files.writeString(folder.resolve("kubeconfig"), """
                 apiVersion: v1
                 kind: Config
@@ -40,18 +40,18 @@ final class KubernetesApi implements AutoCloseable {
                 contexts: [{name: test, context: {cluster: test, user: test, namespace: databases}}]
                 current-context: test
                 """.formatted(port, tls.authority(), token));
-        String etcd = "http://127.0.0.1:" + FreePort.take();
-        String peer = "http://127.0.0.1:" + FreePort.take();
+        String etcdClientUrl = "http://127.0.0.1:" + FreePort.allocate();
+        String etcdPeerUrl = "http://127.0.0.1:" + FreePort.allocate();
         spawn(
                 "etcd",
-                "--listen-client-urls=" + etcd,
-                "--advertise-client-urls=" + etcd,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=default=" + peer);
+                "--listen-client-urls=" + etcdClientUrl,
+                "--advertise-client-urls=" + etcdClientUrl,
+                "--listen-peer-urls=" + etcdPeerUrl,
+                "--initial-advertise-peer-urls=" + etcdPeerUrl,
+                "--initial-cluster=default=" + etcdPeerUrl);
         spawn(
                 "kube-apiserver",
-                "--etcd-servers=" + etcd,
+                "--etcd-servers=" + etcdClientUrl,
                 "--bind-address=127.0.0.1",
                 "--advertise-address=127.0.0.1",
                 "--endpoint-reconciler-type=none",

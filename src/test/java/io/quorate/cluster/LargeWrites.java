@@ -29,33 +29,33 @@ record LargeWrites(NodeGroup group) {
         return send(node, "POST", "/hraftd/key", "", "{\"" + key + "\":\"" + value + "\"}");
     }
 
-    int putWithId(ClusterNode node, String key, String requestId) {
+    int putWithRequestId(ClusterNode node, String key, String requestId) {
         return send(node, "POST", "/hraftd/key", "X-Request-Id: " + requestId + "\r\n", "{\"" + key + "\":\"1\"}")
                 .status();
     }
 
     /** Writes keys until one is refused with 507, and returns how many were stored. */
-    int fill(ClusterNode node, String prefix, String value) {
-        for (int stored = 0; stored < 114; stored++) {
-            Response response = put(node, prefix + stored, value);
+    int fillStore(ClusterNode node, String prefix, String value) {
+        for (int storedCount = 0; storedCount < 114; storedCount++) {
+            Response response = put(node, prefix + storedCount, value);
             if (!response.isOk()) {
                 assertThat(response.status()).isEqualTo(507);
                 assertThat(response.body()).contains("StoreQuotaMegabytes");
-                return stored;
+                return storedCount;
             }
         }
         throw new AssertionError("114 keys were stored without a refusal");
     }
 
-    void assertHasKeys(ClusterNode node, String prefix, int keys) {
-        for (int i = 0; i < keys; i++) {
+    void assertHasKeys(ClusterNode node, String prefix, int keyCount) {
+        for (int i = 0; i < keyCount; i++) {
             assertThat(new KeyClient(group).read(node, prefix + i).equals(VALUE))
                     .as("%s%d on %s", prefix, i, node)
                     .isTrue();
         }
     }
 
-    void snapshot(ClusterNode node) {
+    void takeSnapshot(ClusterNode node) {
         assertThat(send(node, "GET", "/api/raft-snapshot", "", "").status()).isEqualTo(200);
     }
 }

@@ -20,15 +20,15 @@ final class LeaderCheckHistory {
     /** Another node claimed leadership between two consecutive positive checks of one node. */
     record Violation(Check first, Check second, Check other) {}
 
-    private final List<List<Check>> byNode;
+    private final List<List<Check>> checksByNode;
 
-    /** @param byNode each node's checks, in call order */
-    LeaderCheckHistory(List<List<Check>> byNode) {
-        this.byNode = byNode.stream().map(List::copyOf).toList();
+    /** @param checksByNode each node's checks, in call order */
+    LeaderCheckHistory(List<List<Check>> checksByNode) {
+        this.checksByNode = checksByNode.stream().map(List::copyOf).toList();
     }
 
     Optional<Violation> firstViolation() {
-        for (List<Check> checks : byNode) {
+        for (List<Check> checks : checksByNode) {
             for (int i = 1; i < checks.size(); i++) {
                 if (checks.get(i - 1).isLeader && checks.get(i).isLeader) {
                     Optional<Violation> violation = violationBetween(checks.get(i - 1), checks.get(i));
@@ -42,8 +42,8 @@ final class LeaderCheckHistory {
     }
 
     private Optional<Violation> violationBetween(Check first, Check second) {
-        for (List<Check> checks : byNode) {
-            for (int i = firstCalledAfter(checks, first.returnNanos);
+        for (List<Check> checks : checksByNode) {
+            for (int i = indexOfFirstCheckAfter(checks, first.returnNanos);
                     i < checks.size() && checks.get(i).callNanos <= second.callNanos;
                     i++) {
                 Check other = checks.get(i);
@@ -55,7 +55,7 @@ final class LeaderCheckHistory {
         return Optional.empty();
     }
 
-    private static int firstCalledAfter(List<Check> checks, long instant) {
+    private static int indexOfFirstCheckAfter(List<Check> checks, long instant) {
         int low = 0;
         int high = checks.size();
         while (low < high) {
@@ -70,17 +70,20 @@ final class LeaderCheckHistory {
     }
 
     long positiveCount() {
-        return byNode.stream().flatMap(List::stream).filter(Check::isLeader).count();
+        return checksByNode.stream()
+                .flatMap(List::stream)
+                .filter(Check::isLeader)
+                .count();
     }
 
     /** The longest time without a positive response from any node, in nanoseconds. */
-    long longestGap() {
-        List<Check> positives = new ArrayList<>();
-        byNode.forEach(checks -> checks.stream().filter(Check::isLeader).forEach(positives::add));
-        positives.sort((a, b) -> Long.compare(a.returnNanos, b.returnNanos));
+    long longestLeaderlessNanos() {
+        List<Check> positiveChecks = new ArrayList<>();
+        checksByNode.forEach(checks -> checks.stream().filter(Check::isLeader).forEach(positiveChecks::add));
+        positiveChecks.sort((a, b) -> Long.compare(a.returnNanos, b.returnNanos));
         long longest = 0;
-        for (int i = 1; i < positives.size(); i++) {
-            longest = Math.max(longest, positives.get(i).returnNanos - positives.get(i - 1).returnNanos);
+        for (int i = 1; i < positiveChecks.size(); i++) {
+            longest = Math.max(longest, positiveChecks.get(i).returnNanos - positiveChecks.get(i - 1).returnNanos);
         }
         return longest;
     }

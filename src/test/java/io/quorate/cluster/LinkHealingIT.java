@@ -20,13 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LinkHealingIT {
 
-    private static final List<String> NAMES = List.of("node1.quorate.test", "node2.quorate.test", "node3.quorate.test");
+    private static final List<String> HOST_NAMES =
+            List.of("node1.quorate.test", "node2.quorate.test", "node3.quorate.test");
 
     /** TCP retransmits about 51 s and 105 s after the first loss, and not in between. */
     private static final Duration LONG_PARTITION = Duration.ofSeconds(57);
 
     /** Expires before the next TCP retransmission, so the nodes must reconnect without waiting for it. */
-    private static final Duration LESS_THAN_RETRANSMISSION_DELAY = Duration.ofSeconds(40);
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(40);
 
     private NamespaceNetwork network;
     private HostsFile hosts;
@@ -35,16 +36,16 @@ class LinkHealingIT {
 
     @BeforeAll
     void start(@TempDir Path folder) {
-        NamespaceNetwork.whyFirewallUnavailable().ifPresent(Assumptions::abort);
-        network = NamespaceNetwork.open(NAMES.size());
+        NamespaceNetwork.firewallUnavailabilityReason().ifPresent(Assumptions::abort);
+        network = NamespaceNetwork.open(HOST_NAMES.size());
         hosts = new HostsFile(folder);
-        for (int i = 0; i < NAMES.size(); i++) {
-            hosts.set(NAMES.get(i), network.address(i));
+        for (int i = 0; i < HOST_NAMES.size(); i++) {
+            hosts.set(HOST_NAMES.get(i), network.address(i));
         }
         NodeOptions options = NodeOptions.fromClasspath()
                 .withJvmOption(hosts.jvmOption())
                 .with("RaftBind", NodeConfigFile.jsonString("0.0.0.0"));
-        group = NodeGroup.of(network, options, NAMES, Map.of());
+        group = NodeGroup.of(network, options, HOST_NAMES, Map.of());
         group.start();
         keyClient = new KeyClient(group);
     }
@@ -61,49 +62,49 @@ class LinkHealingIT {
 
     @Test
     void aNodeRestartedAtANewAddressCountsTowardsTheQuorum() {
-        ClusterNode moved = group.anyFollower();
-        keyClient.write(moved, "before-move", "1");
+        ClusterNode movedNode = group.anyFollower();
+        keyClient.write(movedNode, "before-move", "1");
 
-        String address = network.changeAddress(moved.number());
-        moved.kill();
-        hosts.set(NAMES.get(moved.number()), address);
-        moved.start();
+        String address = network.changeAddress(movedNode.number());
+        movedNode.kill();
+        hosts.set(HOST_NAMES.get(movedNode.number()), address);
+        movedNode.start();
 
         group.awaitHealthy();
-        ClusterNode third = group.others(moved).get(0);
-        third.kill();
-        keyClient.write(moved, "after-move", "2");
-        assertThat(keyClient.read(moved, "before-move")).isEqualTo("1");
-        third.start();
+        ClusterNode thirdNode = group.others(movedNode).get(0);
+        thirdNode.kill();
+        keyClient.write(movedNode, "after-move", "2");
+        assertThat(keyClient.read(movedNode, "before-move")).isEqualTo("1");
+        thirdNode.start();
         group.awaitHealthy();
     }
 
     @Test
     @Tag("long")
     void aRunningNodeIsFoundAtANewAddress() {
-        ClusterNode moved = group.anyFollower();
-        hosts.set(NAMES.get(moved.number()), network.changeAddress(moved.number()));
-        keyClient.write(group.others(moved).get(0), "running-move", "1");
-        assertThat(keyClient.read(moved, "running-move")).isEqualTo("1");
+        ClusterNode movedNode = group.anyFollower();
+        hosts.set(HOST_NAMES.get(movedNode.number()), network.changeAddress(movedNode.number()));
+        keyClient.write(group.others(movedNode).get(0), "running-move", "1");
+        assertThat(keyClient.read(movedNode, "running-move")).isEqualTo("1");
         group.awaitHealthy();
     }
 
     @Test
     @Tag("long")
-    void aLongOneWayPartitionHealsWithoutWaitingForTcp() {
+    void aLongOneWayPartitionHealsWithoutWaitingForTcpRetransmission() {
         ClusterNode leader = group.leader();
-        ClusterNode partitioned = group.others(leader).get(0);
+        ClusterNode partitionedNode = group.others(leader).get(0);
         long term = group.term();
-        group.others(partitioned).forEach(other -> network.drop(other.number(), partitioned.number()));
+        group.others(partitionedNode).forEach(other -> network.drop(other.number(), partitionedNode.number()));
         keyClient.write(leader, "partition", "1");
         LockSupport.parkNanos(LONG_PARTITION.toNanos());
 
         network.heal();
 
-        group.await(partitioned + " is healthy", LESS_THAN_RETRANSMISSION_DELAY, partitioned::isHealthy);
-        assertThat(keyClient.read(partitioned, "partition")).isEqualTo("1");
+        group.await(partitionedNode + " is healthy", RECONNECT_TIMEOUT, partitionedNode::isHealthy);
+        assertThat(keyClient.read(partitionedNode, "partition")).isEqualTo("1");
         group.assertAtMostOneElectionSince(term);
-        group.await("only two connections from each peer are left", () -> inboundConnections(partitioned) == 4);
+        group.await("only two connections from each peer are left", () -> inboundConnections(partitionedNode) == 4);
     }
 
     private long inboundConnections(ClusterNode node) {

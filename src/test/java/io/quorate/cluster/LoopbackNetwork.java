@@ -16,8 +16,8 @@ public final class LoopbackNetwork implements Network {
 
     private final int firstHostNumber;
     private final List<NodeHost> nodeHosts;
-    private final int httpPort = FreePort.take();
-    private final int raftPort = FreePort.take();
+    private final int httpPort = FreePort.allocate();
+    private final int raftPort = FreePort.allocate();
 
     public LoopbackNetwork(int size) {
         this.firstHostNumber = NETWORK_COUNTER.getAndIncrement() % MAX_NETWORKS * ADDRESSES_PER_NETWORK + 1;
@@ -41,7 +41,7 @@ public final class LoopbackNetwork implements Network {
     static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket(port)) {
             return socket.isBound();
-        } catch (IOException taken) {
+        } catch (IOException portInUse) {
             return false;
         }
     }

@@ -15,20 +15,20 @@ import org.junit.jupiter.api.Test;
  */
 class MembershipIT {
 
-    private static final int SIZE = 3;
+    private static final int INITIAL_MEMBER_COUNT = 3;
 
-    private final Network network = new LoopbackNetwork(SIZE + 1);
+    private final Network network = new LoopbackNetwork(INITIAL_MEMBER_COUNT + 1);
     private final NodeGroup group = NodeGroup.of(network, NodeOptions.fromClasspath());
     private final RaftCommandRunner commands = new RaftCommandRunner(NodeOptions.fromClasspath());
     private final KeyClient keyClient = new KeyClient(group);
-    private final ClusterNode joiningNode = group.node(SIZE);
+    private final ClusterNode joiningNode = group.node(INITIAL_MEMBER_COUNT);
 
     @BeforeEach
     void configureRaftNodes() {
         String nodes = NodeConfigFile.jsonArray(
                 initialMembers().stream().map(ClusterNode::raftAddress).toList());
-        initialMembers().forEach(node -> node.file().set("RaftNodes", nodes));
-        joiningNode.file().set("RaftNodes", "[]");
+        initialMembers().forEach(node -> node.configFile().set("RaftNodes", nodes));
+        joiningNode.configFile().set("RaftNodes", "[]");
     }
 
     @AfterEach
@@ -38,7 +38,7 @@ class MembershipIT {
     }
 
     private List<ClusterNode> initialMembers() {
-        return group.nodes().subList(0, SIZE);
+        return group.nodes().subList(0, INITIAL_MEMBER_COUNT);
     }
 
     private String id(ClusterNode node) {
@@ -63,10 +63,10 @@ class MembershipIT {
     void aNodeThatFindsNoClusterExitsAndListsTheAddressesItTried() {
         ClusterNode initialMember = group.node(0);
         joiningNode
-                .file()
+                .configFile()
                 .set("RaftJoin", NodeConfigFile.jsonArray(List.of(httpUrl(group.node(1)), id(group.node(2)))));
         for (ClusterNode node : List.of(initialMember, joiningNode)) {
-            node.file().set("RaftJoinTimeoutSeconds", "8");
+            node.configFile().set("RaftJoinTimeoutSeconds", "8");
             node.start();
         }
         assertThat(awaitExitMessage(joiningNode))
@@ -108,17 +108,17 @@ class MembershipIT {
 
     private void joinThroughRaftJoin(ClusterNode contactNode) {
         joiningNode
-                .file()
+                .configFile()
                 .set("RaftJoin", NodeConfigFile.jsonArray(List.of("http://127.0.0.1:1", httpUrl(contactNode))))
                 .set("RaftJoinTimeoutSeconds", "60");
         joiningNode.start();
         awaitVoters(group.nodes());
         assertThat(keyClient.read(joiningNode, "kept")).isEqualTo("1");
 
-        Outcome status = commands.runAgainst(joiningNode, "status");
-        assertThat(status.status()).as(status.output()).isZero();
-        assertThat(status.output().lines().filter(line -> line.startsWith("127.")))
-                .hasSize(SIZE + 1)
+        Outcome statusOutcome = commands.runAgainst(joiningNode, "status");
+        assertThat(statusOutcome.status()).as(statusOutcome.output()).isZero();
+        assertThat(statusOutcome.output().lines().filter(line -> line.startsWith("127.")))
+                .hasSize(INITIAL_MEMBER_COUNT + 1)
                 .anyMatch(line -> line.startsWith(id(joiningNode)) && line.contains("voter"));
         assertThat(commands.runAgainst(joiningNode, "status", "--json").output())
                 .contains("\"members\"");
@@ -126,13 +126,13 @@ class MembershipIT {
 
     /** The member is wiped before its restart, so it waits to be added. */
     private void removeAndReaddMember(ClusterNode contactNode) {
-        Outcome removed = commands.runAgainst(joiningNode, "remove", id(joiningNode));
-        assertThat(removed.status()).as(removed.output()).isZero();
+        Outcome removeOutcome = commands.runAgainst(joiningNode, "remove", id(joiningNode));
+        assertThat(removeOutcome.status()).as(removeOutcome.output()).isZero();
         awaitVoters(initialMembers());
         joiningNode.kill();
         joiningNode.wipe();
         joiningNode
-                .file()
+                .configFile()
                 .set("RaftJoin", "[]")
                 .set(
                         "RaftNodes",
@@ -140,18 +140,18 @@ class MembershipIT {
                                 .map(ClusterNode::raftAddress)
                                 .toList()));
 
-        Outcome added =
+        Outcome addOutcome =
                 commands.runAgainst(contactNode, "add", joiningNode.raftAddress(), "--data-center", "elsewhere");
-        assertThat(added.output()).contains(id(joiningNode)).contains("learner");
-        assertThat(added.status()).isZero();
+        assertThat(addOutcome.output()).contains(id(joiningNode)).contains("learner");
+        assertThat(addOutcome.status()).isZero();
         Outcome prematurePromotion = commands.runAgainst(contactNode, "promote", id(joiningNode));
         assertThat(prematurePromotion.status()).as(prematurePromotion.output()).isNotZero();
         joiningNode.start();
         awaitVoters(group.nodes());
         assertThat(keyClient.read(joiningNode, "kept")).isEqualTo("1");
-        Outcome unknown = commands.runAgainst(contactNode, "remove", "nobody:1");
-        assertThat(unknown.status()).isNotZero();
-        assertThat(unknown.output()).contains("node nobody:1 is not a member of the Raft cluster");
+        Outcome unknownMemberOutcome = commands.runAgainst(contactNode, "remove", "nobody:1");
+        assertThat(unknownMemberOutcome.status()).isNotZero();
+        assertThat(unknownMemberOutcome.output()).contains("node nobody:1 is not a member of the Raft cluster");
     }
 
     private void transferLeadershipAndTakeSnapshot() {
@@ -164,8 +164,8 @@ class MembershipIT {
                                 .contains("Leader is " + id(follower))
                         || follower.isLeader());
         group.await(follower + " leads", follower::isLeader);
-        Outcome snapshot = commands.runAgainst(follower, "snapshot");
-        assertThat(snapshot.output()).containsPattern("Snapshot taken at index [1-9]");
+        Outcome snapshotOutcome = commands.runAgainst(follower, "snapshot");
+        assertThat(snapshotOutcome.output()).containsPattern("Snapshot taken at index [1-9]");
         assertThat(RaftStats.stat(follower, "last_snapshot_index")).isNotEqualTo("0");
         Outcome recoverWhileRunning = commands.recover(follower);
         assertThat(recoverWhileRunning.status()).isNotZero();
@@ -180,8 +180,8 @@ class MembershipIT {
         Outcome dryRun = commands.recover(survivor);
         assertThat(dryRun.status()).as(dryRun.output()).isEqualTo(2);
         assertThat(dryRun.output()).contains("holds entries up to").contains("Nothing was changed");
-        Outcome recovered = commands.recover(survivor, "--accept-data-loss");
-        assertThat(recovered.status()).as(recovered.output()).isZero();
+        Outcome recoverOutcome = commands.recover(survivor, "--accept-data-loss");
+        assertThat(recoverOutcome.status()).as(recoverOutcome.output()).isZero();
 
         survivor.start();
         group.await(survivor + " is the leader of a one-node cluster", survivor::isLeader);

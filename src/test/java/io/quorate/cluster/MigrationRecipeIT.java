@@ -29,7 +29,7 @@ class MigrationRecipeIT {
     private Path folder;
 
     @Test
-    void observeImportSwitchAndFailOver() throws Exception {
+    void aNodeMigratedFromOrchestratorFailsOverAndRunsTheExistingHook() throws Exception {
         try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(2)
                         .start();
@@ -39,7 +39,7 @@ class MigrationRecipeIT {
                             "CREATE USER orchestrator@'%' IDENTIFIED BY 'secret'",
                             "GRANT SUPER, PROCESS, REPLICATION SLAVE ON *.* TO orchestrator@'%'",
                             "GRANT SELECT ON mysql.slave_master_info TO orchestrator@'%'");
-            Path backend = new SampleBackend(
+            Path backendFile = new SampleBackend(
                             servers.servers().stream().map(SandboxServer::key).toList())
                     .writeSqliteFile(folder, "orchestrator", "DELETE FROM topology_recovery");
             Path hookOutput = folder.resolve("vip");
@@ -47,10 +47,10 @@ class MigrationRecipeIT {
             String address = node.httpAddress().getHostString() + ":"
                     + node.httpAddress().getPort();
             NodeConfigFile file = new NodeConfigFile(
-                    node.file().path(),
+                    node.configFile().path(),
                     Map.of(
                             "BackendDB", NodeConfigFile.jsonString("sqlite"),
-                            "SQLite3DataFile", NodeConfigFile.jsonString(backend.toString()),
+                            "SQLite3DataFile", NodeConfigFile.jsonString(backendFile.toString()),
                             "MySQLTopologyUser", NodeConfigFile.jsonString("orchestrator"),
                             "MySQLTopologyPassword", NodeConfigFile.jsonString("secret"),
                             "MySQLHostnameResolveMethod", NodeConfigFile.jsonString("none"),
@@ -73,13 +73,14 @@ class MigrationRecipeIT {
             assertThat(observeOnlyReadiness.output()).contains("ObserveOnly", "RELOAD");
             servers.primary().execute("GRANT RELOAD ON *.* TO orchestrator@'%'");
 
-            try (Connection orchestrator = DriverManager.getConnection("jdbc:sqlite:" + backend);
+            try (Connection orchestrator = DriverManager.getConnection("jdbc:sqlite:" + backendFile);
                     Statement statement = orchestrator.createStatement()) {
                 statement.execute("DELETE FROM database_instance_downtime");
                 statement.execute("DELETE FROM global_recovery_disable");
                 statement.execute("DELETE FROM candidate_database_instance");
             }
-            assertThat(Main.execute(List.of("import", "--replace", backend.toString(), "--url", "http://" + address)))
+            assertThat(Main.execute(
+                            List.of("import", "--replace", backendFile.toString(), "--url", "http://" + address)))
                     .isZero();
             node.terminate();
             node.awaitExit();
@@ -97,11 +98,11 @@ class MigrationRecipeIT {
         PackagedFailover.await(node::logOutput, condition);
     }
 
-    private static Commands.Outcome runClient(String address, String... words) {
+    private static Commands.Outcome runClient(String address, String... arguments) {
         List<String> command = new ArrayList<>(List.of("env", "QUORATE_API=http://" + address));
         command.addAll(NodeOptions.javaCommand());
         command.add("io.quorate.cli.ClientMain");
-        command.addAll(List.of(words));
+        command.addAll(List.of(arguments));
         return Commands.runUnchecked(command);
     }
 }

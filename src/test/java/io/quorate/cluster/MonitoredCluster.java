@@ -31,8 +31,8 @@ public final class MonitoredCluster implements AutoCloseable {
     private final NodeGroup group;
 
     /** @param options node options, whose settings override those of the sample configuration file */
-    public MonitoredCluster(TopologyBuilder topology, String sample, NodeOptions options) throws IOException {
-        Map<String, String> settings = SampleSettings.withoutListeners(sample);
+    public MonitoredCluster(TopologyBuilder topology, String sampleFileName, NodeOptions options) throws IOException {
+        Map<String, String> settings = SampleSettings.withoutListeners(sampleFileName);
         settings.keySet().removeAll(HOST_SPECIFIC_KEYS);
         settings.putAll(options.settings());
         servers = topology.replicas(2).start();
@@ -42,13 +42,13 @@ public final class MonitoredCluster implements AutoCloseable {
                         "GRANT ALL ON *.* TO " + FOLLOWER_ACCOUNT + "@'%'");
         group = NodeGroup.of(new LoopbackNetwork(3), new NodeOptions(options.program(), settings));
         for (ClusterNode node : group.nodes()) {
-            node.file()
+            node.configFile()
                     .set("DataCenter", NodeConfigFile.jsonString(DATA_CENTERS.get(node.number())))
                     .set("NodeId", NodeConfigFile.jsonString(id(node.number())))
                     .set(
                             "RaftNodes",
                             NodeConfigFile.jsonArray(group.nodes().stream()
-                                    .map(each -> id(each.number()) + "@" + each.raftAddress())
+                                    .map(member -> id(member.number()) + "@" + member.raftAddress())
                                     .toList()))
                     .set(
                             "MySQLTopologyUser",
@@ -111,10 +111,12 @@ public final class MonitoredCluster implements AutoCloseable {
     }
 
     /** Waits for a successful recovery, and returns the messages of its timeline. */
-    public List<String> awaitRecovery(SandboxServer failed, SandboxServer survivor) {
-        await(failed + " is replaced", () -> {
+    public List<String> awaitRecovery(SandboxServer failedPrimary, SandboxServer survivor) {
+        await(failedPrimary + " is replaced", () -> {
             JsonNode recovery = whyReport(0, survivor).path("lastRecovery");
-            return recovery.at("/failure/instance").asText().equals(failed.key().toString())
+            return recovery.at("/failure/instance")
+                            .asText()
+                            .equals(failedPrimary.key().toString())
                     && recovery.at("/result/isSuccessful").asBoolean();
         });
         return whyReport(0, survivor).path("steps").findValuesAsText("message");

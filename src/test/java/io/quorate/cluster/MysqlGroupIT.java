@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 /** Three nodes that store their Raft logs in MySQL. Each has its own database and its own proxy to the server. */
 class MysqlGroupIT {
 
-    private static final int SIZE = 3;
+    private static final int NODE_COUNT = 3;
     private static final String USER = "quorate_backend";
     private static final String PASSWORD = "s3cret";
 
-    private static final Network NETWORK = new LoopbackNetwork(SIZE);
+    private static final Network NETWORK = new LoopbackNetwork(NODE_COUNT);
     private static final NodeGroup GROUP = NodeGroup.of(
             NETWORK,
             NodeOptions.fromClasspath()
@@ -49,7 +49,7 @@ class MysqlGroupIT {
             StallableLink link = StallableLink.to(server.port());
             LINKS.add(link);
             server.execute("CREATE DATABASE " + schema, "GRANT ALL ON " + schema + ".* TO " + USER + "@'%'");
-            node.file()
+            node.configFile()
                     .set("MySQLOrchestratorPort", Integer.toString(link.port()))
                     .set("MySQLOrchestratorDatabase", NodeConfigFile.jsonString(schema));
         }
@@ -136,17 +136,17 @@ class MysqlGroupIT {
         GROUP.awaitHealthy();
         KEY_CLIENT.write(GROUP.node(0), "copied", "1");
         ClusterNode leader = GROUP.leader();
-        ClusterNode original = GROUP.others(leader).get(0);
-        ClusterNode clone = GROUP.others(leader).get(1);
-        original.kill();
-        clone.kill();
-        copySchema("quorate_" + original.number(), "quorate_" + clone.number());
-        original.start();
-        clone.start();
+        ClusterNode originalNode = GROUP.others(leader).get(0);
+        ClusterNode clonedNode = GROUP.others(leader).get(1);
+        originalNode.kill();
+        clonedNode.kill();
+        copySchema("quorate_" + originalNode.number(), "quorate_" + clonedNode.number());
+        originalNode.start();
+        clonedNode.start();
         GROUP.awaitHealthy();
-        GROUP.await("the cloned node is a voter", () -> RaftStats.voters(leader) == SIZE);
-        assertThat(clone.logOutput()).contains("the journal belongs to node");
-        assertThat(KEY_CLIENT.read(clone, "copied")).isEqualTo("1");
+        GROUP.await("the cloned node is a voter", () -> RaftStats.voterCount(leader) == NODE_COUNT);
+        assertThat(clonedNode.logOutput()).contains("the journal belongs to node");
+        assertThat(KEY_CLIENT.read(clonedNode, "copied")).isEqualTo("1");
     }
 
     /** The node has lost entries that it acknowledged. The marker file in {@code RaftDataDir} reveals this. */
@@ -154,28 +154,29 @@ class MysqlGroupIT {
     void aNodeWhoseDatabaseWasRestoredFromABackupIsReadmitted() {
         GROUP.awaitHealthy();
         ClusterNode leader = GROUP.leader();
-        ClusterNode restored = GROUP.others(leader).get(0);
-        String schema = "quorate_" + restored.number();
-        restored.kill();
+        ClusterNode restoredNode = GROUP.others(leader).get(0);
+        String schema = "quorate_" + restoredNode.number();
+        restoredNode.kill();
         server.execute("CREATE DATABASE backup");
         copySchema(schema, "backup");
-        restored.start();
+        restoredNode.start();
         GROUP.awaitHealthy();
         KEY_CLIENT.write(leader, "since", "1");
-        assertThat(KEY_CLIENT.read(restored, "since")).isEqualTo("1");
-        restored.request("POST", "/api/v2/raft/snapshot", "", "");
-        GROUP.await("the node has recorded its log index in the marker file", () -> markerIndex(restored) > 0);
+        assertThat(KEY_CLIENT.read(restoredNode, "since")).isEqualTo("1");
+        restoredNode.request("POST", "/api/v2/raft/snapshot", "", "");
+        GROUP.await(
+                "the node has recorded its log index in the marker file", () -> indexInMarkerFile(restoredNode) > 0);
 
-        restored.kill();
+        restoredNode.kill();
         copySchema("backup", schema);
-        restored.start();
+        restoredNode.start();
         GROUP.awaitHealthy();
-        GROUP.await("the restored node is a voter again", () -> RaftStats.voters(leader) == SIZE);
-        assertThat(restored.logOutput()).contains("it was restored from a backup");
-        assertThat(KEY_CLIENT.read(restored, "since")).isEqualTo("1");
+        GROUP.await("the restored node is a voter again", () -> RaftStats.voterCount(leader) == NODE_COUNT);
+        assertThat(restoredNode.logOutput()).contains("it was restored from a backup");
+        assertThat(KEY_CLIENT.read(restoredNode, "since")).isEqualTo("1");
     }
 
-    private static long markerIndex(ClusterNode node) {
+    private static long indexInMarkerFile(ClusterNode node) {
         try {
             Path marker = node.dataFolder().resolve("raft").resolve("raft-quorate.marker");
             return Long.parseLong(Files.readAllLines(marker).get(1));

@@ -29,10 +29,10 @@ public final class NamespaceNetwork implements Network {
     private static final int ADDRESSES_PER_NODE = 15;
     private static final String TABLE = "inet faults";
 
-    private final String name = "q" + ProcessHandle.current().pid();
+    private final String namePrefix = "q" + ProcessHandle.current().pid();
     private final String subnet = subnet();
     private final List<NodeHost> nodeHosts;
-    private final int[] addressChanges = new int[ADDRESS_STEP];
+    private final int[] addressChangeCounts = new int[ADDRESS_STEP];
     private final Set<Integer> nodesWithRules = new HashSet<>();
     private final Thread shutdownHook = new Thread(this::remove, "remove-namespaces");
 
@@ -44,18 +44,18 @@ public final class NamespaceNetwork implements Network {
     }
 
     /** Why network namespaces cannot be used on this machine; empty if they can. */
-    public static Optional<String> whyUnavailable() {
-        String probe = "q" + ProcessHandle.current().pid() + "probe";
-        if (!Commands.succeeds("ip", "netns", "add", probe)) {
+    public static Optional<String> unavailabilityReason() {
+        String trialNamespace = "q" + ProcessHandle.current().pid() + "probe";
+        if (!Commands.succeeds("ip", "netns", "add", trialNamespace)) {
             return Optional.of("network namespaces are not allowed here (ip netns add fails; root is needed)");
         }
-        Commands.run("ip", "netns", "del", probe);
+        Commands.run("ip", "netns", "del", trialNamespace);
         return Optional.empty();
     }
 
     /** Why the firewall rules and {@link #resetConnections} cannot be used on this machine; empty if they can. */
-    static Optional<String> whyFirewallUnavailable() {
-        return whyUnavailable().or(() -> {
+    static Optional<String> firewallUnavailabilityReason() {
+        return unavailabilityReason().or(() -> {
             if (!Commands.succeeds("nft", "--version")) {
                 return Optional.of("nftables is not installed");
             }
@@ -86,7 +86,7 @@ public final class NamespaceNetwork implements Network {
     }
 
     private String peerAddressOf(int node) {
-        return subnet + "." + (node + ADDRESS_STEP * (addressChanges[node] % ADDRESSES_PER_NODE));
+        return subnet + "." + (node + ADDRESS_STEP * (addressChangeCounts[node] % ADDRESSES_PER_NODE));
     }
 
     private String clientAddressOf(int node) {
@@ -94,32 +94,32 @@ public final class NamespaceNetwork implements Network {
     }
 
     private String namespace(int node) {
-        return name + "n" + node;
+        return namePrefix + "n" + node;
     }
 
     private String peerLink(int node) {
-        return name + "i" + node;
+        return namePrefix + "i" + node;
     }
 
     private String clientLink(int node) {
-        return name + "o" + node;
+        return namePrefix + "o" + node;
     }
 
-    private String bridge() {
-        return name + "b";
+    private String peerBridge() {
+        return namePrefix + "b";
     }
 
     /** The bridge that {@link #split} moves nodes to. */
     private String partitionBridge() {
-        return name + "c";
+        return namePrefix + "c";
     }
 
     private String clientsBridge() {
-        return name + "d";
+        return namePrefix + "d";
     }
 
     private void create() {
-        for (String bridge : List.of(bridge(), partitionBridge(), clientsBridge())) {
+        for (String bridge : List.of(peerBridge(), partitionBridge(), clientsBridge())) {
             Commands.run("ip", "link", "add", bridge, "type", "bridge");
             Commands.run("ip", "link", "set", bridge, "up");
         }
@@ -127,12 +127,12 @@ public final class NamespaceNetwork implements Network {
         for (int node = 1; node <= nodeHosts.size(); node++) {
             Commands.run("ip", "netns", "add", namespace(node));
             runIpInNamespace(node, "link", "set", "lo", "up");
-            link(node, peerLink(node), "eth0", peerAddressOf(node), bridge());
-            link(node, clientLink(node), "eth1", clientAddressOf(node), clientsBridge());
+            createLink(node, peerLink(node), "eth0", peerAddressOf(node), peerBridge());
+            createLink(node, clientLink(node), "eth1", clientAddressOf(node), clientsBridge());
         }
     }
 
-    private void link(int node, String port, String device, String address, String bridge) {
+    private void createLink(int node, String port, String device, String address, String bridge) {
         Commands.run("ip", "link", "add", port, "type", "veth", "peer", "name", device, "netns", namespace(node));
         Commands.run("ip", "link", "set", port, "master", bridge);
         Commands.run("ip", "link", "set", port, "up");
@@ -184,19 +184,19 @@ public final class NamespaceNetwork implements Network {
      */
     String changeAddress(int node) {
         runIpInNamespace(node + 1, "addr", "del", address(node) + "/25", "dev", "eth0");
-        addressChanges[node + 1]++;
+        addressChangeCounts[node + 1]++;
         runIpInNamespace(node + 1, "addr", "add", address(node) + "/25", "dev", "eth0");
         return address(node);
     }
 
     /** Silently drops the packets from one node to another, also after either changes its address. */
     void drop(int from, int to) {
-        addRule(to, "input", packetsOf(from) + " drop");
+        addRule(to, "input", sourceFilter(from) + " drop");
     }
 
     /** Answers every TCP packet from one node to another with a reset, as a firewall that lost its state does. */
     void reject(int from, int to) {
-        addRule(to, "input", packetsOf(from) + " meta l4proto tcp reject with tcp reset");
+        addRule(to, "input", sourceFilter(from) + " meta l4proto tcp reject with tcp reset");
     }
 
     /** Silently drops the node's traffic with servers at {@link #hostAddress}. Its HTTP port stays reachable. */
@@ -207,26 +207,26 @@ public final class NamespaceNetwork implements Network {
 
     /** Aborts the node's connections with its peers, in both directions; returns how many there were. */
     long resetConnections(int node) {
-        return execute(node, "ss", "--kill", "-tnH", "state", "established", "dst", subnet + ".0/25")
+        return runInNamespace(node, "ss", "--kill", "-tnH", "state", "established", "dst", subnet + ".0/25")
                 .lines()
                 .filter(line -> line.contains(subnet))
                 .count();
     }
 
-    private static String packetsOf(int node) {
+    private static String sourceFilter(int node) {
         return "iifname eth0 ip saddr & 0.0.0." + (ADDRESS_STEP - 1) + " == 0.0.0." + (node + 1);
     }
 
     private void addRule(int node, String hook, String rule) {
         nodesWithRules.add(node);
-        execute(
+        runInNamespace(
                 node,
                 "nft",
                 "add table %1$s; add chain %1$s %2$s { type filter hook %2$s priority 0; }; add rule %1$s %2$s %3$s"
                         .formatted(TABLE, hook, rule));
     }
 
-    private String execute(int node, String... command) {
+    private String runInNamespace(int node, String... command) {
         List<String> fullCommand = new ArrayList<>(nodeHosts.get(node).commandPrefix());
         fullCommand.addAll(Arrays.asList(command));
         return Commands.run(fullCommand.toArray(String[]::new));
@@ -234,7 +234,7 @@ public final class NamespaceNetwork implements Network {
 
     /** Removes the firewall rules of all nodes. */
     void removeRules() {
-        nodesWithRules.forEach(node -> execute(node, "nft", "delete table " + TABLE));
+        nodesWithRules.forEach(node -> runInNamespace(node, "nft", "delete table " + TABLE));
         nodesWithRules.clear();
     }
 
@@ -242,19 +242,20 @@ public final class NamespaceNetwork implements Network {
     public void heal() {
         removeRules();
         for (int node = 1; node <= nodeHosts.size(); node++) {
-            Commands.run("ip", "link", "set", peerLink(node), "master", bridge());
+            Commands.run("ip", "link", "set", peerLink(node), "master", peerBridge());
             runIpInNamespace(node, "neigh", "flush", "dev", "eth0", "nud", "permanent");
         }
     }
 
     /** The bytes that the node has exchanged with its peers, including Ethernet headers. */
     public long peerBytes(int node) {
-        return counter(node, "rx_bytes") + counter(node, "tx_bytes");
+        return linkStatistic(node, "rx_bytes") + linkStatistic(node, "tx_bytes");
     }
 
-    private long counter(int node, String name) {
-        return Long.parseLong(Commands.run("cat", "/sys/class/net/" + peerLink(node + 1) + "/statistics/" + name)
-                .strip());
+    private long linkStatistic(int node, String statisticName) {
+        return Long.parseLong(
+                Commands.run("cat", "/sys/class/net/" + peerLink(node + 1) + "/statistics/" + statisticName)
+                        .strip());
     }
 
     @Override
@@ -283,34 +284,34 @@ public final class NamespaceNetwork implements Network {
     }
 
     private void remove() {
-        remove(name);
+        remove(namePrefix);
     }
 
     /**
      * Removes the links, namespaces and bridges whose names start with the prefix. Links are deleted by name, because
      * the kernel keeps a deleted namespace and its links for as long as a socket in it retransmits.
      */
-    private static void remove(String owner) {
+    private static void remove(String ownerPrefix) {
         for (String line : Commands.run("ip", "netns", "list").split("\n")) {
             String namespace = line.split(" ")[0];
-            if (namespace.startsWith(owner + "n")) {
-                String node = namespace.substring(owner.length() + 1);
-                Commands.succeeds("ip", "link", "del", owner + "i" + node);
-                Commands.succeeds("ip", "link", "del", owner + "o" + node);
+            if (namespace.startsWith(ownerPrefix + "n")) {
+                String node = namespace.substring(ownerPrefix.length() + 1);
+                Commands.succeeds("ip", "link", "del", ownerPrefix + "i" + node);
+                Commands.succeeds("ip", "link", "del", ownerPrefix + "o" + node);
                 Commands.succeeds("ip", "netns", "del", namespace);
             }
         }
         for (String bridge : List.of("b", "c", "d")) {
-            Commands.succeeds("ip", "link", "del", owner + bridge);
+            Commands.succeeds("ip", "link", "del", ownerPrefix + bridge);
         }
     }
 
     private static void removeNamespacesOfDeadProcesses() {
         for (String line : Commands.run("ip", "netns", "list").split("\n")) {
             if (line.matches("q\\d+n\\d.*")) {
-                String owner = line.substring(0, line.indexOf('n'));
-                if (ProcessHandle.of(Long.parseLong(owner.substring(1))).isEmpty()) {
-                    remove(owner);
+                String ownerPrefix = line.substring(0, line.indexOf('n'));
+                if (ProcessHandle.of(Long.parseLong(ownerPrefix.substring(1))).isEmpty()) {
+                    remove(ownerPrefix);
                 }
             }
         }

@@ -14,17 +14,20 @@ class NamespaceNetworkIT {
     /** An open handle keeps a deleted namespace alive, as the retransmitting socket of a killed node does. */
     @Test
     void opensWhileTheKernelStillHoldsTheNamespacesOfAClosedNetwork() throws IOException {
-        NamespaceNetwork.whyUnavailable().ifPresent(Assumptions::abort);
+        NamespaceNetwork.unavailabilityReason().ifPresent(Assumptions::abort);
         InputStream handle;
-        try (NamespaceNetwork first = NamespaceNetwork.open(1)) {
-            String namespace = first.nodeHosts().get(0).commandPrefix().get(3);
+        try (NamespaceNetwork firstNetwork = NamespaceNetwork.open(1)) {
+            String namespace = firstNetwork.nodeHosts().get(0).commandPrefix().get(3);
             handle = Files.newInputStream(Path.of("/run/netns", namespace));
         }
         try (handle;
-                NamespaceNetwork second = NamespaceNetwork.open(1)) {
+                NamespaceNetwork secondNetwork = NamespaceNetwork.open(1)) {
             assertThat(Commands.run(
-                            "ip", "route", "get", second.nodeHosts().get(0).clientAddress()))
-                    .contains(second.hostAddress());
+                            "ip",
+                            "route",
+                            "get",
+                            secondNetwork.nodeHosts().get(0).clientAddress()))
+                    .contains(secondNetwork.hostAddress());
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.cluster;
 
-import io.quorate.app.rehearsal.RehearsalSchedule;
+import io.quorate.app.rehearsal.WarmUpSchedule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -29,7 +29,7 @@ public final class NodeClassPath {
 
     /** JVM options for running {@code io.quorate.app.Main}. Valid only for the JDK that runs the tests. */
     public static List<String> options() {
-        return Stream.concat(Stream.of("-D" + RehearsalSchedule.PROPERTY + "=false"), OPTIONS.stream())
+        return Stream.concat(Stream.of("-D" + WarmUpSchedule.ENABLED_PROPERTY + "=false"), OPTIONS.stream())
                 .toList();
     }
 
@@ -47,7 +47,7 @@ public final class NodeClassPath {
             long jarModifiedAt = Files.getLastModifiedTime(JAR).toMillis();
             return classes.filter(Files::isRegularFile)
                     .allMatch(file -> file.toFile().lastModified() <= jarModifiedAt);
-        } catch (IOException noJar) {
+        } catch (IOException jarMissing) {
             return false;
         }
     }
@@ -56,10 +56,11 @@ public final class NodeClassPath {
         String classPath = JAR + ":" + TARGET.resolve("lib") + "/*";
         Path archive = TARGET.resolve("test-nodes-" + Runtime.version().feature() + ".jsa");
         // Parallel test JVMs share the archive.
-        try (FileChannel lock = FileChannel.open(
+        try (FileChannel lockChannel = FileChannel.open(
                         TARGET.resolve("test-nodes.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                FileLock held = lock.lock()) {
-            if (held.isValid() && archive.toFile().lastModified() < JAR.toFile().lastModified()) {
+                FileLock fileLock = lockChannel.lock()) {
+            if (fileLock.isValid()
+                    && archive.toFile().lastModified() < JAR.toFile().lastModified()) {
                 createCdsArchive(classPath, archive);
             }
         } catch (IOException e) {

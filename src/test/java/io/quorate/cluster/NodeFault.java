@@ -26,10 +26,10 @@ enum NodeFault {
     }),
     /** Disconnects the node from both its peers and the database servers. */
     BLACKOUT(Scope.NODE_NETWORK, (cluster, target) -> {
-        PARTITION.begin(cluster, target);
+        PARTITION.inject(cluster, target);
         cluster.network().dropServerTraffic(target.node());
     }),
-    RESETS(Scope.NODE_NETWORK, (cluster, target) -> cluster.keepResetting(target.node())),
+    RESETS(Scope.NODE_NETWORK, (cluster, target) -> cluster.enableConnectionResets(target.node())),
     REJECT(Scope.NODE_NETWORK, (cluster, target) -> {
         cluster.peersOf(target.node()).forEach(peer -> cluster.network().reject(peer, target.node()));
     }),
@@ -72,7 +72,7 @@ enum NodeFault {
         return scope;
     }
 
-    void begin(NodeSoakCluster cluster, Target target) {
+    void inject(NodeSoakCluster cluster, Target target) {
         action.accept(cluster, target);
     }
 }

@@ -51,17 +51,23 @@ public final class NodeGroup implements AutoCloseable {
     /**
      * Configures one node on each host of the network, without starting any.
      *
-     * @param advertised the addresses at which the nodes reach each other, which may differ from their listen addresses
-     * @param data data directories by node number, for nodes that should not use the default
+     * @param advertisedAddresses the addresses at which the nodes reach each other, which may differ from their listen addresses
+     * @param dataFolders data directories by node number, for nodes that should not use the default
      */
-    public static NodeGroup of(Network network, NodeOptions options, List<String> advertised, Map<Integer, Path> data) {
+    public static NodeGroup of(
+            Network network, NodeOptions options, List<String> advertisedAddresses, Map<Integer, Path> dataFolders) {
         try {
             Path folder = Files.createTempDirectory("quorate-group");
             List<ClusterNode> nodes = new ArrayList<>();
             for (int i = 0; i < network.nodeHosts().size(); i++) {
                 Path nodeFolder = Files.createDirectories(folder.resolve("node" + i));
                 nodes.add(configureNode(
-                        network, options, i, advertised, nodeFolder, data.getOrDefault(i, nodeFolder.resolve("data"))));
+                        network,
+                        options,
+                        i,
+                        advertisedAddresses,
+                        nodeFolder,
+                        dataFolders.getOrDefault(i, nodeFolder.resolve("data"))));
             }
             return new NodeGroup(folder, nodes);
         } catch (IOException e) {
@@ -70,25 +76,31 @@ public final class NodeGroup implements AutoCloseable {
     }
 
     private static ClusterNode configureNode(
-            Network network, NodeOptions options, int number, List<String> advertised, Path nodeFolder, Path data) {
+            Network network,
+            NodeOptions options,
+            int number,
+            List<String> advertisedAddresses,
+            Path nodeFolder,
+            Path dataFolder) {
         NodeHost nodeHost = network.nodeHosts().get(number);
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("BackendDB", NodeConfigFile.jsonString("sqlite"));
         settings.put(
                 "SQLite3DataFile",
-                NodeConfigFile.jsonString(data.resolve("quorate.db").toString()));
-        String listen = nodeHost.peerAddress().equals(nodeHost.clientAddress()) ? nodeHost.peerAddress() : "";
-        settings.put("ListenAddress", NodeConfigFile.jsonString(listen + ":" + network.httpPort()));
+                NodeConfigFile.jsonString(dataFolder.resolve("quorate.db").toString()));
+        String listenHost = nodeHost.peerAddress().equals(nodeHost.clientAddress()) ? nodeHost.peerAddress() : "";
+        settings.put("ListenAddress", NodeConfigFile.jsonString(listenHost + ":" + network.httpPort()));
         settings.put(
                 "HTTPAdvertise",
                 NodeConfigFile.jsonString("http://" + nodeHost.peerAddress() + ":" + network.httpPort()));
         settings.put("RaftEnabled", "true");
         settings.put(
-                "RaftDataDir", NodeConfigFile.jsonString(data.resolve("raft").toString()));
+                "RaftDataDir",
+                NodeConfigFile.jsonString(dataFolder.resolve("raft").toString()));
         settings.put("DefaultRaftPort", Integer.toString(network.raftPort()));
         settings.put("RaftBind", NodeConfigFile.jsonString(nodeHost.peerAddress()));
-        settings.put("RaftAdvertise", NodeConfigFile.jsonString(advertised.get(number)));
-        settings.put("RaftNodes", NodeConfigFile.jsonArray(advertised));
+        settings.put("RaftAdvertise", NodeConfigFile.jsonString(advertisedAddresses.get(number)));
+        settings.put("RaftNodes", NodeConfigFile.jsonArray(advertisedAddresses));
         settings.putAll(options.settings());
         NodeConfigFile file = new NodeConfigFile(nodeFolder.resolve("quorate.conf.json"), settings);
         List<String> command = new ArrayList<>(nodeHost.commandPrefix());
@@ -97,11 +109,11 @@ public final class NodeGroup implements AutoCloseable {
         return new ClusterNode(
                 number,
                 nodeFolder,
-                data,
+                dataFolder,
                 Optional.of(file),
                 command,
                 new InetSocketAddress(nodeHost.clientAddress(), network.httpPort()),
-                advertised.get(number));
+                advertisedAddresses.get(number));
     }
 
     /** Starts all nodes, and waits until there is a leader and all are healthy. */
@@ -139,12 +151,12 @@ public final class NodeGroup implements AutoCloseable {
 
     /** Waits until one of the given nodes leads. */
     public ClusterNode leaderAmong(List<ClusterNode> subset) {
-        List<ClusterNode> found = new ArrayList<>();
+        List<ClusterNode> foundLeaders = new ArrayList<>();
         await("one of " + subset + " leads", () -> {
-            subset.stream().filter(ClusterNode::isLeader).findFirst().ifPresent(found::add);
-            return !found.isEmpty();
+            subset.stream().filter(ClusterNode::isLeader).findFirst().ifPresent(foundLeaders::add);
+            return !foundLeaders.isEmpty();
         });
-        return found.get(0);
+        return foundLeaders.get(0);
     }
 
     /** The leader's term. */
@@ -231,7 +243,7 @@ public final class NodeGroup implements AutoCloseable {
     @Override
     public void close() {
         killAll();
-        nodes.forEach(node -> Folders.empty(node.dataFolder()));
+        nodes.forEach(node -> Folders.deleteContents(node.dataFolder()));
         Folders.delete(folder);
         try {
             Runtime.getRuntime().removeShutdownHook(shutdownHook);

@@ -25,7 +25,7 @@ final class NodeHealth {
     private NodeHealth() {}
 
     /** Why the node is not a healthy voter in a cluster of the given size; empty if it is. */
-    static Optional<String> problem(ClusterNode node, int size) {
+    static Optional<String> findProblem(ClusterNode node, int clusterSize) {
         for (String route : List.of("raft-health", "health")) {
             Optional<PlainHttp.Response> response = node.get("/api/" + route);
             if (response.filter(PlainHttp.Response::isOk).isEmpty()) {
@@ -41,8 +41,10 @@ final class NodeHealth {
         if (!TOLERATED_PROBLEMS.containsAll(problems.findValuesAsText("code"))) {
             return Optional.of("reports " + problems);
         }
-        int voters = RaftStats.voters(node);
-        return voters == size ? Optional.empty() : Optional.of("reports " + voters + " voters instead of " + size);
+        int voters = RaftStats.voterCount(node);
+        return voters == clusterSize
+                ? Optional.empty()
+                : Optional.of("reports " + voters + " voters instead of " + clusterSize);
     }
 
     /** An API v2 document; empty unless the status is 200. */

@@ -26,7 +26,8 @@ class NodeHealthIT {
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(6);
 
     @Test
-    void aRaftLeaderThatCannotStartHooksTransfersOnlyToAHealthyNode() throws IOException, InterruptedException {
+    void aRaftLeaderThatCannotStartHooksTransfersLeadershipOnlyToAHealthyNode()
+            throws IOException, InterruptedException {
         try (Network network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(network, OPTIONS)) {
             installShells(group);
@@ -42,8 +43,8 @@ class NodeHealthIT {
             assertThat(json(secondLeader, "/api/v2/raft").path("members").findValuesAsText("code"))
                     .contains(PROBLEM_CODE);
 
-            ClusterNode third = group.others(firstLeader, secondLeader).get(0);
-            third.kill();
+            ClusterNode thirdNode = group.others(firstLeader, secondLeader).get(0);
+            thirdNode.kill();
             await(
                     group,
                     "the cluster cannot survive another node failure",
@@ -81,7 +82,7 @@ class NodeHealthIT {
 
     @Test
     @Tag("long")
-    void aSharedBackendLeaderThatCannotStartHooksTransfersOnlyToAHealthyNode()
+    void aSharedBackendLeaderThatCannotStartHooksTransfersLeadershipOnlyToAHealthyNode()
             throws IOException, InterruptedException {
         SandboxServer backend = SharedBackendNodes.startDurableBackend();
         try (Network network = new LoopbackNetwork(2);
@@ -126,40 +127,40 @@ class NodeHealthIT {
         return successor;
     }
 
-    private static void assertNoTransferUntilANodeIsRepaired(NodeGroup group, ClusterNode leader, ClusterNode unhealthy)
-            throws IOException, InterruptedException {
+    private static void assertNoTransferUntilANodeIsRepaired(
+            NodeGroup group, ClusterNode leader, ClusterNode unhealthyNode) throws IOException, InterruptedException {
         removeShell(group, leader);
         TimeUnit.SECONDS.sleep(OBSERVATION_PERIOD.toSeconds());
         assertThat(leader.logOutput()).doesNotContain("Transferring leadership");
         assertThat(nodeReadiness(leader).path("canFailOver").asBoolean(true)).isFalse();
 
-        installShell(unhealthy);
-        await(group, "the repaired node leads", unhealthy::isLeader);
-        assertThat(problemCodes(unhealthy)).doesNotContain(PROBLEM_CODE);
+        installShell(unhealthyNode);
+        await(group, "the repaired node leads", unhealthyNode::isLeader);
+        assertThat(problemCodes(unhealthyNode)).doesNotContain(PROBLEM_CODE);
     }
 
     private static void installShells(NodeGroup group) throws IOException {
         for (ClusterNode node : group.nodes()) {
-            node.file()
+            node.configFile()
                     .set(
                             "ProcessesShellCommand",
-                            NodeConfigFile.jsonString(shell(node).toString()));
+                            NodeConfigFile.jsonString(shellPath(node).toString()));
             installShell(node);
         }
     }
 
     /** The shell that runs the node's hooks, located in the node's working directory. */
-    private static Path shell(ClusterNode node) {
-        return node.file().path().resolveSibling("sh");
+    private static Path shellPath(ClusterNode node) {
+        return node.configFile().path().resolveSibling("sh");
     }
 
     private static void installShell(ClusterNode node) throws IOException {
-        Files.createSymbolicLink(shell(node), Path.of("/bin/sh"));
+        Files.createSymbolicLink(shellPath(node), Path.of("/bin/sh"));
     }
 
     /** Also reloads the configuration, only so that the node notices the missing shell before its next check. */
     private static void removeShell(NodeGroup group, ClusterNode node) throws IOException {
-        Files.delete(shell(node));
+        Files.delete(shellPath(node));
         node.get("/api/reload-configuration");
         await(
                 group,

@@ -14,9 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes whose own address is spelled differently from their entry in RaftNodes. */
 class NodeNamesIT {
 
-    private static final List<String> NAMES = List.of("node1.quorate.test", "node2.quorate.test", "node3.quorate.test");
+    private static final List<String> HOST_NAMES =
+            List.of("node1.quorate.test", "node2.quorate.test", "node3.quorate.test");
 
-    private final LoopbackNetwork network = new LoopbackNetwork(NAMES.size());
+    private final LoopbackNetwork network = new LoopbackNetwork(HOST_NAMES.size());
     private HostsFile hosts;
     private NodeGroup group;
 
@@ -24,13 +25,13 @@ class NodeNamesIT {
     @BeforeEach
     void configure(@TempDir Path folder) {
         hosts = new HostsFile(folder);
-        for (int i = 0; i < NAMES.size(); i++) {
-            hosts.set(NAMES.get(i), network.nodeHosts().get(i).peerAddress());
+        for (int i = 0; i < HOST_NAMES.size(); i++) {
+            hosts.set(HOST_NAMES.get(i), network.nodeHosts().get(i).peerAddress());
         }
         NodeOptions options = NodeOptions.fromClasspath()
                 .withJvmOption(hosts.jvmOption())
                 .with("RaftAdvertise", NodeConfigFile.jsonString(""));
-        group = NodeGroup.of(network, options, NAMES, Map.of());
+        group = NodeGroup.of(network, options, HOST_NAMES, Map.of());
     }
 
     @AfterEach
@@ -40,7 +41,7 @@ class NodeNamesIT {
     }
 
     @Test
-    void aClusterFormsFromIpAddressesAndAListOfNames() {
+    void aClusterFormsWithIpAddressesInRaftBindAndHostNamesInRaftNodes() {
         group.start();
 
         KeyClient keyClient = new KeyClient(group);
@@ -53,12 +54,12 @@ class NodeNamesIT {
     void refusesARaftBindNameThatDiffersFromRaftNodesBeforeStoringAnything() {
         ClusterNode node = group.node(0);
         hosts.set("node1", network.nodeHosts().get(0).peerAddress());
-        node.file().set("RaftBind", NodeConfigFile.jsonString("node1"));
+        node.configFile().set("RaftBind", NodeConfigFile.jsonString("node1"));
 
         node.start();
 
         assertThat(node.awaitExit()).isEqualTo(1);
-        assertThat(node.logOutput()).contains("\"" + NAMES.get(0) + ":" + network.raftPort() + "\"");
+        assertThat(node.logOutput()).contains("\"" + HOST_NAMES.get(0) + ":" + network.raftPort() + "\"");
         assertThat(node.dataFolder()).isEmptyDirectory();
     }
 
@@ -66,7 +67,7 @@ class NodeNamesIT {
     @Tag("long")
     void logsAPeerWhoseAdvertisedAddressDiffersFromRaftNodes() {
         ClusterNode advertisingNode = group.node(0);
-        advertisingNode.file().set("RaftAdvertise", NodeConfigFile.jsonString(NAMES.get(0)));
+        advertisingNode.configFile().set("RaftAdvertise", NodeConfigFile.jsonString(HOST_NAMES.get(0)));
         advertisingNode.start();
         group.node(1).start();
 

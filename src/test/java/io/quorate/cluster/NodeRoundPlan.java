@@ -16,11 +16,11 @@ import java.util.stream.Stream;
  * round, and the higher roles are the nodes after it, in the order of their numbers. {@link #toString} returns a
  * script that {@link #parse} reads.
  *
- * @param size the number of nodes
+ * @param nodeCount the number of nodes
  * @param faults the faults, which start one after another in the first half of their duration and end together
  * @param killsLeader whether the leader must be among the nodes that are killed together with the primary
  */
-record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean killsLeader) {
+record NodeRoundPlan(int nodeCount, List<Injection> faults, Duration faultDuration, boolean killsLeader) {
 
     private static final String KILL_LEADER = "KILL_LEADER";
 
@@ -46,19 +46,20 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
     /** Generates a random plan that depends only on the seed and the round's number, which starts at 1. */
     static NodeRoundPlan generate(long seed, int number) {
         SplittableRandom random = new SplittableRandom(new SplittableRandom(seed).nextLong() + number);
-        int size = (number - 1) % ROUNDS_PER_BLOCK < THREE_NODE_ROUNDS_PER_BLOCK ? 3 : 5;
-        Duration length = random.nextInt(15) == 0 ? LONG_FAULT_DURATION : Duration.ofSeconds(random.nextInt(3, 10));
+        int nodeCount = (number - 1) % ROUNDS_PER_BLOCK < THREE_NODE_ROUNDS_PER_BLOCK ? 3 : 5;
+        Duration faultDuration =
+                random.nextInt(15) == 0 ? LONG_FAULT_DURATION : Duration.ofSeconds(random.nextInt(3, 10));
         boolean killsLeader = random.nextInt(3) == 0;
-        List<NodeFault> kinds = random.ints(random.nextInt(1, 4), 0, NodeFault.values().length)
+        List<NodeFault> faultTypes = random.ints(random.nextInt(1, 4), 0, NodeFault.values().length)
                 .mapToObj(List.of(NodeFault.values())::get)
                 .toList();
         // Only the targets are generated again, so that the constraints do not make any kind of fault rare.
         for (int attempt = 0; ; attempt++) {
-            List<Injection> faults = kinds.stream()
-                    .limit(Math.max(1, kinds.size() - attempt / 50))
-                    .map(fault -> new Injection(fault, random.nextBoolean() ? 0 : random.nextInt(1, size)))
+            List<Injection> faults = faultTypes.stream()
+                    .limit(Math.max(1, faultTypes.size() - attempt / 50))
+                    .map(fault -> new Injection(fault, random.nextBoolean() ? 0 : random.nextInt(1, nodeCount)))
                     .toList();
-            NodeRoundPlan plan = new NodeRoundPlan(size, faults, length, killsLeader);
+            NodeRoundPlan plan = new NodeRoundPlan(nodeCount, faults, faultDuration, killsLeader);
             if (plan.isSurvivable()) {
                 return plan;
             }
@@ -67,23 +68,23 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
 
     /** Reads a script such as {@code 5+PARTITION@0+WIPE@2+8s+KILL_LEADER}. The defaults are three nodes and 5 s. */
     static NodeRoundPlan parse(String script) {
-        int size = 3;
-        Duration length = Duration.ofSeconds(5);
+        int nodeCount = 3;
+        Duration faultDuration = Duration.ofSeconds(5);
         boolean killsLeader = false;
         List<Injection> faults = new ArrayList<>();
         for (String word : script.split("\\+")) {
             if (word.matches("[35]")) {
-                size = Integer.parseInt(word);
+                nodeCount = Integer.parseInt(word);
             } else if (word.matches("\\d+s")) {
-                length = Duration.parse("PT" + word);
+                faultDuration = Duration.parse("PT" + word);
             } else if (word.equals(KILL_LEADER)) {
                 killsLeader = true;
             } else {
                 faults.add(parseFault(word));
             }
         }
-        NodeRoundPlan plan = new NodeRoundPlan(size, faults, length, killsLeader);
-        if (faults.stream().anyMatch(fault -> fault.role() >= plan.size()) || !plan.isSurvivable()) {
+        NodeRoundPlan plan = new NodeRoundPlan(nodeCount, faults, faultDuration, killsLeader);
+        if (faults.stream().anyMatch(fault -> fault.role() >= plan.nodeCount()) || !plan.isSurvivable()) {
             throw new IllegalArgumentException(
                     script + " names an unknown node or an unsupported mix of faults; see docs/internals/node-soak.md");
         }
@@ -99,12 +100,12 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
                         word + " does not have the form FAULT@ROLE; valid faults are " + List.of(NodeFault.values())));
     }
 
-    int minority() {
-        return size / 2;
+    int minoritySize() {
+        return nodeCount / 2;
     }
 
     int partnerOf(int role) {
-        return (role + 1) % size;
+        return (role + 1) % nodeCount;
     }
 
     /**
@@ -112,14 +113,14 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
      * knowing that it lost entries, so in such a round a majority must stay connected and up to date.
      */
     private boolean isSurvivable() {
-        List<Integer> stopped = roles(Scope.PROCESS, Scope.STORE);
+        List<Integer> stoppedRoles = roles(Scope.PROCESS, Scope.STORE);
         boolean rollsBack = faults.stream().anyMatch(injection -> injection.fault() == NodeFault.ROLLBACK);
-        return Set.copyOf(stopped).size() == stopped.size()
-                && roles(Scope.STORE).size() <= minority()
-                && (!rollsBack || disturbedRoles().size() <= minority());
+        return Set.copyOf(stoppedRoles).size() == stoppedRoles.size()
+                && roles(Scope.STORE).size() <= minoritySize()
+                && (!rollsBack || rolesAffectedByFaults().size() <= minoritySize());
     }
 
-    private Set<Integer> disturbedRoles() {
+    private Set<Integer> rolesAffectedByFaults() {
         return Stream.concat(
                         roles(Scope.NODE_NETWORK, Scope.PAIR_NETWORK, Scope.PROCESS, Scope.STORE).stream(),
                         roles(Scope.PAIR_NETWORK).stream().map(this::partnerOf))
@@ -135,19 +136,19 @@ record NodeRoundPlan(int size, List<Injection> faults, Duration length, boolean 
 
     /** Nodes without faults come first, so that the failover depends on the nodes that had faults. */
     List<Integer> rolesInKillingOrder() {
-        Set<Integer> disturbed = disturbedRoles();
-        List<Integer> targets = roles(Scope.values());
-        return IntStream.range(0, size)
+        Set<Integer> affectedRoles = rolesAffectedByFaults();
+        List<Integer> targetRoles = roles(Scope.values());
+        return IntStream.range(0, nodeCount)
                 .boxed()
-                .sorted(Comparator.<Integer, Boolean>comparing(targets::contains)
-                        .thenComparing(disturbed::contains)
+                .sorted(Comparator.<Integer, Boolean>comparing(targetRoles::contains)
+                        .thenComparing(affectedRoles::contains)
                         .thenComparing(Comparator.reverseOrder()))
                 .toList();
     }
 
     @Override
     public String toString() {
-        return size + faults.stream().map(fault -> "+" + fault).collect(Collectors.joining()) + "+" + length.toSeconds()
-                + "s" + (killsLeader ? "+" + KILL_LEADER : "");
+        return nodeCount + faults.stream().map(fault -> "+" + fault).collect(Collectors.joining()) + "+"
+                + faultDuration.toSeconds() + "s" + (killsLeader ? "+" + KILL_LEADER : "");
     }
 }

@@ -20,7 +20,7 @@ class NodeRoundPlanTest {
     }
 
     @Test
-    void aRoundIsReplayedFromItsSeedOrItsScript() {
+    void aPlanCanBeReproducedFromItsSeedOrItsScript() {
         List<NodeRoundPlan> plans = generatePlans(TestSeed.get());
         assertThat(generatePlans(TestSeed.get())).isEqualTo(plans).isNotEqualTo(generatePlans(TestSeed.get() + 1));
         assertThat(plans).allMatch(plan -> NodeRoundPlan.parse(plan.toString()).equals(plan));
@@ -28,9 +28,9 @@ class NodeRoundPlanTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    void everyFaultHitsLeadersAndFollowers(int size) {
+    void everyFaultIsInjectedIntoBothLeadersAndFollowers(int size) {
         List<Injection> injections = generatePlans(TestSeed.get()).stream()
-                .filter(plan -> plan.size() == size)
+                .filter(plan -> plan.nodeCount() == size)
                 .flatMap(plan -> plan.faults().stream())
                 .toList();
         for (NodeFault fault : NodeFault.values()) {
@@ -51,7 +51,7 @@ class NodeRoundPlanTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"3+WIPE@0+WIPE@1", "3+ROLLBACK@1+PARTITION@0", "5+WIPE@1+HUNG_DISK@1", "3+PAUSE@3", "3+PAUSE"})
-    void impossibleScriptsAreRefused(String script) {
+    void invalidOrUnsupportedScriptsAreRefused(String script) {
         assertThatIllegalArgumentException().isThrownBy(() -> NodeRoundPlan.parse(script));
     }
 }

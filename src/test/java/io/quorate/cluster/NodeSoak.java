@@ -25,18 +25,23 @@ public final class NodeSoak {
     /**
      * The options of a soak test run.
      *
-     * @param first the number of the first round; numbers start at 1
-     * @param limit the timeout for becoming healthy after the faults, and for the failover
-     * @param keepsGoing whether to continue with new nodes and servers after a failed round
+     * @param firstRound the number of the first round; numbers start at 1
+     * @param timeout the timeout for becoming healthy after the faults, and for the failover
+     * @param continuesAfterFailure whether to continue with new nodes and servers after a failed round
      * @param scripts scripts of rounds to run in rotation; if empty, the rounds are random
      */
     public record SoakOptions(
-            long seed, int first, int count, Duration limit, boolean keepsGoing, List<String> scripts) {
+            long seed,
+            int firstRound,
+            int roundCount,
+            Duration timeout,
+            boolean continuesAfterFailure,
+            List<String> scripts) {
 
         List<NodeRoundPlan> plans() {
-            return IntStream.range(0, count)
+            return IntStream.range(0, roundCount)
                     .mapToObj(i -> scripts.isEmpty()
-                            ? NodeRoundPlan.generate(seed, first + i)
+                            ? NodeRoundPlan.generate(seed, firstRound + i)
                             : NodeRoundPlan.parse(scripts.get(i % scripts.size())))
                     .toList();
         }
@@ -45,12 +50,17 @@ public final class NodeSoak {
     /**
      * A round that passed.
      *
-     * @param healing the time until every node was healthy, from the end of the faults or the last node restart
-     * @param failover the time from killing the primary until a replica accepted a write
-     * @param exits the error message of each node that exited
+     * @param healingTime the time until every node was healthy, from the end of the faults or the last node restart
+     * @param failoverTime the time from killing the primary until a replica accepted a write
+     * @param exitReasons the error message of each node that exited
      */
     public record Round(
-            int number, String script, Duration healing, Duration failover, Duration length, List<String> exits) {}
+            int number,
+            String script,
+            Duration healingTime,
+            Duration failoverTime,
+            Duration totalTime,
+            List<String> exitReasons) {}
 
     /**
      * Runs all rounds.
@@ -60,18 +70,22 @@ public final class NodeSoak {
      */
     public static void run(Sandbox sandbox, SoakOptions options, Consumer<Round> onPassed, Consumer<String> onFailed) {
         List<NodeRoundPlan> plans = options.plans();
-        NodeSoakCluster.whyUnavailable().ifPresent(reason -> {
+        NodeSoakCluster.unavailabilityReason().ifPresent(reason -> {
             throw new AssertionError("The node soak test cannot run: " + reason);
         });
-        List<Integer> failures = new ArrayList<>();
-        int next = 0;
-        while (next < plans.size()) {
-            int size = plans.get(next).size();
+        List<Integer> failedRounds = new ArrayList<>();
+        int planIndex = 0;
+        while (planIndex < plans.size()) {
+            int size = plans.get(planIndex).nodeCount();
             try (NodeSoakCluster cluster = new NodeSoakCluster(sandbox, size)) {
-                boolean isUsable = true;
-                for (; isUsable && next < plans.size() && plans.get(next).size() == size; next++) {
-                    int number = options.first() + next;
-                    NodeSoakRound round = new NodeSoakRound(cluster, plans.get(next), options.limit());
+                boolean isClusterUsable = true;
+                for (;
+                        isClusterUsable
+                                && planIndex < plans.size()
+                                && plans.get(planIndex).nodeCount() == size;
+                        planIndex++) {
+                    int number = options.firstRound() + planIndex;
+                    NodeSoakRound round = new NodeSoakRound(cluster, plans.get(planIndex), options.timeout());
                     try {
                         onPassed.accept(round.run(number));
                     } catch (AssertionError | RuntimeException e) {
@@ -79,23 +93,23 @@ public final class NodeSoak {
                                 .formatted(
                                         number,
                                         options.seed(),
-                                        plans.get(next),
+                                        plans.get(planIndex),
                                         e,
                                         String.join("\n", round.timeline()),
                                         cluster.group().logTails(),
                                         saveDiagnostics(cluster, options.seed(), number));
-                        if (!options.keepsGoing()) {
+                        if (!options.continuesAfterFailure()) {
                             throw new AssertionError(report, e);
                         }
                         onFailed.accept(report);
-                        failures.add(number);
-                        isUsable = false;
+                        failedRounds.add(number);
+                        isClusterUsable = false;
                     }
                 }
             }
         }
-        if (!failures.isEmpty()) {
-            throw new AssertionError("Failed rounds of seed " + options.seed() + ": " + failures);
+        if (!failedRounds.isEmpty()) {
+            throw new AssertionError("Failed rounds of seed " + options.seed() + ": " + failedRounds);
         }
     }
 

@@ -33,11 +33,11 @@ final class NodeSoakCluster implements AutoCloseable {
     /** The prefix of the error message that a node prints when it exits. */
     private static final String EXIT_MESSAGE_PREFIX = "quorate: ";
 
-    private final Deque<Runnable> cleanUps = new ArrayDeque<>();
+    private final Deque<Runnable> cleanupActions = new ArrayDeque<>();
     private final List<SmallDisk> disks = new ArrayList<>();
     private final List<FakeClock> clocks = new ArrayList<>();
     private final Set<Integer> pausedNodes = new HashSet<>();
-    private final Set<Integer> nodesToReset = new HashSet<>();
+    private final Set<Integer> nodesWithConnectionResets = new HashSet<>();
     private final Map<Integer, Integer> logLengthAtStart = new HashMap<>();
     private final Path folder;
     private final NamespaceNetwork network;
@@ -47,22 +47,22 @@ final class NodeSoakCluster implements AutoCloseable {
     private final KeyWriters keyWriters;
 
     /** Starts the servers and the nodes, without waiting for the nodes to become healthy. */
-    NodeSoakCluster(Sandbox sandbox, int size) {
+    NodeSoakCluster(Sandbox sandbox, int nodeCount) {
         try {
-            folder = temporaryFolder();
-            cleanUps.push(() -> Folders.delete(folder));
-            network = NamespaceNetwork.open(size);
-            cleanUps.push(network::close);
+            folder = createTemporaryFolder();
+            cleanupActions.push(() -> Folders.delete(folder));
+            network = NamespaceNetwork.open(nodeCount);
+            cleanupActions.push(network::close);
             hosts = new HostsFile(folder);
-            IntStream.range(0, size).forEach(this::addHost);
+            IntStream.range(0, nodeCount).forEach(this::addHost);
             servers = new NodeSoakServers(sandbox, network.hostAddress());
-            cleanUps.push(servers::close);
-            group = configureNodes(size);
-            cleanUps.push(group::close);
-            cleanUps.push(() -> disks.forEach(SmallDisk::thaw));
+            cleanupActions.push(servers::close);
+            group = configureNodes(nodeCount);
+            cleanupActions.push(group::close);
+            cleanupActions.push(() -> disks.forEach(SmallDisk::thaw));
             group.nodes().forEach(this::start);
             keyWriters = new KeyWriters(group);
-            cleanUps.push(keyWriters::close);
+            cleanupActions.push(keyWriters::close);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -70,13 +70,13 @@ final class NodeSoakCluster implements AutoCloseable {
     }
 
     /** Why the soak test cannot run on this machine; empty if it can. */
-    static Optional<String> whyUnavailable() {
-        return NamespaceNetwork.whyFirewallUnavailable()
-                .or(SmallDisk::whyFreezingUnavailable)
-                .or(FakeClock::whyUnavailable);
+    static Optional<String> unavailabilityReason() {
+        return NamespaceNetwork.firewallUnavailabilityReason()
+                .or(SmallDisk::freezingUnavailabilityReason)
+                .or(FakeClock::unavailabilityReason);
     }
 
-    private static Path temporaryFolder() {
+    private static Path createTemporaryFolder() {
         try {
             return Files.createTempDirectory("quorate-node-soak");
         } catch (IOException e) {
@@ -92,13 +92,13 @@ final class NodeSoakCluster implements AutoCloseable {
         hosts.set(hostName(node), network.address(node));
         SmallDisk disk = SmallDisk.mountFreezable(DISK_MEGABYTES);
         disks.add(disk);
-        cleanUps.push(disk::close);
+        cleanupActions.push(disk::close);
         FakeClock clock = new FakeClock(folder.resolve("clock" + node));
         clocks.add(clock);
-        cleanUps.push(clock::close);
+        cleanupActions.push(clock::close);
     }
 
-    private NodeGroup configureNodes(int size) {
+    private NodeGroup configureNodes(int nodeCount) {
         NodeOptions options = NodeOptions.fromClasspath()
                 .withJvmOption(hosts.jvmOption())
                 .with("RaftBind", NodeConfigFile.jsonString("0.0.0.0"))
@@ -115,10 +115,10 @@ final class NodeSoakCluster implements AutoCloseable {
                         NodeConfigFile.jsonArray(servers.all().stream()
                                 .map(server -> server.key().toString())
                                 .toList()));
-        Map<Integer, Path> data = new HashMap<>();
+        Map<Integer, Path> dataFolders = new HashMap<>();
         List<NodeHost> nodeHosts = new ArrayList<>();
-        for (int node = 0; node < size; node++) {
-            data.put(node, disks.get(node).folder().resolve("data"));
+        for (int node = 0; node < nodeCount; node++) {
+            dataFolders.put(node, disks.get(node).folder().resolve("data"));
             NodeHost nodeHost = network.nodeHosts().get(node);
             List<String> prefix = Stream.concat(
                             nodeHost.commandPrefix().stream(), clocks.get(node).commandPrefix().stream())
@@ -127,11 +127,13 @@ final class NodeSoakCluster implements AutoCloseable {
         }
         NodeGroup nodes = NodeGroup.of(
                 new PrefixedNetwork(nodeHosts, network.httpPort(), network.raftPort()),
-                size == 3 ? options : options.with("ProbeAssignment", NodeConfigFile.jsonString("shared")),
-                IntStream.range(0, size).mapToObj(NodeSoakCluster::hostName).toList(),
-                data);
+                nodeCount == 3 ? options : options.with("ProbeAssignment", NodeConfigFile.jsonString("shared")),
+                IntStream.range(0, nodeCount)
+                        .mapToObj(NodeSoakCluster::hostName)
+                        .toList(),
+                dataFolders);
         nodes.nodes()
-                .forEach(node -> node.file()
+                .forEach(node -> node.configFile()
                         .set(
                                 "HTTPAdvertise",
                                 NodeConfigFile.jsonString(
@@ -195,18 +197,20 @@ final class NodeSoakCluster implements AutoCloseable {
         start(node);
     }
 
-    void dropBothWays(int one, int other) {
-        network.drop(one, other);
-        network.drop(other, one);
+    void dropBothWays(int firstNode, int secondNode) {
+        network.drop(firstNode, secondNode);
+        network.drop(secondNode, firstNode);
     }
 
-    void keepResetting(int node) {
-        nodesToReset.add(node);
+    void enableConnectionResets(int node) {
+        nodesWithConnectionResets.add(node);
     }
 
-    /** Aborts the connections of the nodes given to {@link #keepResetting}; returns how many. */
+    /** Aborts the connections of the nodes given to {@link #enableConnectionResets}; returns how many. */
     long resetConnections() {
-        return nodesToReset.stream().mapToLong(network::resetConnections).sum();
+        return nodesWithConnectionResets.stream()
+                .mapToLong(network::resetConnections)
+                .sum();
     }
 
     void changeAddress(int node) {
@@ -227,7 +231,7 @@ final class NodeSoakCluster implements AutoCloseable {
 
     /** Shifts the node's wall clock. The shift lasts until {@link #resetClocks}. */
     void stepClock(int node, Duration step) {
-        clocks.get(node).set(clockOffset(node).plus(step));
+        clocks.get(node).setOffset(clockOffset(node).plus(step));
     }
 
     Duration clockOffset(int node) {
@@ -235,7 +239,7 @@ final class NodeSoakCluster implements AutoCloseable {
     }
 
     void resetClocks() {
-        clocks.forEach(clock -> clock.set(Duration.ZERO));
+        clocks.forEach(clock -> clock.setOffset(Duration.ZERO));
     }
 
     void fillDisk(int node) {
@@ -253,10 +257,10 @@ final class NodeSoakCluster implements AutoCloseable {
 
     /** Copies the running node's files at one instant, as a volume snapshot does. */
     void takeSnapshot(int node) {
-        Folders.delete(snapshot(node));
+        Folders.delete(snapshotFolder(node));
         disks.get(node).freeze();
         try {
-            copy(group.node(node).dataFolder(), snapshot(node));
+            copy(group.node(node).dataFolder(), snapshotFolder(node));
         } finally {
             disks.get(node).thaw();
         }
@@ -265,11 +269,11 @@ final class NodeSoakCluster implements AutoCloseable {
     void restoreSnapshot(int node) {
         restart(node, () -> {
             group.node(node).wipe();
-            copy(snapshot(node), group.node(node).dataFolder());
+            copy(snapshotFolder(node), group.node(node).dataFolder());
         });
     }
 
-    private Path snapshot(int node) {
+    private Path snapshotFolder(int node) {
         return folder.resolve("snapshot" + node);
     }
 
@@ -280,19 +284,19 @@ final class NodeSoakCluster implements AutoCloseable {
     /** Ends the network, disk and pause faults. Changed addresses and clock offsets remain in effect. */
     void endFaults() {
         keyWriters.setPadding(0);
-        nodesToReset.clear();
+        nodesWithConnectionResets.clear();
         network.removeRules();
         disks.forEach(SmallDisk::thaw);
-        disks.forEach(SmallDisk::free);
+        disks.forEach(SmallDisk::freeSpace);
         pausedNodes.forEach(node -> group.node(node).resume());
         pausedNodes.clear();
     }
 
     @Override
     public void close() {
-        if (!cleanUps.isEmpty()) {
+        if (!cleanupActions.isEmpty()) {
             try {
-                cleanUps.pop().run();
+                cleanupActions.pop().run();
             } finally {
                 close();
             }

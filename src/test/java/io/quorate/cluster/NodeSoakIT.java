@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 /** A few fixed rounds of the node soak test; {@code bin/bench node-soak} runs more, with a shorter timeout. */
 class NodeSoakIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @BeforeAll
     static void requireFaultInjection() {
-        NodeSoakCluster.whyUnavailable().ifPresent(Assumptions::abort);
+        NodeSoakCluster.unavailabilityReason().ifPresent(Assumptions::abort);
     }
 
     @Test
@@ -36,7 +36,7 @@ class NodeSoakIT {
         List<Round> rounds = new ArrayList<>();
         NodeSoak.run(
                 TestServers.sandbox(NodeSoakServers.DISTRIBUTION),
-                new SoakOptions(1, 1, scripts.length, LIMIT, false, List.of(scripts)),
+                new SoakOptions(1, 1, scripts.length, TIMEOUT, false, List.of(scripts)),
                 round -> {
                     System.out.println("[node soak] " + round);
                     rounds.add(round);

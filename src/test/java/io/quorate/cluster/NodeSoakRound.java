@@ -31,23 +31,23 @@ final class NodeSoakRound {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration RESET_INTERVAL = Duration.ofMillis(600);
     private static final Duration LEADER_CHECK_INTERVAL = Duration.ofMillis(50);
-    private static final int WRITES_ROLLED_BACK = 10;
+    private static final int WRITES_AFTER_SNAPSHOT = 10;
 
     private final NodeSoakCluster cluster;
     private final NodeGroup group;
     private final NodeSoakServers servers;
     private final NodeRoundPlan plan;
-    private final Duration limit;
+    private final Duration checkTimeout;
     private final List<String> timeline = new ArrayList<>();
-    private final List<String> exits = new ArrayList<>();
+    private final List<String> exitReasons = new ArrayList<>();
 
-    /** @param limit the timeout for becoming healthy, and for the failover */
-    NodeSoakRound(NodeSoakCluster cluster, NodeRoundPlan plan, Duration limit) {
+    /** @param checkTimeout the timeout for becoming healthy, and for the failover */
+    NodeSoakRound(NodeSoakCluster cluster, NodeRoundPlan plan, Duration checkTimeout) {
         this.cluster = cluster;
         this.group = cluster.group();
         this.servers = cluster.servers();
         this.plan = plan;
-        this.limit = limit;
+        this.checkTimeout = checkTimeout;
     }
 
     NodeSoak.Round run(int number) {
@@ -59,17 +59,18 @@ final class NodeSoakRound {
                     .max()
                     .orElse(0);
             int leader = group.leader().number();
-            List<ClusterNode> roles = IntStream.range(0, plan.size())
-                    .mapToObj(role -> group.node((leader + role) % plan.size()))
+            List<ClusterNode> nodesByRole = IntStream.range(0, plan.nodeCount())
+                    .mapToObj(role -> group.node((leader + role) % plan.nodeCount()))
                     .toList();
-            applyFaults(roles);
-            Duration healing = awaitHealthy(limit);
+            applyFaults(nodesByRole);
+            Duration healingTime = awaitHealthy(checkTimeout);
             assertNoDataLossOrFailover(lastRecoveryId);
-            SandboxServer failed = servers.primary();
-            Duration failover = killAndAwaitFailover(roles, lastRecoveryId);
-            repair(failed);
+            SandboxServer failedPrimary = servers.primary();
+            Duration failoverTime = killNodesAndPrimaryAndAwaitFailover(nodesByRole, lastRecoveryId);
+            restoreTopology(failedPrimary);
             leaderPoller.assertNeverTwoLeaders();
-            return new NodeSoak.Round(number, plan.toString(), healing, failover, since(start), exits);
+            return new NodeSoak.Round(
+                    number, plan.toString(), healingTime, failoverTime, elapsedSince(start), exitReasons);
         }
     }
 
@@ -86,33 +87,34 @@ final class NodeSoakRound {
         });
     }
 
-    private void applyFaults(List<ClusterNode> roles) {
+    private void applyFaults(List<ClusterNode> nodesByRole) {
         for (Injection injection : plan.faults()) {
             if (injection.fault() == NodeFault.ROLLBACK) {
-                takeSnapshot(roles.get(injection.role()));
+                takeSnapshot(nodesByRole.get(injection.role()));
             }
         }
-        Duration stagger =
-                plan.length().dividedBy(2L * Math.max(1, plan.faults().size() - 1));
-        long resets = 0;
+        Duration delayBetweenFaults =
+                plan.faultDuration().dividedBy(2L * Math.max(1, plan.faults().size() - 1));
+        long resetCount = 0;
         for (int i = 0; i < plan.faults().size(); i++) {
             Injection injection = plan.faults().get(i);
-            resets += i == 0 ? 0 : continueFaults(stagger);
+            resetCount += i == 0 ? 0 : keepFaultsActive(delayBetweenFaults);
             NodeFault.Target target = new NodeFault.Target(
-                    roles.get(injection.role()).number(),
-                    roles.get(plan.partnerOf(injection.role())).number());
+                    nodesByRole.get(injection.role()).number(),
+                    nodesByRole.get(plan.partnerOf(injection.role())).number());
             addToTimeline(injection + " on node " + target.node());
-            injection.fault().begin(cluster, target);
+            injection.fault().inject(cluster, target);
         }
-        resets += continueFaults(plan.length().dividedBy(plan.faults().size() > 1 ? 2 : 1));
+        resetCount +=
+                keepFaultsActive(plan.faultDuration().dividedBy(plan.faults().size() > 1 ? 2 : 1));
         cluster.endFaults();
-        addToTimeline("the faults ended" + (resets == 0 ? "" : ", after " + resets + " connection resets"));
+        addToTimeline("the faults ended" + (resetCount == 0 ? "" : ", after " + resetCount + " connection resets"));
     }
 
     private void takeSnapshot(ClusterNode node) {
         addToTimeline("snapshot of " + node);
         cluster.takeSnapshot(node.number());
-        int targetCount = cluster.keyWriters().acknowledgedCount() + WRITES_ROLLED_BACK;
+        int targetCount = cluster.keyWriters().acknowledgedCount() + WRITES_AFTER_SNAPSHOT;
         await(
                 "more writes are acknowledged after the snapshot",
                 SETUP_TIMEOUT,
@@ -120,14 +122,14 @@ final class NodeSoakRound {
     }
 
     /** Keeps the faults active for the given time. Returns the number of connections that were reset. */
-    private long continueFaults(Duration length) {
-        long resets = 0;
-        long end = System.nanoTime() + length.toNanos();
-        for (long remainingNanos = length.toNanos(); remainingNanos > 0; remainingNanos = end - System.nanoTime()) {
-            resets += cluster.resetConnections();
+    private long keepFaultsActive(Duration duration) {
+        long resetCount = 0;
+        long end = System.nanoTime() + duration.toNanos();
+        for (long remainingNanos = duration.toNanos(); remainingNanos > 0; remainingNanos = end - System.nanoTime()) {
+            resetCount += cluster.resetConnections();
             LockSupport.parkNanos(Math.min(remainingNanos, RESET_INTERVAL.toNanos()));
         }
-        return resets;
+        return resetCount;
     }
 
     /**
@@ -135,15 +137,15 @@ final class NodeSoakRound {
      * restarted once, which also restarts the timeout. Returns the time since the call or the last restart.
      */
     private Duration awaitHealthy(Duration timeout) {
-        Set<ClusterNode> restarted = new HashSet<>();
+        Set<ClusterNode> restartedNodes = new HashSet<>();
         long start = System.nanoTime();
         while (true) {
             for (ClusterNode node : group.nodes()) {
                 if (!node.isRunning()) {
-                    String exit = "node " + node.number() + " exited: " + cluster.exitReason(node);
-                    addToTimeline(exit);
-                    exits.add(exit);
-                    assertThat(restarted.add(node))
+                    String exitMessage = "node " + node.number() + " exited: " + cluster.exitReason(node);
+                    addToTimeline(exitMessage);
+                    exitReasons.add(exitMessage);
+                    assertThat(restartedNodes.add(node))
                             .as("%s has exited only once since the faults ended", node)
                             .isTrue();
                     cluster.start(node);
@@ -151,13 +153,13 @@ final class NodeSoakRound {
                 }
             }
             Optional<String> problem = firstProblem(start);
-            if (since(start).compareTo(timeout) > 0) {
+            if (elapsedSince(start).compareTo(timeout) > 0) {
                 throw new AssertionError("not every node was healthy within " + timeout.toSeconds() + " s"
                         + problem.map(text -> ": " + text).orElse(""));
             }
             if (problem.isEmpty()) {
                 addToTimeline("every node is healthy");
-                return since(start);
+                return elapsedSince(start);
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
@@ -170,7 +172,9 @@ final class NodeSoakRound {
                 .findFirst()
                 .or(() -> group.nodes().stream()
                         .flatMap(node ->
-                                NodeHealth.problem(node, plan.size()).map(reason -> node + " " + reason).stream())
+                                NodeHealth.findProblem(node, plan.nodeCount())
+                                        .map(reason -> node + " " + reason)
+                                        .stream())
                         .findFirst());
     }
 
@@ -181,13 +185,13 @@ final class NodeSoakRound {
                 .as("recoveries that ran although all servers were healthy")
                 .isEmpty();
         servers.assertOnePrimary();
-        await("the primary still commits", limit, () -> servers.isPrimaryServing(now));
+        await("the primary still commits", checkTimeout, () -> servers.hasPrimaryAcknowledgedSince(now));
         for (ClusterNode node : group.nodes()) {
             Duration offset = cluster.clockOffset(node.number());
             if (!offset.isZero()) {
                 await(
                         "the clock of " + node + " is off by " + offset,
-                        limit,
+                        checkTimeout,
                         () -> NodeHealth.clockOffset(node)
                                 .filter(observedOffset ->
                                         observedOffset.minus(offset).toMinutes() == 0)
@@ -198,58 +202,61 @@ final class NodeSoakRound {
 
     private void assertNoKeyLost() {
         for (ClusterNode node : group.nodes()) {
-            await(node + " answers a linearizable read", limit, () -> {
-                Optional<List<String>> missing = cluster.keyWriters().missingOn(node);
-                missing.ifPresent(keys -> assertThat(keys)
+            await(node + " answers a linearizable read", checkTimeout, () -> {
+                Optional<List<String>> missingKeys = cluster.keyWriters().missingKeysOn(node);
+                missingKeys.ifPresent(keys -> assertThat(keys)
                         .as("acknowledged keys that %s lacks", node)
                         .isEmpty());
-                return missing.isPresent();
+                return missingKeys.isPresent();
             });
         }
     }
 
-    private Duration killAndAwaitFailover(List<ClusterNode> roles, long lastRecoveryId) {
-        List<ClusterNode> victims = Stream.concat(
+    private Duration killNodesAndPrimaryAndAwaitFailover(List<ClusterNode> nodesByRole, long lastRecoveryId) {
+        List<ClusterNode> nodesToKill = Stream.concat(
                         plan.killsLeader() ? Stream.of(group.leader()) : Stream.empty(),
-                        plan.rolesInKillingOrder().stream().map(roles::get))
+                        plan.rolesInKillingOrder().stream().map(nodesByRole::get))
                 .distinct()
-                .limit(plan.minority())
+                .limit(plan.minoritySize())
                 .toList();
-        SandboxServer failed = servers.primary();
-        addToTimeline("killing " + victims + " and the primary " + failed.key());
-        victims.forEach(ClusterNode::kill);
+        SandboxServer failedPrimary = servers.primary();
+        addToTimeline("killing " + nodesToKill + " and the primary " + failedPrimary.key());
+        nodesToKill.forEach(ClusterNode::kill);
         long start = System.nanoTime();
-        failed.kill();
-        await("a replica accepts writes", limit, servers::adoptSuccessor);
-        Duration failover = since(start);
+        failedPrimary.kill();
+        await("a replica accepts writes", checkTimeout, servers::detectNewPrimary);
+        Duration failoverTime = elapsedSince(start);
         String successor = servers.primary().key().toString();
         addToTimeline(successor + " accepts writes");
         await(
                 "a successful recovery is recorded",
-                limit,
+                checkTimeout,
                 () -> recoveriesAfter(lastRecoveryId).stream()
                         .anyMatch(recovery -> recovery.path("isSuccessful").asBoolean()
                                 && recovery.path("failed")
                                         .asText()
-                                        .equals(failed.key().toString())
+                                        .equals(failedPrimary.key().toString())
                                 && recovery.path("successor").asText().equals(successor)));
-        await("the other replica replicates from " + successor, limit, servers::doRunningReplicasReplicateFromPrimary);
+        await(
+                "the other replica replicates from " + successor,
+                checkTimeout,
+                servers::areRunningReplicasAttachedToPrimary);
         servers.assertNoRowLost();
         addToTimeline("restarting the killed nodes and server");
-        victims.forEach(cluster::start);
-        return failover;
+        nodesToKill.forEach(cluster::start);
+        return failoverTime;
     }
 
-    private void repair(SandboxServer failed) {
-        failed.start();
-        awaitHealthy(limit);
+    private void restoreTopology(SandboxServer failedPrimary) {
+        failedPrimary.start();
+        awaitHealthy(checkTimeout);
         assertNoKeyLost();
         cluster.resetClocks();
-        servers.rebuild(failed);
-        addToTimeline("rebuilt " + failed.key());
-        command("ack-all-recoveries?comment=repaired");
-        command("end-downtime/" + path(failed));
-        servers.all().forEach(server -> command("refresh/" + path(server)));
+        servers.rebuild(failedPrimary);
+        addToTimeline("rebuilt " + failedPrimary.key());
+        callLeaderApi("ack-all-recoveries?comment=repaired");
+        callLeaderApi("end-downtime/" + path(failedPrimary));
+        servers.all().forEach(server -> callLeaderApi("refresh/" + path(server)));
         servers.assertOnePrimary();
     }
 
@@ -257,7 +264,7 @@ final class NodeSoakRound {
         return server.key().host() + "/" + server.port();
     }
 
-    private void command(String path) {
+    private void callLeaderApi(String path) {
         awaitNoProblem("the leader accepts " + path, SETUP_TIMEOUT, () -> {
             Optional<PlainHttp.Response> response = group.leader().get("/api/" + path);
             return response.filter(PlainHttp.Response::isOk).isPresent()
@@ -290,7 +297,7 @@ final class NodeSoakRound {
     private static void awaitNoProblem(String description, Duration timeout, Supplier<Optional<String>> check) {
         long start = System.nanoTime();
         for (Optional<String> problem = check.get(); problem.isPresent(); problem = check.get()) {
-            if (since(start).compareTo(timeout) > 0) {
+            if (elapsedSince(start).compareTo(timeout) > 0) {
                 throw new AssertionError("timed out after %d s waiting until %s; last result: %s"
                         .formatted(timeout.toSeconds(), description, problem.get()));
             }
@@ -298,7 +305,7 @@ final class NodeSoakRound {
         }
     }
 
-    private static Duration since(long startNanos) {
+    private static Duration elapsedSince(long startNanos) {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 

@@ -46,7 +46,7 @@ class NodeTlsIT {
         }
         String nodes = NodeConfigFile.jsonArray(
                 members().stream().map(ClusterNode::raftAddress).toList());
-        members().forEach(node -> node.file().set("RaftNodes", nodes));
+        members().forEach(node -> node.configFile().set("RaftNodes", nodes));
         GROUP.start(members());
     }
 
@@ -61,7 +61,7 @@ class NodeTlsIT {
     }
 
     private static void configureCertificate(ClusterNode node, IssuedCertificate issuedCertificate) {
-        node.file()
+        node.configFile()
                 .set(
                         "RaftTLSCertFile",
                         NodeConfigFile.jsonString(issuedCertificate.chain().toString()))
@@ -93,43 +93,44 @@ class NodeTlsIT {
         KEY_CLIENT.write(GROUP.node(0), "secret", "1");
         ClusterNode leader = GROUP.leaderAmong(members());
         List<ClusterNode> untrustedNodes = GROUP.nodes().subList(3, 5);
-        untrustedNodes.get(1).file().set("RaftTLSEnabled", "false");
+        untrustedNodes.get(1).configFile().set("RaftTLSEnabled", "false");
         untrustedNodes.forEach(ClusterNode::start);
         GROUP.await(
                 "the untrusted nodes respond over HTTP",
                 () -> untrustedNodes.stream()
-                        .allMatch(untrusted -> untrusted.get("/api/raft-state").isPresent()));
+                        .allMatch(untrustedNode ->
+                                untrustedNode.get("/api/raft-state").isPresent()));
         await().during(OBSERVATION_PERIOD)
                 .atMost(OBSERVATION_PERIOD.multipliedBy(3))
                 .until(() -> untrustedNodes.stream().noneMatch(ClusterNode::isHealthy));
         KEY_CLIENT.write(GROUP.node(1), "undisturbed", "1");
-        for (ClusterNode untrusted : untrustedNodes) {
-            assertThat(RaftStats.stat(untrusted, "last_log_index")).isEqualTo("0");
-            assertThat(RaftStats.term(untrusted)).isEqualTo("0");
+        for (ClusterNode untrustedNode : untrustedNodes) {
+            assertThat(RaftStats.stat(untrustedNode, "last_log_index")).isEqualTo("0");
+            assertThat(RaftStats.term(untrustedNode)).isEqualTo("0");
             GROUP.await(
-                    untrusted + " logs that it reaches no other node",
-                    () -> untrusted.logOutput().contains("only 1 of 5 nodes can be reached"));
+                    untrustedNode + " logs that it reaches no other node",
+                    () -> untrustedNode.logOutput().contains("only 1 of 5 nodes can be reached"));
         }
-        assertThat(RaftStats.voters(leader)).isEqualTo(3);
+        assertThat(RaftStats.voterCount(leader)).isEqualTo(3);
         untrustedNodes.forEach(ClusterNode::kill);
     }
 
     @Test
     void aPeerWithoutACertificateIsDisconnected() throws IOException {
         ClusterNode leader = GROUP.leaderAmong(members());
-        try (Socket plain = new Socket(leader.raftAddress(), NETWORK.raftPort())) {
-            plain.setSoTimeout(READ_TIMEOUT_MILLIS);
-            plain.getOutputStream().write("AKKA\1hello, may I come in?\n".getBytes(StandardCharsets.UTF_8));
-            assertClosedByPeer(plain);
+        try (Socket plainSocket = new Socket(leader.raftAddress(), NETWORK.raftPort())) {
+            plainSocket.setSoTimeout(READ_TIMEOUT_MILLIS);
+            plainSocket.getOutputStream().write("AKKA\1hello, may I come in?\n".getBytes(StandardCharsets.UTF_8));
+            assertClosedByPeer(plainSocket);
         }
-        try (SSLSocket anonymous = (SSLSocket) ClientTls.trusting(folder.resolve("ours.crt"), "")
+        try (SSLSocket socketWithoutCertificate = (SSLSocket) ClientTls.trusting(folder.resolve("ours.crt"), "")
                 .getSocketFactory()
                 .createSocket(leader.raftAddress(), NETWORK.raftPort())) {
-            anonymous.setSoTimeout(READ_TIMEOUT_MILLIS);
+            socketWithoutCertificate.setSoTimeout(READ_TIMEOUT_MILLIS);
             assertThatThrownBy(() -> {
-                        anonymous.startHandshake();
+                        socketWithoutCertificate.startHandshake();
                         // In TLS 1.3 the client sees the rejection only on its first read.
-                        anonymous.getInputStream().read();
+                        socketWithoutCertificate.getInputStream().read();
                     })
                     .hasMessageContaining("certificate");
         }
@@ -141,16 +142,17 @@ class NodeTlsIT {
     void aRenewedCertificateIsPresentedWithoutARestart() throws IOException, InterruptedException {
         ClusterNode node = GROUP.node(0);
         assertThat(certificateSubject(node)).contains("CN=node0");
-        IssuedCertificate renewed = new Certificates(folder).issue("ours", "renewed", "IP:" + node.raftAddress());
-        Files.copy(renewed.key(), folder.resolve("node0.key"), StandardCopyOption.REPLACE_EXISTING);
-        Files.copy(renewed.chain(), folder.resolve("node0.crt"), StandardCopyOption.REPLACE_EXISTING);
+        IssuedCertificate renewedCertificate =
+                new Certificates(folder).issue("ours", "renewed", "IP:" + node.raftAddress());
+        Files.copy(renewedCertificate.key(), folder.resolve("node0.key"), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(renewedCertificate.chain(), folder.resolve("node0.crt"), StandardCopyOption.REPLACE_EXISTING);
         assertThat(certificateSubject(node)).contains("CN=renewed");
 
-        ClusterNode other = GROUP.node(1);
-        other.kill();
-        other.start();
+        ClusterNode otherNode = GROUP.node(1);
+        otherNode.kill();
+        otherNode.start();
         GROUP.awaitHealthy(members());
-        KEY_CLIENT.write(other, "renewed", "1");
+        KEY_CLIENT.write(otherNode, "renewed", "1");
         assertThat(KEY_CLIENT.read(node, "renewed")).isEqualTo("1");
     }
 

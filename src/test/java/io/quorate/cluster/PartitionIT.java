@@ -21,7 +21,7 @@ class PartitionIT {
 
     @BeforeAll
     void start() {
-        NamespaceNetwork.whyUnavailable().ifPresent(Assumptions::abort);
+        NamespaceNetwork.unavailabilityReason().ifPresent(Assumptions::abort);
         network = NamespaceNetwork.open(3);
         group = NodeGroup.of(network, NodeOptions.fromClasspath()).start();
     }
@@ -93,7 +93,7 @@ class PartitionIT {
     }
 
     @Test
-    void aFollowerThatCannotHearTheLeaderDoesNotDisruptTheCluster() {
+    void aFollowerThatReceivesNothingFromTheLeaderDoesNotDisruptTheCluster() {
         try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "one-way")) {
             ClusterNode leader = group.leader();
             long term = group.term();

@@ -41,7 +41,7 @@ public final class PlainHttp implements AutoCloseable {
 
     private final InetSocketAddress address;
     private final int timeoutMillis;
-    private final SocketFactory sockets;
+    private final SocketFactory socketFactory;
     private Optional<Socket> openSocket = Optional.empty();
     private InputStream in = InputStream.nullInputStream();
 
@@ -50,17 +50,17 @@ public final class PlainHttp implements AutoCloseable {
         this(address, timeout, SocketFactory.getDefault());
     }
 
-    /** @param sockets a TLS socket factory for HTTPS, otherwise the default */
-    PlainHttp(InetSocketAddress address, Duration timeout, SocketFactory sockets) {
+    /** @param socketFactory a TLS socket factory for HTTPS, otherwise the default */
+    PlainHttp(InetSocketAddress address, Duration timeout, SocketFactory socketFactory) {
         this.address = address;
-        this.sockets = sockets;
+        this.socketFactory = socketFactory;
         this.timeoutMillis = Math.toIntExact(timeout.toMillis());
     }
 
     /** The header line for basic authentication. */
     public static String basicAuthHeader(String user, String password) {
-        byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-        return "Authorization: Basic " + Base64.getEncoder().encodeToString(pair) + "\r\n";
+        byte[] credentials = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
+        return "Authorization: Basic " + Base64.getEncoder().encodeToString(credentials) + "\r\n";
     }
 
     public Response get(String path) throws IOException {
@@ -98,7 +98,7 @@ public final class PlainHttp implements AutoCloseable {
         }
         Socket socket;
         try {
-            socket = sockets.createSocket();
+            socket = socketFactory.createSocket();
         } catch (IOException e) {
             throw new NotSentException(address.toString(), e);
         }
@@ -106,8 +106,8 @@ public final class PlainHttp implements AutoCloseable {
             socket.setTcpNoDelay(true);
             socket.connect(address, timeoutMillis);
             socket.setSoTimeout(timeoutMillis);
-            if (socket instanceof SSLSocket secured) {
-                secured.startHandshake();
+            if (socket instanceof SSLSocket tlsSocket) {
+                tlsSocket.startHandshake();
             }
             in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
         } catch (IOException e) {
@@ -124,13 +124,13 @@ public final class PlainHttp implements AutoCloseable {
         boolean chunked = false;
         boolean closesConnection = false;
         for (String header = readLine(); !header.isEmpty(); header = readLine()) {
-            String lower = header.toLowerCase(Locale.ROOT);
-            if (lower.startsWith("content-length:")) {
-                length = Integer.parseInt(lower.substring(15).strip());
-            } else if (lower.startsWith("transfer-encoding:")) {
-                chunked = lower.contains("chunked");
-            } else if (lower.startsWith("connection:")) {
-                closesConnection = lower.contains("close");
+            String lowerCaseHeader = header.toLowerCase(Locale.ROOT);
+            if (lowerCaseHeader.startsWith("content-length:")) {
+                length = Integer.parseInt(lowerCaseHeader.substring(15).strip());
+            } else if (lowerCaseHeader.startsWith("transfer-encoding:")) {
+                chunked = lowerCaseHeader.contains("chunked");
+            } else if (lowerCaseHeader.startsWith("connection:")) {
+                closesConnection = lowerCaseHeader.contains("close");
             }
         }
         byte[] body = chunked ? readChunks() : in.readNBytes(length);
@@ -142,7 +142,7 @@ public final class PlainHttp implements AutoCloseable {
 
     private byte[] readChunks() throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        for (int size = chunkSize(); size > 0; size = chunkSize()) {
+        for (int size = readChunkSize(); size > 0; size = readChunkSize()) {
             body.write(in.readNBytes(size));
             readLine();
         }
@@ -150,7 +150,7 @@ public final class PlainHttp implements AutoCloseable {
         return body.toByteArray();
     }
 
-    private int chunkSize() throws IOException {
+    private int readChunkSize() throws IOException {
         return Integer.parseInt(readLine().split(";", 2)[0].strip(), 16);
     }
 
@@ -176,7 +176,7 @@ public final class PlainHttp implements AutoCloseable {
     private static void closeQuietly(Socket socket) {
         try {
             socket.close();
-        } catch (IOException alreadyGone) {
+        } catch (IOException ignored) {
             // The socket is no longer needed.
         }
     }

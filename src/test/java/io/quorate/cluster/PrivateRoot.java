@@ -15,24 +15,24 @@ import java.util.List;
  */
 final class PrivateRoot implements AutoCloseable {
 
-    private final Path base;
-    private final Process namespace;
+    private final Path baseFolder;
+    private final Process namespaceProcess;
 
     PrivateRoot() throws IOException {
         assumeTrue(
                 Commands.succeeds("unshare", "--mount", "true"),
                 "mount namespaces are not allowed here (root is needed)");
-        base = Files.createTempDirectory("quorate-root");
-        namespace = new ProcessBuilder(
+        baseFolder = Files.createTempDirectory("quorate-root");
+        namespaceProcess = new ProcessBuilder(
                         "bash",
                         "src/test/resources/packaging/private-root.sh",
-                        base.toString(),
+                        baseFolder.toString(),
                         Path.of("").toRealPath().toString(),
                         System.getProperty("user.home") + "/.m2",
                         "/usr/share/maven")
                 .redirectErrorStream(true)
                 .start();
-        String firstLine = String.valueOf(namespace.inputReader(UTF_8).readLine());
+        String firstLine = String.valueOf(namespaceProcess.inputReader(UTF_8).readLine());
         if (!firstLine.equals("ready")) {
             close();
             assumeTrue(!firstLine.startsWith("mount:"), "overlay mounts are not allowed here: " + firstLine);
@@ -49,10 +49,10 @@ final class PrivateRoot implements AutoCloseable {
                 "nsenter",
                 "--mount",
                 "--target",
-                Long.toString(namespace.pid()),
+                Long.toString(namespaceProcess.pid()),
                 "chroot",
                 "--userspec=" + user,
-                base + "/root",
+                baseFolder + "/root",
                 "env",
                 "-i",
                 "PATH=/usr/sbin:/usr/bin:/sbin:/bin"));
@@ -68,11 +68,11 @@ final class PrivateRoot implements AutoCloseable {
 
     /** Translates a path inside the private root to a path that the test's process can use. */
     Path file(String path) {
-        return Path.of("/proc/" + namespace.pid() + "/root" + base + "/root" + path);
+        return Path.of("/proc/" + namespaceProcess.pid() + "/root" + baseFolder + "/root" + path);
     }
 
     /** Unpacks the tarball into a directory, and mounts that read-only. */
-    void unpack(String directory) throws IOException {
+    void unpackTarball(String directory) throws IOException {
         Files.copy(Distribution.tarball(), file("/tmp/quorate.tar.gz"));
         run("root", "d='" + directory + "'\n" + """
                 mkdir -p "$d"
@@ -82,25 +82,25 @@ final class PrivateRoot implements AutoCloseable {
     }
 
     /** Mounts a temporary directory of the test at the same path in the private root, and makes the user its owner. */
-    void share(Path directory, String user) {
+    void shareDirectory(Path directory, String user) {
         Commands.run(
                 "nsenter",
                 "--mount",
                 "--target",
-                Long.toString(namespace.pid()),
+                Long.toString(namespaceProcess.pid()),
                 "mount",
                 "--bind",
                 "-o",
                 "X-mount.mkdir",
                 directory.toString(),
-                base + "/root" + directory);
+                baseFolder + "/root" + directory);
         run("root", "chown -R " + user + " '" + directory + "'");
     }
 
     @Override
     public void close() throws IOException {
-        namespace.destroy();
-        namespace.onExit().join();
-        Files.delete(base);
+        namespaceProcess.destroy();
+        namespaceProcess.onExit().join();
+        Files.delete(baseFolder);
     }
 }

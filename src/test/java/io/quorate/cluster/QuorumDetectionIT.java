@@ -31,7 +31,7 @@ class QuorumDetectionIT {
             assertReplicasAreProbedFromTheirDataCenter(cluster);
             assertFollowersOutvoteTheLeader(cluster);
             assertNodeLossTiesTheVoteAndReassignsProbes(cluster);
-            assertTwoNodesConfirmWithoutGossipConvergence(cluster);
+            assertTwoNodesConfirmTheFailureWhileTheThirdIsDown(cluster);
         }
     }
 
@@ -99,14 +99,14 @@ class QuorumDetectionIT {
         assertNoFailover(cluster);
     }
 
-    private static void assertTwoNodesConfirmWithoutGossipConvergence(MonitoredCluster cluster) {
+    private static void assertTwoNodesConfirmTheFailureWhileTheThirdIsDown(MonitoredCluster cluster) {
         SandboxServer primary = cluster.servers().primary();
         primary.link().orElseThrow().cut();
         primary.kill();
         assertThat(cluster.awaitRecovery(primary, cluster.servers().replicas().get(0)))
                 .anyMatch(step -> step.contains("2 of 3 nodes"));
         assertThat(cluster.servers().replicas())
-                .filteredOn(server -> !server.isSeenReadOnly())
+                .filteredOn(server -> !server.reportsReadOnly())
                 .hasSize(1);
     }
 
@@ -118,6 +118,6 @@ class QuorumDetectionIT {
 
     private static void assertNoFailover(MonitoredCluster cluster) {
         assertThat(cluster.get(0, "recoveries").findValues("uid")).isEmpty();
-        assertThat(cluster.servers().replicas()).allMatch(SandboxServer::isSeenReadOnly);
+        assertThat(cluster.servers().replicas()).allMatch(SandboxServer::reportsReadOnly);
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RaftBackupIT {
 
-    private static int run(ClusterNode node, String... arguments) {
+    private static int runCommand(ClusterNode node, String... arguments) {
         return Main.execute(Stream.concat(
                         Stream.of(arguments),
                         Stream.of(
@@ -29,8 +29,8 @@ class RaftBackupIT {
     }
 
     @Test
-    void followersServeBackupsAndADumpSeedsANode(@TempDir Path folder) throws Exception {
-        String file = folder.resolve("state.backup").toString();
+    void followersServeBackupAndRestoreAndANodeCanStartFromADatabaseDump(@TempDir Path folder) throws Exception {
+        String backupFile = folder.resolve("state.backup").toString();
         try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(3), NodeOptions.fromClasspath())
                 .start()) {
             KeyClient keyClient = new KeyClient(group);
@@ -42,34 +42,37 @@ class RaftBackupIT {
                 random.nextBytes(randomBytes);
                 keyClient.write(group.leader(), "big" + i, Base64.getEncoder().encodeToString(randomBytes));
             }
-            assertThat(run(group.anyFollower(), "backup", file)).isZero();
+            assertThat(runCommand(group.anyFollower(), "backup", backupFile)).isZero();
             String dump = SqliteShell.dumpWhen(
                     group.leader().dataFolder().resolve("quorate.db"),
                     state -> state.keyValues().get("k").isPresent());
             keyClient.write(group.leader(), "k", "new");
 
-            ClusterNode clone = group.anyFollower();
-            clone.kill();
-            Folders.empty(clone.dataFolder());
-            SqliteShell.load(dump, clone.dataFolder().resolve("quorate.db"));
-            clone.start();
+            ClusterNode clonedNode = group.anyFollower();
+            clonedNode.kill();
+            Folders.deleteContents(clonedNode.dataFolder());
+            SqliteShell.load(dump, clonedNode.dataFolder().resolve("quorate.db"));
+            clonedNode.start();
             group.awaitHealthy();
             SqliteShell.dumpWhen(
-                    clone.dataFolder().resolve("quorate.db"),
+                    clonedNode.dataFolder().resolve("quorate.db"),
                     state -> state.keyValues().get("k").equals(Optional.of("new")));
 
-            assertThat(run(group.anyFollower(), "restore", "--replace", file)).isZero();
+            assertThat(runCommand(group.anyFollower(), "restore", "--replace", backupFile))
+                    .isZero();
             group.await(
                     "all nodes have the old value",
                     () -> group.nodes().stream()
                             .allMatch(node -> keyClient.read(node, "k").equals("old")));
 
-            group.others(clone).forEach(ClusterNode::kill);
-            group.await("the quorum is lost", () -> !clone.isHealthy());
-            byte[] backupBefore = Files.readAllBytes(Path.of(file));
-            assertThat(run(clone, "backup", "--overwrite", file)).isOne();
-            assertThat(Path.of(file)).hasBinaryContent(backupBefore);
-            assertThat(run(clone, "backup", "--overwrite", "--stale", file)).isZero();
+            group.others(clonedNode).forEach(ClusterNode::kill);
+            group.await("the quorum is lost", () -> !clonedNode.isHealthy());
+            byte[] backupBefore = Files.readAllBytes(Path.of(backupFile));
+            assertThat(runCommand(clonedNode, "backup", "--overwrite", backupFile))
+                    .isOne();
+            assertThat(Path.of(backupFile)).hasBinaryContent(backupBefore);
+            assertThat(runCommand(clonedNode, "backup", "--overwrite", "--stale", backupFile))
+                    .isZero();
         }
     }
 }

@@ -18,7 +18,7 @@ record RaftCommandRunner(NodeOptions options) {
     /** Runs {@code raft recover} with the node's configuration file. The command needs the node to be stopped. */
     Outcome recover(ClusterNode node, String... extraArguments) {
         List<String> allArguments = new ArrayList<>(
-                List.of("recover", "--config", node.file().path().toString()));
+                List.of("recover", "--config", node.configFile().path().toString()));
         allArguments.addAll(List.of(extraArguments));
         return run(allArguments);
     }

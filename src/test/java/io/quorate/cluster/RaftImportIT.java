@@ -21,12 +21,12 @@ class RaftImportIT {
     }
 
     @Test
-    void theClusterImportsOnceWhenEveryNodeHasABackendFile() throws Exception {
+    void theClusterImportsOnlyOnceEvenIfEveryNodeHasAnOrchestratorBackendFile() throws Exception {
         try (SampleBackend sample = SampleBackend.withUnreachableServers();
                 Network network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(network, NodeOptions.fromClasspath())) {
             for (ClusterNode node : group.nodes()) {
-                node.file()
+                node.configFile()
                         .set(
                                 "SQLite3DataFile",
                                 NodeConfigFile.jsonString(sample.writeSqliteFile(folder, "orchestrator")
@@ -50,12 +50,12 @@ class RaftImportIT {
                             "orchestrator",
                             "UPDATE topology_recovery_steps SET message = hex(zeroblob(1000000))")
                     .toString();
-            var follower = group.others(oldLeader, newLeader).get(0).httpAddress();
+            var followerAddress = group.others(oldLeader, newLeader).get(0).httpAddress();
             assertThat(Main.execute(List.of(
                             "import",
                             largeBackendFile,
                             "--url",
-                            "http://" + follower.getHostString() + ":" + follower.getPort())))
+                            "http://" + followerAddress.getHostString() + ":" + followerAddress.getPort())))
                     .isZero();
             assertThat(read(newLeader, "check-global-recoveries")).contains("disabled");
             assertThat(new ObjectMapper()

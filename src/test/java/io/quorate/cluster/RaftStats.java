@@ -30,7 +30,7 @@ public final class RaftStats {
     }
 
     /** The number of voters in the node's configuration; 0 if the node does not respond. */
-    static int voters(ClusterNode node) {
+    static int voterCount(ClusterNode node) {
         int voters = 0;
         for (JsonNode server : json(node, "/hraftd/raft/cluster").path("servers")) {
             voters += server.path("suffrage").asText().equals("Voter") ? 1 : 0;

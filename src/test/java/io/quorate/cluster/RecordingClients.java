@@ -33,7 +33,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class RecordingClients implements AutoCloseable {
 
-    private static final int CLIENTS = 6;
+    private static final int CLIENT_COUNT = 6;
     private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(8);
 
     /** Generous, because the final reads must succeed even on a busy machine. */
@@ -45,9 +45,9 @@ final class RecordingClients implements AutoCloseable {
     private final String name;
     private final SharedKeys sharedKeys;
     private final Queue<Operation> history = new ConcurrentLinkedQueue<>();
-    private final Map<String, String> lastSeen = new ConcurrentHashMap<>();
-    private final AtomicLong ids = new AtomicLong();
-    private final AtomicLong acknowledged = new AtomicLong();
+    private final Map<String, String> lastSeenValues = new ConcurrentHashMap<>();
+    private final AtomicLong operationIdCounter = new AtomicLong();
+    private final AtomicLong acknowledgedWriteCount = new AtomicLong();
     private final List<Thread> threads = new ArrayList<>();
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean isStopped;
@@ -57,15 +57,15 @@ final class RecordingClients implements AutoCloseable {
         this(group, name, group.nodes());
     }
 
-    /** @param reachable the nodes that the clients send requests to */
-    RecordingClients(NodeGroup group, String name, List<ClusterNode> reachable) {
+    /** @param reachableNodes the nodes that the clients send requests to */
+    RecordingClients(NodeGroup group, String name, List<ClusterNode> reachableNodes) {
         this.group = group;
         this.name = name;
         this.sharedKeys = new SharedKeys(name);
-        for (int i = 0; i < CLIENTS; i++) {
+        for (int i = 0; i < CLIENT_COUNT; i++) {
             SplittableRandom random = new SplittableRandom(name.hashCode() + i);
             int client = i;
-            Thread thread = new Thread(() -> runClient(client, random, reachable), "client " + i);
+            Thread thread = new Thread(() -> runClient(client, random, reachableNodes), "client " + i);
             thread.setDaemon(true);
             threads.add(thread);
             thread.start();
@@ -95,15 +95,15 @@ final class RecordingClients implements AutoCloseable {
             return;
         }
         if (operation.kind() != Kind.READ) {
-            acknowledged.incrementAndGet();
+            acknowledgedWriteCount.incrementAndGet();
         }
-        Optional<String> value = operation.kind() == Kind.READ ? operation.read() : operation.value();
+        Optional<String> value = operation.kind() == Kind.READ ? operation.readValue() : operation.value();
         value.filter(observedValue -> operation.applied())
-                .ifPresent(observedValue -> lastSeen.put(operation.key(), observedValue));
+                .ifPresent(observedValue -> lastSeenValues.put(operation.key(), observedValue));
     }
 
     private Task randomTask(String client, SplittableRandom random) {
-        long id = ids.incrementAndGet();
+        long id = operationIdCounter.incrementAndGet();
         String key = sharedKeys.pick(random);
         Optional<String> value = Optional.of("v" + id);
         int percentile = random.nextInt(100);
@@ -114,19 +114,20 @@ final class RecordingClients implements AutoCloseable {
             return new Task(id, client, Kind.WRITE, key, value, Optional.empty());
         }
         return percentile < 95
-                ? new Task(id, client, Kind.CAS, key, value, Optional.ofNullable(lastSeen.get(key)))
+                ? new Task(id, client, Kind.CAS, key, value, Optional.ofNullable(lastSeenValues.get(key)))
                 : new Task(id, client, Kind.DELETE, key, Optional.empty(), Optional.empty());
     }
 
     /** Waits until the given number of further writes are acknowledged. */
     void awaitAcknowledged(int count) {
-        long target = acknowledged.get() + count;
+        long target = acknowledgedWriteCount.get() + count;
         group.await(
-                count + " more changes are acknowledged", () -> acknowledged.get() >= target || !failures.isEmpty());
+                count + " more changes are acknowledged",
+                () -> acknowledgedWriteCount.get() >= target || !failures.isEmpty());
     }
 
-    long acknowledged() {
-        return acknowledged.get();
+    long acknowledgedWriteCount() {
+        return acknowledgedWriteCount.get();
     }
 
     /** Stops the clients, reads all keys from all running nodes, and checks the history. */
@@ -137,19 +138,20 @@ final class RecordingClients implements AutoCloseable {
         Path file = saveHistory(history);
         Verdict verdict = new LinearizabilityChecker().check(List.copyOf(history));
         assertThat(verdict).as("history in " + file).isInstanceOf(Verdict.Linearizable.class);
-        System.out.println(name + ": " + history.size() + " operations, " + acknowledged + " changes acknowledged, "
-                + history.stream()
-                        .filter(operation -> operation.result() == Result.UNKNOWN)
-                        .count() + " with an unknown outcome, longest gap between writes "
-                + longestWait() / 1_000_000 + " ms");
+        System.out.println(
+                name + ": " + history.size() + " operations, " + acknowledgedWriteCount + " changes acknowledged, "
+                        + history.stream()
+                                .filter(operation -> operation.result() == Result.UNKNOWN)
+                                .count() + " with an unknown outcome, longest gap between writes "
+                        + longestWriteGapNanos() / 1_000_000 + " ms");
     }
 
     private void readAllKeysFromAllNodes() {
         for (ClusterNode node : group.nodes()) {
             if (node.isRunning()) {
                 try (RetryingKeyClient keyClient = new RetryingKeyClient(List.of(node), 0, FINAL_READ_TIMEOUT)) {
-                    for (String key : sharedKeys.all()) {
-                        long id = ids.incrementAndGet();
+                    for (String key : sharedKeys.allKeys()) {
+                        long id = operationIdCounter.incrementAndGet();
                         Operation read = keyClient.execute(new Task(
                                 id,
                                 name + ".reader" + node.number(),
@@ -168,10 +170,10 @@ final class RecordingClients implements AutoCloseable {
     }
 
     /** The longest time without an acknowledged write, in nanoseconds. */
-    private long longestWait() {
+    private long longestWriteGapNanos() {
         long[] returnTimes = history.stream()
                 .filter(operation -> operation.isAnswered() && operation.kind() != Kind.READ)
-                .mapToLong(Operation::returned)
+                .mapToLong(Operation::returnTime)
                 .sorted()
                 .toArray();
         long longest = 0;

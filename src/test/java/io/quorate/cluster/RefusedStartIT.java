@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RefusedStartIT {
 
     @Test
-    void aTakenHttpPortLeavesTheDataDirectoryEmpty() throws IOException {
+    void aNodeWhoseHttpPortIsInUseExitsAndLeavesItsDataDirectoryEmpty() throws IOException {
         try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), NodeOptions.fromClasspath());
                 ServerSocket listener = new ServerSocket()) {
             ClusterNode node = group.node(0);
@@ -31,7 +31,7 @@ class RefusedStartIT {
     void enablingRaftOnAnExistingStoreRequiresBackupAndRestore(@TempDir Path folder) {
         NodeOptions options =
                 NodeOptions.fromClasspath().with("ObserveOnly", "true").with("RaftEnabled", "false");
-        Path backup = folder.resolve("state.backup");
+        Path backupFile = folder.resolve("state.backup");
         try (NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), options)) {
             ClusterNode node = group.node(0);
             node.start();
@@ -39,26 +39,29 @@ class RefusedStartIT {
             assertThat(node.request("POST", "/hraftd/key", "", "{\"k\": \"kept\"}")
                             .filter(PlainHttp.Response::isOk))
                     .isPresent();
-            assertThat(run("backup", backup, node.httpAddress())).isZero();
+            assertThat(runCommand("backup", backupFile, node.httpAddress())).isZero();
             node.terminate();
             node.awaitExit();
 
-            node.file().set("RaftEnabled", "true");
+            node.configFile().set("RaftEnabled", "true");
             node.start();
             assertThat(node.awaitExit()).isOne();
             assertThat(node.logOutput()).contains("quorate backup", "StartWithNewStore", "quorate restore");
             assertThat(node.dataFolder().resolve("raft")).doesNotExist();
 
-            node.file().set("StartWithNewStore", "true");
+            node.configFile().set("StartWithNewStore", "true");
             node.start();
             group.await("the node leads", node::isLeader);
-            assertThat(run("restore", backup, node.httpAddress())).isZero();
+            assertThat(runCommand("restore", backupFile, node.httpAddress())).isZero();
             assertThat(node.get("/hraftd/key/k").orElseThrow().body()).contains("kept");
         }
     }
 
-    private static int run(String command, Path file, InetSocketAddress node) {
-        return Main.execute(
-                List.of(command, file.toString(), "--url", "http://" + node.getHostString() + ":" + node.getPort()));
+    private static int runCommand(String command, Path file, InetSocketAddress nodeAddress) {
+        return Main.execute(List.of(
+                command,
+                file.toString(),
+                "--url",
+                "http://" + nodeAddress.getHostString() + ":" + nodeAddress.getPort()));
     }
 }

@@ -67,7 +67,7 @@ class ReplacedRuntimeIT {
                     group,
                     "the cluster is ready",
                     () -> json(node, "/api/v2/readiness").path("isReady").asBoolean());
-            upgrade(runtime.resolve("lib/jspawnhelper"));
+            simulateJdkUpgrade(runtime.resolve("lib/jspawnhelper"));
             assertions.accept(group, servers);
         } finally {
             // JUnit would warn of each symbolic link in the copy.
@@ -104,13 +104,13 @@ class ReplacedRuntimeIT {
      * helper's version. If the helper has no version check, the method deletes it instead, which simulates an
      * upgrade that installs the JDK in a new directory.
      */
-    private static void upgrade(Path helper) throws IOException {
+    private static void simulateJdkUpgrade(Path spawnHelper) throws IOException {
         String version = Runtime.version().toString();
-        String helperContent = Files.readString(helper, ISO_8859_1);
-        Files.delete(helper);
+        String helperContent = Files.readString(spawnHelper, ISO_8859_1);
+        Files.delete(spawnHelper);
         if (helperContent.contains(version)) {
-            Files.writeString(helper, helperContent.replace(version, "9" + version.substring(1)), ISO_8859_1);
-            assertThat(helper.toFile().setExecutable(true)).isTrue();
+            Files.writeString(spawnHelper, helperContent.replace(version, "9" + version.substring(1)), ISO_8859_1);
+            assertThat(spawnHelper.toFile().setExecutable(true)).isTrue();
         }
     }
 }

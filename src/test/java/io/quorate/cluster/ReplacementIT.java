@@ -40,27 +40,27 @@ class ReplacementIT {
         return GROUP.nodes().subList(0, 3);
     }
 
-    private static void setRaftNodes(List<ClusterNode> nodesToConfigure, List<ClusterNode> listed) {
+    private static void setRaftNodes(List<ClusterNode> nodesToConfigure, List<ClusterNode> listedNodes) {
         String nodes = NodeConfigFile.jsonArray(
-                listed.stream().map(ClusterNode::raftAddress).toList());
-        nodesToConfigure.forEach(node -> node.file().set("RaftNodes", nodes));
+                listedNodes.stream().map(ClusterNode::raftAddress).toList());
+        nodesToConfigure.forEach(node -> node.configFile().set("RaftNodes", nodes));
     }
 
     @Test
-    void aRollingRestartWithNewRaftNodesReplacesALostNodeAndACloneIsReadmitted() {
-        ClusterNode lost = GROUP.node(2);
+    void aLostNodeIsReplacedByEditingRaftNodesAndAClonedNodeIsReadmitted() {
+        ClusterNode lostNode = GROUP.node(2);
         ClusterNode replacement = GROUP.node(3);
         KEY_CLIENT.write(GROUP.node(0), "before", "1");
-        lost.kill();
+        lostNode.kill();
         List<ClusterNode> members = List.of(GROUP.node(0), GROUP.node(1), replacement);
-        replace(members, replacement);
+        replaceLostNode(members, replacement);
         assertThat(KEY_CLIENT.read(replacement, "before")).isEqualTo("1");
 
-        assertReplacedNodeCannotDisrupt(lost, members);
+        assertReplacedNodeCannotDisrupt(lostNode, members);
         assertCloneIsReadmitted(replacement, members);
     }
 
-    private static void replace(List<ClusterNode> members, ClusterNode replacement) {
+    private static void replaceLostNode(List<ClusterNode> members, ClusterNode replacement) {
         setRaftNodes(members, members);
         replacement.start();
         for (ClusterNode node : GROUP.others(GROUP.node(2), replacement)) {
@@ -89,18 +89,18 @@ class ReplacementIT {
     }
 
     /** The replaced node restarts with its old Raft log and its old {@code RaftNodes}. */
-    private static void assertReplacedNodeCannotDisrupt(ClusterNode lost, List<ClusterNode> members) {
+    private static void assertReplacedNodeCannotDisrupt(ClusterNode lostNode, List<ClusterNode> members) {
         ClusterNode leader = GROUP.leaderAmong(members);
-        lost.start();
-        GROUP.await(lost + " answers", () -> lost.get("/api/raft-state").isPresent());
+        lostNode.start();
+        GROUP.await(lostNode + " answers", () -> lostNode.get("/api/raft-state").isPresent());
         await().during(OBSERVATION_PERIOD)
                 .atMost(OBSERVATION_PERIOD.multipliedBy(2))
-                .until(() -> !lost.isHealthy());
+                .until(() -> !lostNode.isHealthy());
         awaitMembers(members);
         KEY_CLIENT.write(leader, "after", "3");
         // Its pre-votes fail, so the replaced node never increments its term.
-        assertThat(term(lost)).isLessThanOrEqualTo(term(GROUP.leaderAmong(members)));
-        lost.kill();
+        assertThat(term(lostNode)).isLessThanOrEqualTo(term(GROUP.leaderAmong(members)));
+        lostNode.kill();
     }
 
     private static long term(ClusterNode node) {
@@ -110,31 +110,31 @@ class ReplacementIT {
     /** Stops two nodes and copies the Raft data of one to the other. */
     private static void assertCloneIsReadmitted(ClusterNode replacement, List<ClusterNode> members) {
         ClusterNode leader = GROUP.leaderAmong(members);
-        ClusterNode original = members.stream()
+        ClusterNode originalNode = members.stream()
                 .filter(node -> node != leader && node != replacement)
                 .findFirst()
                 .orElse(replacement);
-        ClusterNode clone = members.stream()
-                .filter(node -> node != leader && node != original)
+        ClusterNode clonedNode = members.stream()
+                .filter(node -> node != leader && node != originalNode)
                 .findFirst()
                 .orElseThrow();
         long configurationIndex = RaftStats.configurationIndex(leader);
-        original.kill();
-        clone.kill();
-        clone.wipe();
-        Folders.copy(raftFolder(original), raftFolder(clone));
-        Stream.of(original, clone).forEach(ClusterNode::start);
+        originalNode.kill();
+        clonedNode.kill();
+        clonedNode.wipe();
+        Folders.copy(raftFolder(originalNode), raftFolder(clonedNode));
+        Stream.of(originalNode, clonedNode).forEach(ClusterNode::start);
         // Wait for a newer Raft configuration, because the old one still lists the clone's previous incarnation
         // as a voter.
         awaitMembers(members, configurationIndex);
-        assertThat(clone.logOutput()).contains("the journal belongs to node " + original.raftAddress());
-        KEY_CLIENT.write(clone, "cloned", "4");
+        assertThat(clonedNode.logOutput()).contains("the journal belongs to node " + originalNode.raftAddress());
+        KEY_CLIENT.write(clonedNode, "cloned", "4");
         // With the original down, a write needs the clone's acknowledgement.
-        original.kill();
-        KEY_CLIENT.write(clone, "counted", "5");
-        original.start();
+        originalNode.kill();
+        KEY_CLIENT.write(clonedNode, "counted", "5");
+        originalNode.start();
         awaitMembers(members);
-        assertThat(KEY_CLIENT.read(original, "counted")).isEqualTo("5");
+        assertThat(KEY_CLIENT.read(originalNode, "counted")).isEqualTo("5");
     }
 
     private static Path raftFolder(ClusterNode node) {

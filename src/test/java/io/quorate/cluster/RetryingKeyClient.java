@@ -36,13 +36,13 @@ final class RetryingKeyClient implements AutoCloseable {
     private final Duration timeout;
     private int nodeIndex;
 
-    /** @param first the index of the node to try first */
-    RetryingKeyClient(List<ClusterNode> nodes, int first, Duration timeout) {
+    /** @param firstNodeIndex the index of the node to try first */
+    RetryingKeyClient(List<ClusterNode> nodes, int firstNodeIndex, Duration timeout) {
         this.connections = nodes.stream()
                 .map(clusterNode -> clusterNode.connect(RESPONSE_TIMEOUT))
                 .toList();
         this.timeout = timeout;
-        this.nodeIndex = first % connections.size();
+        this.nodeIndex = firstNodeIndex % connections.size();
     }
 
     record Task(long id, String client, Kind kind, String key, Optional<String> value, Optional<String> expected) {}
@@ -50,7 +50,7 @@ final class RetryingKeyClient implements AutoCloseable {
     Operation execute(Task task) {
         long callNanos = System.nanoTime();
         long deadline = callNanos + timeout.toNanos();
-        boolean mayHaveHappened = false;
+        boolean mayHaveBeenApplied = false;
         while (true) {
             try {
                 Response response = send(task);
@@ -58,15 +58,15 @@ final class RetryingKeyClient implements AutoCloseable {
                 if (outcome.isPresent()) {
                     return outcome.get();
                 }
-                mayHaveHappened |= response.status() != UNAVAILABLE;
+                mayHaveBeenApplied |= response.status() != UNAVAILABLE;
             } catch (PlainHttp.NotSentException notSentException) {
                 // Try the next node.
             } catch (IOException outcomeUnknown) {
-                mayHaveHappened = true;
+                mayHaveBeenApplied = true;
             }
             if (System.nanoTime() > deadline) {
                 return toOperation(
-                        task, callNanos, mayHaveHappened ? Result.UNKNOWN : Result.NO, Optional.empty(), true);
+                        task, callNanos, mayHaveBeenApplied ? Result.UNKNOWN : Result.NO, Optional.empty(), true);
             }
             nodeIndex = (nodeIndex + 1) % connections.size();
             LockSupport.parkNanos(RETRY_DELAY.toNanos());
@@ -76,12 +76,12 @@ final class RetryingKeyClient implements AutoCloseable {
     private Response send(Task task) throws IOException {
         PlainHttp http = connections.get(nodeIndex);
         String path = "/hraftd/key";
-        String id = "X-Request-Id: " + task.client + "-" + task.id + "\r\n";
+        String requestIdHeader = "X-Request-Id: " + task.client + "-" + task.id + "\r\n";
         return switch (task.kind) {
             case READ -> http.get(path + "/" + task.key + "?consistency=linearizable");
-            case DELETE -> http.send("DELETE", path + "/" + task.key, id, "");
-            case WRITE -> http.send("POST", path, id, body(task));
-            case CAS -> http.send("POST", path + condition(task), id, body(task));
+            case DELETE -> http.send("DELETE", path + "/" + task.key, requestIdHeader, "");
+            case WRITE -> http.send("POST", path, requestIdHeader, body(task));
+            case CAS -> http.send("POST", path + conditionQuery(task), requestIdHeader, body(task));
         };
     }
 
@@ -89,7 +89,7 @@ final class RetryingKeyClient implements AutoCloseable {
         return JSON.writeValueAsString(Map.of(task.key, task.value.orElseThrow()));
     }
 
-    private static String condition(Task task) {
+    private static String conditionQuery(Task task) {
         return task.expected
                 .map(value -> "?ifValue=" + URLEncoder.encode(value, StandardCharsets.UTF_8))
                 .orElse("?ifAbsent=true");
@@ -98,8 +98,9 @@ final class RetryingKeyClient implements AutoCloseable {
     /** The completed operation; empty if the response does not show whether the operation took effect. */
     private Optional<Operation> definiteOutcome(Task task, long callNanos, Response response) throws IOException {
         if (response.status() == OK) {
-            Optional<String> read = task.kind == Kind.READ ? valueIn(response.body(), task.key) : Optional.empty();
-            return Optional.of(toOperation(task, callNanos, Result.OK, read, true));
+            Optional<String> readValue =
+                    task.kind == Kind.READ ? parseValue(response.body(), task.key) : Optional.empty();
+            return Optional.of(toOperation(task, callNanos, Result.OK, readValue, true));
         }
         if (response.status() == NOT_FOUND && task.kind == Kind.READ) {
             return Optional.of(toOperation(task, callNanos, Result.OK, Optional.empty(), true));
@@ -113,7 +114,7 @@ final class RetryingKeyClient implements AutoCloseable {
         return Optional.empty();
     }
 
-    private static Optional<String> valueIn(String body, String key) throws IOException {
+    private static Optional<String> parseValue(String body, String key) throws IOException {
         JsonNode value = JSON.readTree(body).get(key);
         if (value == null) {
             throw new AssertionError("the response to a read of " + key + " lacks that key: " + body);
@@ -121,7 +122,8 @@ final class RetryingKeyClient implements AutoCloseable {
         return Optional.of(value.asText());
     }
 
-    private Operation toOperation(Task task, long callNanos, Result result, Optional<String> read, boolean applied) {
+    private Operation toOperation(
+            Task task, long callNanos, Result result, Optional<String> readValue, boolean applied) {
         return new Operation(
                 task.id,
                 task.client,
@@ -133,7 +135,7 @@ final class RetryingKeyClient implements AutoCloseable {
                 callNanos,
                 System.nanoTime(),
                 result,
-                read,
+                readValue,
                 applied);
     }
 

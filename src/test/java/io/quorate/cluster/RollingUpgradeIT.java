@@ -42,7 +42,7 @@ class RollingUpgradeIT {
                 Map.of());
     }
 
-    private static void startPrevious(ClusterNode node) {
+    private static void startPreviousRelease(ClusterNode node) {
         Path target = Path.of(System.getProperty("quorate.previous"), "target");
         try (Stream<Path> libraries = Files.list(target.resolve("lib"))) {
             start(node, "-Xmx768m", Stream.concat(Stream.of(target.resolve("quorate.jar")), libraries));
@@ -52,7 +52,7 @@ class RollingUpgradeIT {
     }
 
     /** The first release has no log formats, store quota or quorum detection. */
-    private static boolean isFromFirstRelease() {
+    private static boolean isUpgradeFromFirstRelease() {
         Path jar = Path.of(System.getProperty("quorate.previous"), "target", "quorate.jar");
         try (JarFile classes = new JarFile(jar.toFile())) {
             return classes.getEntry("io/quorate/statemachine/Formats.class") == null;
@@ -61,7 +61,7 @@ class RollingUpgradeIT {
         }
     }
 
-    private static void startCurrent(ClusterNode node) {
+    private static void startCurrentBuild(ClusterNode node) {
         start(
                 node,
                 "-Xmx256m",
@@ -69,9 +69,11 @@ class RollingUpgradeIT {
     }
 
     private static void start(ClusterNode node, String heap, Stream<Path> classPath) {
-        String joined = classPath.map(path -> path.toAbsolutePath().toString()).collect(Collectors.joining(":"));
+        String joinedClassPath =
+                classPath.map(path -> path.toAbsolutePath().toString()).collect(Collectors.joining(":"));
         try {
-            Files.writeString(node.dataFolder().resolveSibling(JVM_ARGUMENTS_FILE), heap + " -cp \"" + joined + "\"");
+            Files.writeString(
+                    node.dataFolder().resolveSibling(JVM_ARGUMENTS_FILE), heap + " -cp \"" + joinedClassPath + "\"");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -84,34 +86,34 @@ class RollingUpgradeIT {
                 NodeGroup group = NodeGroup.of(
                         network, options().with("RaftSnapshotEntries", "100").with("RaftKeepEntries", "10"))) {
             LargeWrites writes = new LargeWrites(group);
-            group.nodes().forEach(RollingUpgradeIT::startPrevious);
+            group.nodes().forEach(RollingUpgradeIT::startPreviousRelease);
             try (CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "rolling-upgrade")) {
                 assertThat(writes.put(group.leader(), "before0", LargeWrites.VALUE)
                                 .status())
                         .isEqualTo(200);
-                restart(group, checkedWorkload, 0, RollingUpgradeIT::startCurrent);
+                restart(group, checkedWorkload, 0, RollingUpgradeIT::startCurrentBuild);
                 // Until the last node is upgraded, the previous release reads what this build stores and sends.
-                writes.snapshot(group.node(0));
-                restart(group, checkedWorkload, 0, RollingUpgradeIT::startPrevious);
-                restart(group, checkedWorkload, 0, RollingUpgradeIT::startCurrent);
-                restart(group, checkedWorkload, 1, RollingUpgradeIT::startCurrent);
-                restart(group, checkedWorkload, 2, RollingUpgradeIT::startPrevious);
+                writes.takeSnapshot(group.node(0));
+                restart(group, checkedWorkload, 0, RollingUpgradeIT::startPreviousRelease);
+                restart(group, checkedWorkload, 0, RollingUpgradeIT::startCurrentBuild);
+                restart(group, checkedWorkload, 1, RollingUpgradeIT::startCurrentBuild);
+                restart(group, checkedWorkload, 2, RollingUpgradeIT::startPreviousRelease);
                 // Each version leads once while nodes of the other version follow.
                 transferLeadership(group, checkedWorkload, 2);
                 transferLeadership(group, checkedWorkload, 0);
-                assertThat(usesFormat2(writes)).isEqualTo(!isFromFirstRelease());
+                assertThat(usesLogFormat2(writes)).isEqualTo(!isUpgradeFromFirstRelease());
 
-                restart(group, checkedWorkload, 2, RollingUpgradeIT::startCurrent);
-                group.await("log format 2 is active", () -> usesFormat2(writes));
+                restart(group, checkedWorkload, 2, RollingUpgradeIT::startCurrentBuild);
+                group.await("log format 2 is active", () -> usesLogFormat2(writes));
                 checkedWorkload.awaitProgress();
                 checkedWorkload.verify();
             }
             group.nodes().forEach(node -> writes.assertHasKeys(node, "before", 1));
 
-            writes.snapshot(group.node(2));
+            writes.takeSnapshot(group.node(2));
             group.node(2).terminate();
-            startPrevious(group.node(2));
-            if (isFromFirstRelease()) {
+            startPreviousRelease(group.node(2));
+            if (isUpgradeFromFirstRelease()) {
                 assertThat(group.node(2).awaitExit())
                         .as("the first release refuses log format 2")
                         .isEqualTo(1);
@@ -124,26 +126,26 @@ class RollingUpgradeIT {
 
     @Test
     void opensAStoreThatThePreviousReleaseFilledBeyondTheQuota() {
-        assumeTrue(isFromFirstRelease(), "later releases enforce the quota");
+        assumeTrue(isUpgradeFromFirstRelease(), "later releases enforce the quota");
         try (Network network = new LoopbackNetwork(1);
                 NodeGroup group = NodeGroup.of(network, options())) {
             LargeWrites writes = new LargeWrites(group);
             ClusterNode node = group.node(0);
-            startPrevious(node);
+            startPreviousRelease(node);
             for (int i = 0; i < 114; i++) {
                 assertThat(writes.put(node, "large" + i, LargeWrites.VALUE).status())
                         .isEqualTo(200);
             }
             node.kill();
 
-            startCurrent(node);
+            startCurrentBuild(node);
             group.awaitHealthy();
 
             writes.assertHasKeys(node, "large", 114);
             assertThat(writes.put(node, "more", "").status()).isEqualTo(507);
             assertThat(writes.send(node, "DELETE", "/hraftd/key/large0", "", "").status())
                     .isEqualTo(200);
-            writes.snapshot(node);
+            writes.takeSnapshot(node);
         }
     }
 
@@ -153,15 +155,15 @@ class RollingUpgradeIT {
                 TestServers.topology(ServerDistribution.MYSQL_8_0), "quorate-multi-dc.conf.json", options())) {
             cluster.start(node -> {
                 if (node.number() == 0) {
-                    startCurrent(node);
+                    startCurrentBuild(node);
                 } else {
-                    startPrevious(node);
+                    startPreviousRelease(node);
                 }
             });
-            if (isFromFirstRelease()) {
+            if (isUpgradeFromFirstRelease()) {
                 assertThat(cluster.get(0, "nodes").path("warnings")).hasSize(2);
             }
-            String votesPattern = isFromFirstRelease() ? "1 of 3 nodes" : "[23] of 3 nodes";
+            String votesPattern = isUpgradeFromFirstRelease() ? "1 of 3 nodes" : "[23] of 3 nodes";
 
             cluster.servers().primary().kill();
 
@@ -174,11 +176,11 @@ class RollingUpgradeIT {
     }
 
     private static void restart(
-            NodeGroup group, CheckedWorkload checkedWorkload, int number, Consumer<ClusterNode> start) {
+            NodeGroup group, CheckedWorkload checkedWorkload, int number, Consumer<ClusterNode> starter) {
         ClusterNode node = group.node(number);
         node.terminate();
         checkedWorkload.awaitProgress();
-        start.accept(node);
+        starter.accept(node);
         group.awaitHealthy();
         new LargeWrites(group).assertHasKeys(node, "before", 1);
         checkedWorkload.awaitProgress();
@@ -194,10 +196,10 @@ class RollingUpgradeIT {
     }
 
     /** Only log format 2 detects a reused request ID. */
-    private static boolean usesFormat2(LargeWrites writes) {
+    private static boolean usesLogFormat2(LargeWrites writes) {
         String id = UUID.randomUUID().toString();
         ClusterNode node = writes.group().node(0);
-        assertThat(writes.putWithId(node, "first", id)).isEqualTo(200);
-        return writes.putWithId(node, "second", id) == 409;
+        assertThat(writes.putWithRequestId(node, "first", id)).isEqualTo(200);
+        return writes.putWithRequestId(node, "second", id) == 409;
     }
 }

@@ -15,12 +15,12 @@ final class SampleSettings {
     private SampleSettings() {}
 
     /** Omits the listen address, TLS and authentication settings, so that a test can query nodes over plain HTTP. */
-    static Map<String, String> withoutListeners(String sample) throws IOException {
+    static Map<String, String> withoutListeners(String sampleFileName) throws IOException {
         Map<String, String> settings = new LinkedHashMap<>();
         JsonMapper.builder()
                 .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
                 .build()
-                .readTree(Path.of(System.getProperty("quorate.home", "."), "conf", sample)
+                .readTree(Path.of(System.getProperty("quorate.home", "."), "conf", sampleFileName)
                         .toFile())
                 .properties()
                 .forEach(entry -> settings.put(entry.getKey(), entry.getValue().toString()));

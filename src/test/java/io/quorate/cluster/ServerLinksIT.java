@@ -45,7 +45,7 @@ class ServerLinksIT {
     private Path folder;
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
-    private final Map<String, Callable<String>> stores = new LinkedHashMap<>();
+    private final Map<String, Callable<String>> storeReaders = new LinkedHashMap<>();
     private final String schema = SharedLogs.newSchemaName();
     private int writeCount;
 
@@ -69,7 +69,7 @@ class ServerLinksIT {
     void aSharedBackendNodeReconnectsAndExitsWhileDnsIsUnresponsive() throws Exception {
         ClusterNode node = start(false);
 
-        host.moveServers();
+        host.changeServersAddress();
         awaitPublication("an address change");
 
         host.dropOpenConnections();
@@ -126,26 +126,26 @@ class ServerLinksIT {
         host.dropOpenConnections();
         awaitPublication("lost connections");
 
-        host.moveServers();
+        host.changeServersAddress();
         awaitPublication("an address change");
 
         node.terminate();
-        host.unlistOwnName();
+        host.makeOwnHostNameUnresolvable();
         node.start();
         write("a restart while the node's own host name does not resolve");
     }
 
-    private ClusterNode start(boolean isRaft) throws Exception {
-        NamespaceNetwork.whyFirewallUnavailable().ifPresent(Assumptions::abort);
+    private ClusterNode start(boolean isRaftEnabled) throws Exception {
+        NamespaceNetwork.firewallUnavailabilityReason().ifPresent(Assumptions::abort);
         host = closeLater(new IsolatedHost(folder));
         ServerDistribution version = ServerDistribution.MARIADB_11_4;
         backend = closeLater(TestServers.sandbox(version).start(version));
-        SharedLogs.grant(backend::execute, schema);
-        host.expose(3306, backend.port());
+        SharedLogs.createUserWithGrant(backend::execute, schema);
+        host.exposePort(3306, backend.port());
         startStores();
         NodeOptions options = NodeOptions.fromClasspath()
                 .withJvmOption("-Dsun.net.inetaddr.ttl=3600")
-                .with("RaftEnabled", Boolean.toString(isRaft))
+                .with("RaftEnabled", Boolean.toString(isRaftEnabled))
                 .with("BackendDB", NodeConfigFile.jsonString("mysql"))
                 .with("BackendAllowUnsafeDurability", "true")
                 .with("MySQLOrchestratorHost", NodeConfigFile.jsonString(SERVERS_HOST_NAME))
@@ -164,25 +164,26 @@ class ServerLinksIT {
 
     private void startStores() throws Exception {
         TestingServer zooKeeper = closeLater(new TestingServer(true));
-        host.expose(2181, zooKeeper.getPort());
+        host.exposePort(2181, zooKeeper.getPort());
         CuratorFramework zooKeeperClient =
                 closeLater(CuratorFrameworkFactory.newClient(zooKeeper.getConnectString(), new RetryOneTime(100)));
         zooKeeperClient.start();
-        stores.put("ZooKeeper", () -> new String(zooKeeperClient.getData().forPath("/" + PRIMARY_KV_KEY), UTF_8));
+        storeReaders.put("ZooKeeper", () -> new String(zooKeeperClient.getData().forPath("/" + PRIMARY_KV_KEY), UTF_8));
 
         EtcdServer etcd = closeLater(EtcdServer.start(Files.createDirectory(folder.resolve("etcd"))));
-        host.expose(2379, etcd.uri().getPort());
-        String range = "{\"key\":\"" + Base64.getEncoder().encodeToString(PRIMARY_KV_KEY.getBytes(UTF_8)) + "\"}";
-        stores.put("etcd", () -> {
-            String value = etcd.call("/v3/kv/range", range, Optional.empty())
+        host.exposePort(2379, etcd.uri().getPort());
+        String rangeRequest =
+                "{\"key\":\"" + Base64.getEncoder().encodeToString(PRIMARY_KV_KEY.getBytes(UTF_8)) + "\"}";
+        storeReaders.put("etcd", () -> {
+            String value = etcd.call("/v3/kv/range", rangeRequest, Optional.empty())
                     .at("/kvs/0/value")
                     .asText();
             return new String(Base64.getDecoder().decode(value), UTF_8);
         });
 
         FakeConsul consul = closeLater(new FakeConsul("", "dc1"));
-        host.expose(8500, consul.uri().getPort());
-        stores.put("Consul", () -> consul.value("dc1", PRIMARY_KV_KEY).orElse(""));
+        host.exposePort(8500, consul.uri().getPort());
+        storeReaders.put("Consul", () -> consul.value("dc1", PRIMARY_KV_KEY).orElse(""));
     }
 
     private <T extends AutoCloseable> T closeLater(T resource) {
@@ -208,24 +209,24 @@ class ServerLinksIT {
     private void awaitPublication(String fault) {
         long startNanos = System.nanoTime();
         String value = write(fault);
-        Map<String, Callable<String>> missing = new LinkedHashMap<>(stores);
+        Map<String, Callable<String>> pendingStores = new LinkedHashMap<>(storeReaders);
         await("every store has the new value after " + fault)
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> {
-                    for (String store : stores.keySet()) {
-                        if (missing.containsKey(store) && storeHasValue(store, value)) {
-                            missing.remove(store);
+                    for (String store : storeReaders.keySet()) {
+                        if (pendingStores.containsKey(store) && storeHasValue(store, value)) {
+                            pendingStores.remove(store);
                             printDuration(fault, store, startNanos);
                         }
                     }
-                    assertThat(missing.keySet()).as(group::logTails).isEmpty();
+                    assertThat(pendingStores.keySet()).as(group::logTails).isEmpty();
                 });
     }
 
     private boolean storeHasValue(String store, String value) {
         try {
-            return value.equals(stores.getOrDefault(store, () -> "").call());
+            return value.equals(storeReaders.getOrDefault(store, () -> "").call());
         } catch (Exception notWrittenYet) {
             return false;
         }

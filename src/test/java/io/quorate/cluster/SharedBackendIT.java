@@ -30,7 +30,7 @@ class SharedBackendIT {
     private Path folder;
 
     @Test
-    void anyNodeServesAndANewLeaderResumesARecovery() throws IOException {
+    void everyNodeServesRequestsAndANewLeaderResumesAnInterruptedRecovery() throws IOException {
         Path hookStartedFile = folder.resolve("begun");
         Path releaseHookFile = folder.resolve("open");
         String blockingHook = "touch " + hookStartedFile + "; for i in $(seq 300); do [ -e " + releaseHookFile
@@ -47,16 +47,16 @@ class SharedBackendIT {
             SharedBackendNodes.start(group);
             SandboxServer replica = topology.replicas().get(0);
             try (LeaderCheckPoller leaderPoller = new LeaderCheckPoller(group)) {
-                changeLeaders(group);
-                List<String> discover = new ArrayList<>(options.program());
-                discover.addAll(List.of(
+                assertLeadershipCanBeMoved(group);
+                List<String> discoverCommand = new ArrayList<>(options.program());
+                discoverCommand.addAll(List.of(
                         "-config",
-                        group.anyFollower().file().path().toString(),
+                        group.anyFollower().configFile().path().toString(),
                         "-c",
                         "discover",
                         "-i",
                         topology.primary().key().toString()));
-                Commands.run(discover.toArray(String[]::new));
+                Commands.run(discoverCommand.toArray(String[]::new));
                 group.await(
                         "both nodes see both servers",
                         () -> group.nodes().stream()
@@ -81,7 +81,7 @@ class SharedBackendIT {
         }
     }
 
-    private static void changeLeaders(NodeGroup group) {
+    private static void assertLeadershipCanBeMoved(NodeGroup group) {
         ClusterNode follower = group.anyFollower();
         assertThat(read(follower, "grab-election").path("Code").asText()).isEqualTo("OK");
         assertThat(group.leader()).isSameAs(follower);
@@ -131,7 +131,7 @@ class SharedBackendIT {
             for (String flag : List.of("-enable-database-update", "-grab-election")) {
                 ClusterNode node = configuredGroup.node(nodes.size());
                 List<String> command = new ArrayList<>(options.program());
-                command.addAll(List.of("-config", node.file().path().toString(), flag, "http"));
+                command.addAll(List.of("-config", node.configFile().path().toString(), flag, "http"));
                 Path nodeFolder = Files.createDirectories(folder.resolve("nodes/" + nodes.size()));
                 nodes.add(new ClusterNode(
                         nodes.size(), nodeFolder, nodeFolder, Optional.empty(), command, node.httpAddress(), ""));
@@ -151,13 +151,13 @@ class SharedBackendIT {
     @Test
     @Tag("long")
     @EnabledIfSystemProperty(named = "quorate.previous", matches = ".+")
-    void upgradesAReleasedNodeWithItsConfigurationAndData() throws IOException {
+    void anUpgradeFromThePreviousReleaseKeepsTheConfigurationAndData() throws IOException {
         Path target = Path.of(System.getProperty("quorate.previous"), "target");
         try (SandboxServer backend = SharedBackendNodes.startDurableBackend();
                 NodeGroup group =
                         SharedBackendNodes.configure(backend, new LoopbackNetwork(1), NodeOptions.fromClasspath())) {
             ClusterNode node = group.node(0);
-            Path file = node.file().path();
+            Path file = node.configFile().path();
             backend.execute("CREATE DATABASE "
                     + new ObjectMapper()
                             .readTree(file.toFile())

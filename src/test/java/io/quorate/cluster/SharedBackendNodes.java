@@ -18,7 +18,7 @@ public final class SharedBackendNodes {
     /** Configures nodes for a new schema, which they have to create. */
     public static NodeGroup configure(SandboxServer backend, Network network, NodeOptions options) throws IOException {
         String schema = SharedLogs.newSchemaName();
-        SharedLogs.grant(backend::execute, schema);
+        SharedLogs.createUserWithGrant(backend::execute, schema);
         Map<String, String> settings = SampleSettings.withoutListeners("quorate-shared.conf.json");
         settings.put("MySQLOrchestratorPort", Integer.toString(backend.port()));
         settings.put("MySQLOrchestratorDatabase", NodeConfigFile.jsonString(schema));
@@ -27,7 +27,7 @@ public final class SharedBackendNodes {
         settings.putAll(options.settings());
         NodeGroup group = NodeGroup.of(network, options);
         for (ClusterNode node : group.nodes()) {
-            new NodeConfigFile(node.file().path(), settings)
+            new NodeConfigFile(node.configFile().path(), settings)
                     .set(
                             "ListenAddress",
                             NodeConfigFile.jsonString(node.httpAddress().getHostString() + ":"

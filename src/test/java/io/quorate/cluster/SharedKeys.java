@@ -15,33 +15,33 @@ final class SharedKeys {
     private static final int MAX_UNKNOWN_OUTCOMES = 4;
     private static final int MAX_OPERATIONS = 1500;
 
-    private final String name;
-    private final Set<String> all = new LinkedHashSet<>();
+    private final String keyPrefix;
+    private final Set<String> allKeys = new LinkedHashSet<>();
     private int generation;
-    private int unknownOutcomes;
-    private int operations;
+    private int unknownOutcomeCount;
+    private int operationCount;
 
-    SharedKeys(String name) {
-        this.name = name;
+    SharedKeys(String keyPrefix) {
+        this.keyPrefix = keyPrefix;
     }
 
     synchronized String pick(RandomGenerator random) {
-        if (unknownOutcomes > MAX_UNKNOWN_OUTCOMES || ++operations > MAX_OPERATIONS) {
+        if (unknownOutcomeCount > MAX_UNKNOWN_OUTCOMES || ++operationCount > MAX_OPERATIONS) {
             generation++;
-            unknownOutcomes = 0;
-            operations = 0;
+            unknownOutcomeCount = 0;
+            operationCount = 0;
         }
-        String key = name + "-" + generation + "-" + random.nextInt(ACTIVE_KEYS);
-        all.add(key);
+        String key = keyPrefix + "-" + generation + "-" + random.nextInt(ACTIVE_KEYS);
+        allKeys.add(key);
         return key;
     }
 
     synchronized void recordUnknownOutcome() {
-        unknownOutcomes++;
+        unknownOutcomeCount++;
     }
 
     /** Every key that was ever picked. */
-    synchronized List<String> all() {
-        return List.copyOf(all);
+    synchronized List<String> allKeys() {
+        return List.copyOf(allKeys);
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 /** A TCP proxy that delays data in both directions. It keeps the order and does not limit the bandwidth. */
 final class SlowLink implements AutoCloseable {
 
-    private static final byte[] END = new byte[0];
+    private static final byte[] END_OF_STREAM = new byte[0];
 
     private final ServerSocket listener;
     private final InetSocketAddress target;
@@ -44,21 +44,21 @@ final class SlowLink implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot listen on " + listenHost + ":" + port + ": " + e.getMessage(), e);
         }
-        start("accept", this::accept);
+        startThread("accept", this::acceptConnections);
     }
 
-    private static void start(String name, Runnable work) {
+    private static void startThread(String name, Runnable work) {
         Thread thread = new Thread(work, "slow link: " + name);
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void accept() {
+    private void acceptConnections() {
         try {
             while (true) {
                 Socket client = listener.accept();
                 openSockets.add(client);
-                start("connect", () -> connect(client));
+                startThread("connect", () -> connect(client));
             }
         } catch (IOException closed) {
             // The test is over.
@@ -83,8 +83,8 @@ final class SlowLink implements AutoCloseable {
 
     private void forward(Socket from, Socket to) {
         BlockingQueue<Chunk> inFlight = new LinkedBlockingQueue<>();
-        start("read", () -> read(from, inFlight));
-        start("write", () -> write(inFlight, from, to));
+        startThread("read", () -> read(from, inFlight));
+        startThread("write", () -> write(inFlight, from, to));
     }
 
     private void read(Socket from, BlockingQueue<Chunk> inFlight) {
@@ -97,7 +97,7 @@ final class SlowLink implements AutoCloseable {
         } catch (IOException closed) {
             // The end marker below closes the other side.
         }
-        inFlight.add(new Chunk(END, System.nanoTime() + delayNanos));
+        inFlight.add(new Chunk(END_OF_STREAM, System.nanoTime() + delayNanos));
     }
 
     private void write(BlockingQueue<Chunk> inFlight, Socket from, Socket to) {
@@ -110,7 +110,7 @@ final class SlowLink implements AutoCloseable {
                 }
                 to.getOutputStream().write(chunk.bytes);
             }
-        } catch (IOException gone) {
+        } catch (IOException connectionClosed) {
             // Both ends are closed below.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -123,7 +123,7 @@ final class SlowLink implements AutoCloseable {
         openSockets.remove(socket);
         try {
             socket.close();
-        } catch (IOException alreadyGone) {
+        } catch (IOException alreadyClosed) {
             // The socket is already closed.
         }
     }
@@ -132,7 +132,7 @@ final class SlowLink implements AutoCloseable {
     public void close() {
         try {
             listener.close();
-        } catch (IOException alreadyGone) {
+        } catch (IOException alreadyClosed) {
             // The listener is already closed.
         }
         Set.copyOf(openSockets).forEach(this::closeSocket);

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 /** Three nodes with a delay of 200 ms in each direction, so a round trip takes 400 ms. */
 class SlowLinkIT {
 
-    private static final int SIZE = 3;
+    private static final int NODE_COUNT = 3;
     private static final Duration DELAY = Duration.ofMillis(200);
     private static final Duration OBSERVATION_PERIOD = Duration.ofSeconds(10);
 
-    private final LoopbackNetwork network = new LoopbackNetwork(SIZE);
+    private final LoopbackNetwork network = new LoopbackNetwork(NODE_COUNT);
     private final List<SlowLink> links = new ArrayList<>();
 
     @AfterEach
@@ -29,13 +29,13 @@ class SlowLinkIT {
 
     @Test
     void leadershipIsStableAndClientsAreServedOverSlowLinks() {
-        List<String> advertised =
-                IntStream.range(0, SIZE).mapToObj(network::secondAddress).toList();
-        for (int i = 0; i < SIZE; i++) {
+        List<String> advertisedAddresses =
+                IntStream.range(0, NODE_COUNT).mapToObj(network::secondAddress).toList();
+        for (int i = 0; i < NODE_COUNT; i++) {
             links.add(new SlowLink(
-                    advertised.get(i), network.nodeHosts().get(i).peerAddress(), network.raftPort(), DELAY));
+                    advertisedAddresses.get(i), network.nodeHosts().get(i).peerAddress(), network.raftPort(), DELAY));
         }
-        try (NodeGroup group = NodeGroup.of(network, NodeOptions.fromClasspath(), advertised, Map.of())
+        try (NodeGroup group = NodeGroup.of(network, NodeOptions.fromClasspath(), advertisedAddresses, Map.of())
                         .start();
                 CheckedWorkload checkedWorkload = CheckedWorkload.begin(group, "slow-link")) {
             long term = group.term();

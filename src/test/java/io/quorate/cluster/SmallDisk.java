@@ -14,7 +14,7 @@ final class SmallDisk implements AutoCloseable {
     private final Path folder;
     private final Path fillerFile;
     private final Thread shutdownHook = new Thread(this::unmount, "unmount");
-    private @Nullable Process freezer;
+    private @Nullable Process freezeProcess;
 
     private SmallDisk(Path folder) {
         this.folder = folder;
@@ -22,7 +22,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** Why {@link #mount} cannot be used on this machine; empty if it can. */
-    static Optional<String> whyUnavailable() {
+    static Optional<String> unavailabilityReason() {
         try {
             mount(8).close();
             return Optional.empty();
@@ -44,7 +44,7 @@ final class SmallDisk implements AutoCloseable {
     }
 
     /** Why {@link #mountFreezable} or {@link #freeze} cannot be used on this machine; empty if they can. */
-    static Optional<String> whyFreezingUnavailable() {
+    static Optional<String> freezingUnavailabilityReason() {
         if (!Commands.succeeds("mkfs.ext4", "-V")) {
             return Optional.of("e2fsprogs is not installed");
         }
@@ -83,7 +83,7 @@ final class SmallDisk implements AutoCloseable {
      * that freezes the disk also thaws it when its input ends, so a killed test leaves nothing frozen.
      */
     synchronized void freeze() {
-        if (freezer != null) {
+        if (freezeProcess != null) {
             throw new IllegalStateException(folder + " is already frozen");
         }
         // fsfreeze on a plain folder would freeze the file system that contains it.
@@ -96,7 +96,7 @@ final class SmallDisk implements AutoCloseable {
             if (shell.getInputStream().read() < 0) {
                 throw new IllegalStateException("fsfreeze failed on " + folder);
             }
-            freezer = shell;
+            freezeProcess = shell;
         } catch (IOException e) {
             throw new UncheckedIOException(folder + " cannot be frozen: " + e.getMessage(), e);
         }
@@ -104,11 +104,11 @@ final class SmallDisk implements AutoCloseable {
 
     /** Does nothing if the disk is not frozen. */
     synchronized void thaw() {
-        Process shell = freezer;
+        Process shell = freezeProcess;
         if (shell == null) {
             return;
         }
-        freezer = null;
+        freezeProcess = null;
         try {
             shell.getOutputStream().close();
         } catch (IOException e) {
@@ -130,12 +130,12 @@ final class SmallDisk implements AutoCloseable {
             while (true) {
                 out.write(page);
             }
-        } catch (IOException full) {
+        } catch (IOException diskFull) {
             // Expected: the disk is now full.
         }
     }
 
-    void free() {
+    void freeSpace() {
         try {
             Files.deleteIfExists(fillerFile);
         } catch (IOException e) {

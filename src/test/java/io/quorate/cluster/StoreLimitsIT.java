@@ -25,14 +25,14 @@ class StoreLimitsIT {
 
     private static final String PRIMARY_KV_KEY = "mysql/master/shop";
 
-    private static NodeOptions smallHeap() {
+    private static NodeOptions smallHeapOptions() {
         List<String> program = new ArrayList<>(NodeOptions.fromClasspath().program());
         program.replaceAll(word -> word.startsWith("-Xmx") ? "-Xmx256m" : word);
         return new NodeOptions(program, Map.of()).withJvmOption("-Xmn24m").withJvmOption("-XX:+ExitOnOutOfMemoryError");
     }
 
-    private static NodeOptions optionsToMonitor(SandboxTopology servers) {
-        return smallHeap()
+    private static NodeOptions monitoringOptions(SandboxTopology servers) {
+        return smallHeapOptions()
                 .with("MySQLTopologyUser", NodeConfigFile.jsonString("quorate"))
                 .with("MySQLTopologyPassword", NodeConfigFile.jsonString("quorate"))
                 .with("MySQLHostnameResolveMethod", NodeConfigFile.jsonString("none"))
@@ -51,7 +51,7 @@ class StoreLimitsIT {
                         .replicas(1)
                         .start();
                 Network network = new LoopbackNetwork(3);
-                NodeGroup group = NodeGroup.of(network, optionsToMonitor(servers))) {
+                NodeGroup group = NodeGroup.of(network, monitoringOptions(servers))) {
             group.start();
             LargeWrites writes = new LargeWrites(group);
             awaitPublished(group, servers.primary());
@@ -62,22 +62,22 @@ class StoreLimitsIT {
             // The stopped node later needs a snapshot of the full store.
             ClusterNode stoppedNode = group.anyFollower();
             stoppedNode.kill();
-            int stored = writes.fill(group.leader(), "large", LargeWrites.VALUE);
-            assertThat(stored).isBetween(60, 67);
-            overwrite(writes, group.leader(), 10);
+            int storedCount = writes.fillStore(group.leader(), "large", LargeWrites.VALUE);
+            assertThat(storedCount).isBetween(60, 67);
+            overwriteLargeKeys(writes, group.leader(), 10);
             fillMetadata(writes, group.leader());
             stoppedNode.start();
             writes.assertHasKeys(stoppedNode, "large", 1);
-            writes.fill(stoppedNode, "medium", "x".repeat(10_000));
-            writes.fill(stoppedNode, "small", "");
+            writes.fillStore(stoppedNode, "medium", "x".repeat(10_000));
+            writes.fillStore(stoppedNode, "small", "");
 
             assertThat(group.nodes()).allMatch(ClusterNode::isRunning);
             group.nodes().forEach(ClusterNode::kill);
             group.start();
             for (ClusterNode node : group.nodes()) {
-                writes.assertHasKeys(node, "large", node.equals(stoppedNode) ? stored : 1);
+                writes.assertHasKeys(node, "large", node.equals(stoppedNode) ? storedCount : 1);
                 assertThat(writes.put(node, "more", "x".repeat(100)).status()).isEqualTo(507);
-                assertThat(writes.putWithId(node, "first", "reused")).isEqualTo(200);
+                assertThat(writes.putWithRequestId(node, "first", "reused")).isEqualTo(200);
             }
 
             assertFailsOver(group, servers);
@@ -93,19 +93,19 @@ class StoreLimitsIT {
     @Test
     void aNodeWithoutRaftHasTheSameLimitsAndRestarts() {
         try (Network network = new LoopbackNetwork(1);
-                NodeGroup group = NodeGroup.of(network, smallHeap().with("RaftEnabled", "false"))) {
+                NodeGroup group = NodeGroup.of(network, smallHeapOptions().with("RaftEnabled", "false"))) {
             ClusterNode node = group.node(0);
             LargeWrites writes = new LargeWrites(group);
             node.start();
             assertRefusesOversizedWrites(writes, node);
             assertRefusesReusedRequestId(writes, node);
-            int stored = writes.fill(node, "large", LargeWrites.VALUE);
-            overwrite(writes, node, 10);
+            int storedCount = writes.fillStore(node, "large", LargeWrites.VALUE);
+            overwriteLargeKeys(writes, node, 10);
 
             node.kill();
             node.start();
 
-            writes.assertHasKeys(node, "large", stored);
+            writes.assertHasKeys(node, "large", storedCount);
             assertThat(writes.put(node, "more", LargeWrites.VALUE).status()).isEqualTo(507);
             assertRefusesReusedRequestId(writes, node);
         }
@@ -169,14 +169,14 @@ class StoreLimitsIT {
     }
 
     private static void assertRefusesReusedRequestId(LargeWrites writes, ClusterNode node) {
-        assertThat(writes.putWithId(node, "first", "reused")).isEqualTo(200);
-        assertThat(writes.putWithId(node, "second", "reused")).isEqualTo(409);
-        assertThat(writes.putWithId(node, "first", "reused")).isEqualTo(200);
+        assertThat(writes.putWithRequestId(node, "first", "reused")).isEqualTo(200);
+        assertThat(writes.putWithRequestId(node, "second", "reused")).isEqualTo(409);
+        assertThat(writes.putWithRequestId(node, "first", "reused")).isEqualTo(200);
         assertThat(new KeyClient(writes.group()).read(node, "second")).isEqualTo("absent");
     }
 
-    private static void overwrite(LargeWrites writes, ClusterNode node, int times) {
-        IntStream.range(0, times)
+    private static void overwriteLargeKeys(LargeWrites writes, ClusterNode node, int keyCount) {
+        IntStream.range(0, keyCount)
                 .parallel()
                 .forEach(i -> assertThat(
                                 writes.put(node, "large" + i, LargeWrites.VALUE).status())

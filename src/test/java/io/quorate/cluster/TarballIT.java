@@ -29,7 +29,7 @@ class TarballIT {
     @Test
     void tarballNodesFailOverAndServeTheClientLibraryAcrossALeaderChange(@TempDir Path project) throws IOException {
         try (PrivateRoot root = new PrivateRoot()) {
-            root.unpack(HOME);
+            root.unpackTarball(HOME);
             root.run("root", "test ! -e '" + Path.of("pom.xml").toRealPath() + "'; ! command -v mvn javac");
             ConsumerProject consumer = new ConsumerProject(project);
             assertThat(consumer.dependencies())
@@ -47,28 +47,29 @@ class TarballIT {
                 for (ClusterNode node : group.nodes()) {
                     Files.createDirectories(node.dataFolder());
                 }
-                root.share(group.node(0).dataFolder().resolve("../..").normalize(), "nobody");
+                root.shareDirectory(group.node(0).dataFolder().resolve("../..").normalize(), "nobody");
                 cluster.start(ClusterNode::start);
-                String nodes = group.nodes().stream().map(TarballIT::url).collect(Collectors.joining(" "));
+                String nodeUrls = group.nodes().stream().map(TarballIT::url).collect(Collectors.joining(" "));
 
                 SandboxServer primary =
                         PackagedFailover.killPrimaryAndAwaitFailover(cluster.servers(), group::logTails);
                 cluster.awaitRecovery(cluster.servers().primary(), primary);
-                assertThat(root.run("nobody", "'%s/bin/quorate-client' -U '%s' all-instances".formatted(HOME, nodes)))
+                assertThat(root.run(
+                                "nobody", "'%s/bin/quorate-client' -U '%s' all-instances".formatted(HOME, nodeUrls)))
                         .contains(primary.key().toString());
 
-                tagAcrossALeaderChange(consumer.start(nodes, primary.key().toString()), group);
+                tagAcrossALeaderChange(consumer.start(nodeUrls, primary.key().toString()), group);
             }
         }
     }
 
     @Test
     void theClientLibraryHasSourcesAndJavadocAndNoServerClasses() throws IOException {
-        assertThat(entries(".jar"))
+        assertThat(clientJarEntries(".jar"))
                 .contains("io/quorate/client/QuorateClient.class")
                 .allMatch(name -> name.startsWith("io/quorate/client/") || name.startsWith("META-INF/"));
-        assertThat(entries("-sources.jar")).contains("io/quorate/client/QuorateClient.java");
-        assertThat(entries("-javadoc.jar")).contains("io/quorate/client/QuorateClient.html");
+        assertThat(clientJarEntries("-sources.jar")).contains("io/quorate/client/QuorateClient.java");
+        assertThat(clientJarEntries("-javadoc.jar")).contains("io/quorate/client/QuorateClient.html");
     }
 
     @Test
@@ -108,7 +109,7 @@ class TarballIT {
                 + node.httpAddress().getPort();
     }
 
-    private static List<String> entries(String suffix) throws IOException {
+    private static List<String> clientJarEntries(String suffix) throws IOException {
         Path jar = Distribution.clientRepository()
                 .resolve("io/quorate/quorate-client/%1$s/quorate-client-%1$s%2$s"
                         .formatted(Distribution.VERSION, suffix));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class WebOnFollowerIT {
 
     @Test
-    void showsProgressAndVotesAndTransfersLeadership() {
+    void aFollowersWebUiShowsProgressAndVotesAndCanTransferLeadership() {
         try (Browser browser = Browser.open();
                 SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
                         .replicas(1)
@@ -24,7 +24,8 @@ class WebOnFollowerIT {
                 LoopbackNetwork network = new LoopbackNetwork(3);
                 NodeGroup group = NodeGroup.of(network, options(servers))) {
             group.nodes()
-                    .forEach(node -> node.file().set("DataCenter", NodeConfigFile.jsonString("dc" + node.number())));
+                    .forEach(node ->
+                            node.configFile().set("DataCenter", NodeConfigFile.jsonString("dc" + node.number())));
             ClusterNode follower = group.start().others(group.leader()).get(0);
             WebUser user = new WebUser(browser);
             browser.navigateTo("http://" + follower.httpAddress().getHostString() + ":"

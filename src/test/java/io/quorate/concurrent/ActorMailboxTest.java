@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 
 class ActorMailboxTest {
 
-    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration ONE_SECOND = Duration.ofSeconds(1);
 
     private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
     private final ManualTime time = ManualTime.get(kit.system());
     private final Mailbox mailbox = ActorMailbox.start(kit::spawn);
-    private final List<String> executed = new CopyOnWriteArrayList<>();
+    private final List<String> executedTasks = new CopyOnWriteArrayList<>();
 
     @AfterEach
     void stop() {
@@ -31,51 +31,51 @@ class ActorMailboxTest {
 
     private void advanceOneSecond() {
         drain(mailbox);
-        time.timePasses(SECOND);
+        time.timePasses(ONE_SECOND);
         drain(mailbox);
     }
 
     @Test
     void aFailedTaskStopsNeitherLaterTasksNorTimers() {
-        mailbox.repeat(SECOND, () -> executed.add("timer"));
+        mailbox.repeat(ONE_SECOND, () -> executedTasks.add("timer"));
         mailbox.execute(() -> {
             throw new IllegalStateException("injected failure");
         });
-        mailbox.execute(() -> executed.add("task"));
+        mailbox.execute(() -> executedTasks.add("task"));
 
         advanceOneSecond();
 
-        assertThat(executed).containsExactly("task", "timer");
+        assertThat(executedTasks).containsExactly("task", "timer");
     }
 
     @Test
     void aTimerReplacesOnlyTheTimerWithTheSameKey() {
         mailbox.execute(() -> {
-            mailbox.schedule("a", SECOND, () -> executed.add("replaced"));
-            mailbox.schedule("b", SECOND, () -> executed.add("b"));
-            mailbox.schedule("a", SECOND, () -> executed.add("a"));
+            mailbox.schedule("a", ONE_SECOND, () -> executedTasks.add("replaced"));
+            mailbox.schedule("b", ONE_SECOND, () -> executedTasks.add("b"));
+            mailbox.schedule("a", ONE_SECOND, () -> executedTasks.add("a"));
         });
 
         advanceOneSecond();
 
-        assertThat(executed).containsExactlyInAnyOrder("a", "b");
+        assertThat(executedTasks).containsExactlyInAnyOrder("a", "b");
     }
 
     @Test
     void aStoppedChildDropsLaterTasksAndItsNameCanBeReused() {
         List<Mailbox> children = CompletableFuture.supplyAsync(
                         () -> {
-                            Mailbox first = mailbox.child("[::1]:3306");
-                            first.stop();
-                            return List.of(first, mailbox.child("[::1]:3306"));
+                            Mailbox firstChild = mailbox.child("[::1]:3306");
+                            firstChild.stop();
+                            return List.of(firstChild, mailbox.child("[::1]:3306"));
                         },
                         mailbox)
                 .join();
 
-        children.get(0).execute(() -> executed.add("stopped"));
-        children.get(1).execute(() -> executed.add("second"));
+        children.get(0).execute(() -> executedTasks.add("stopped"));
+        children.get(1).execute(() -> executedTasks.add("second"));
         drain(children.get(1));
 
-        assertThat(executed).containsExactly("second");
+        assertThat(executedTasks).containsExactly("second");
     }
 }

@@ -8,16 +8,16 @@ import org.junit.jupiter.api.Test;
 
 class ElasticPoolTest {
     @Test
-    void tasksBeyondTheLimitWaitAndAllRun() throws InterruptedException {
+    void tasksBeyondTheThreadLimitAreQueuedAndRunLater() throws InterruptedException {
         ElasticPool pool = new ElasticPool(3, Thread::new);
-        Semaphore gate = new Semaphore(0);
+        Semaphore permits = new Semaphore(0);
         for (int i = 0; i < 20; i++) {
-            pool.execute(gate::acquireUninterruptibly);
+            pool.execute(permits::acquireUninterruptibly);
         }
-        gate.release(20);
+        permits.release(20);
         pool.shutdown();
         assertThat(pool.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
         assertThat(pool.getLargestPoolSize()).isEqualTo(3);
-        assertThat(gate.availablePermits()).isZero();
+        assertThat(permits.availablePermits()).isZero();
     }
 }

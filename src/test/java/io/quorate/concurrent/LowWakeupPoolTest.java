@@ -30,10 +30,10 @@ class LowWakeupPoolTest {
 
     private static final int TIMEOUT_SECONDS = 60;
 
-    private final List<Throwable> uncaught = new ArrayList<>();
+    private final List<Throwable> uncaughtFailures = new ArrayList<>();
     private final LowWakeupPool pool = new LowWakeupPool(3, task -> {
         Thread thread = new Thread(task);
-        thread.setUncaughtExceptionHandler((failedThread, failure) -> uncaught.add(failure));
+        thread.setUncaughtExceptionHandler((failedThread, failure) -> uncaughtFailures.add(failure));
         return thread;
     });
 
@@ -62,46 +62,46 @@ class LowWakeupPoolTest {
     @Test
     void aNestedTaskRunsOnTheSubmittingThread() {
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
-        CountDownLatch done = new CountDownLatch(1);
-        pool.execute(() -> chainTasks(1000, threads, done));
-        await(done);
+        CountDownLatch tasksDone = new CountDownLatch(1);
+        pool.execute(() -> chainTasks(1000, threads, tasksDone));
+        await(tasksDone);
         assertThat(threads).hasSize(1);
     }
 
     @Test
     void anInterruptDoesNotLeakToTheNextTask() {
         AtomicBoolean isInterrupted = new AtomicBoolean();
-        CountDownLatch done = new CountDownLatch(1);
+        CountDownLatch tasksDone = new CountDownLatch(1);
         pool.execute(() -> {
             pool.execute(() -> {
                 isInterrupted.set(Thread.currentThread().isInterrupted());
-                done.countDown();
+                tasksDone.countDown();
             });
             Thread.currentThread().interrupt();
         });
-        await(done);
+        await(tasksDone);
         assertThat(isInterrupted).isFalse();
     }
 
-    private void chainTasks(int steps, Set<Thread> threads, CountDownLatch done) {
+    private void chainTasks(int steps, Set<Thread> threads, CountDownLatch tasksDone) {
         threads.add(Thread.currentThread());
         if (steps == 0) {
-            done.countDown();
+            tasksDone.countDown();
         } else {
-            pool.execute(() -> chainTasks(steps - 1, threads, done));
+            pool.execute(() -> chainTasks(steps - 1, threads, tasksDone));
         }
     }
 
     @Test
     void anExternalTaskDoesNotWaitForARunningTask() {
-        CountDownLatch second = new CountDownLatch(1);
-        CountDownLatch first = new CountDownLatch(1);
+        CountDownLatch secondTaskDone = new CountDownLatch(1);
+        CountDownLatch firstTaskDone = new CountDownLatch(1);
         pool.execute(() -> {
-            await(second);
-            first.countDown();
+            await(secondTaskDone);
+            firstTaskDone.countDown();
         });
-        pool.execute(second::countDown);
-        await(first);
+        pool.execute(secondTaskDone::countDown);
+        await(firstTaskDone);
     }
 
     @Test
@@ -134,31 +134,31 @@ class LowWakeupPoolTest {
         startBothThreads(twoThreadPool);
         // One task blocks through Scala's Await, which permits a third thread. The other task just keeps its thread
         // busy.
-        CompletableFuture<String> answer = new CompletableFuture<>();
+        CompletableFuture<String> pendingResult = new CompletableFuture<>();
         CountDownLatch busyTaskStarted = new CountDownLatch(1);
         CountDownLatch releaseBusyTask = new CountDownLatch(1);
-        AtomicReference<Thread> waiter = new AtomicReference<>();
+        AtomicReference<Thread> blockedThread = new AtomicReference<>();
         twoThreadPool.execute(() -> {
-            waiter.set(Thread.currentThread());
+            blockedThread.set(Thread.currentThread());
             twoThreadPool.execute(() -> {
                 busyTaskStarted.countDown();
                 await(releaseBusyTask);
             });
-            result(FutureConverters.asScala(answer));
+            awaitResult(FutureConverters.asScala(pendingResult));
         });
         await(busyTaskStarted);
-        CountDownLatch first = new CountDownLatch(1);
-        CountDownLatch second = new CountDownLatch(1);
-        Thread submitter = new Thread(() -> twoThreadPool.execute(first::countDown));
+        CountDownLatch firstTaskDone = new CountDownLatch(1);
+        CountDownLatch secondTaskDone = new CountDownLatch(1);
+        Thread submitter = new Thread(() -> twoThreadPool.execute(firstTaskDone::countDown));
         synchronized (twoThreadPool) {
             submitter.start();
             await(submitter, Thread.State.BLOCKED);
-            answer.complete("unblocks the task, so a third thread is no longer allowed");
-            await(first);
-            await(Objects.requireNonNull(waiter.get()), Thread.State.WAITING);
-            twoThreadPool.execute(second::countDown);
+            pendingResult.complete("unblocks the task, so a third thread is no longer allowed");
+            await(firstTaskDone);
+            await(Objects.requireNonNull(blockedThread.get()), Thread.State.WAITING);
+            twoThreadPool.execute(secondTaskDone::countDown);
         }
-        await(second);
+        await(secondTaskDone);
         releaseBusyTask.countDown();
         twoThreadPool.shutdown();
     }
@@ -185,11 +185,11 @@ class LowWakeupPoolTest {
     }
 
     private static void await(Thread thread, Thread.State state) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (thread.getState() != state) {
             assertThat(System.nanoTime())
                     .as("%s is %s", thread, thread.getState())
-                    .isLessThan(end);
+                    .isLessThan(deadlineNanos);
             LockSupport.parkNanos(100_000);
         }
     }
@@ -203,20 +203,20 @@ class LowWakeupPoolTest {
             }
             return new Thread(task);
         });
-        CountDownLatch release = new CountDownLatch(1);
-        CountDownLatch started = new CountDownLatch(1);
+        CountDownLatch releaseTask = new CountDownLatch(1);
+        CountDownLatch taskStarted = new CountDownLatch(1);
         failingPool.execute(() -> {
-            started.countDown();
-            await(release);
+            taskStarted.countDown();
+            await(releaseTask);
         });
-        await(started);
+        await(taskStarted);
         failsThreadCreation.set(true);
         assertThatThrownBy(() -> failingPool.execute(() -> {})).isInstanceOf(OutOfMemoryError.class);
         failsThreadCreation.set(false);
-        CountDownLatch later = new CountDownLatch(1);
-        failingPool.execute(later::countDown);
-        await(later);
-        release.countDown();
+        CountDownLatch laterTaskDone = new CountDownLatch(1);
+        failingPool.execute(laterTaskDone::countDown);
+        await(laterTaskDone);
+        releaseTask.countDown();
         failingPool.shutdown();
     }
 
@@ -225,48 +225,48 @@ class LowWakeupPoolTest {
         long seed = TestSeed.get();
         Random random = new Random(seed);
         int externalTasks = 20_000;
-        AtomicInteger executed = new AtomicInteger();
-        int[] children = random.ints(externalTasks, 0, 4).toArray();
+        AtomicInteger executedCount = new AtomicInteger();
+        int[] nestedTaskCounts = random.ints(externalTasks, 0, 4).toArray();
         int expected = externalTasks;
-        for (int nestedTasks : children) {
+        for (int nestedTasks : nestedTaskCounts) {
             expected += nestedTasks;
         }
-        CountDownLatch done = new CountDownLatch(expected);
-        for (int nestedTasks : children) {
+        CountDownLatch tasksDone = new CountDownLatch(expected);
+        for (int nestedTasks : nestedTaskCounts) {
             pool.execute(() -> {
                 for (int i = 0; i < nestedTasks; i++) {
-                    pool.execute(() -> count(executed, done));
+                    pool.execute(() -> recordExecution(executedCount, tasksDone));
                 }
-                count(executed, done);
+                recordExecution(executedCount, tasksDone);
             });
         }
-        await(done);
-        assertThat(executed).as("seed %d", seed).hasValue(expected);
+        await(tasksDone);
+        assertThat(executedCount).as("seed %d", seed).hasValue(expected);
     }
 
-    private static void count(AtomicInteger executed, CountDownLatch done) {
-        executed.incrementAndGet();
-        done.countDown();
+    private static void recordExecution(AtomicInteger executedCount, CountDownLatch tasksDone) {
+        executedCount.incrementAndGet();
+        tasksDone.countDown();
     }
 
     @Test
     void moreTasksThanThreadsCanBlockOnTheirSubtasks() {
-        int waiting = 10;
-        CountDownLatch done = new CountDownLatch(waiting);
-        for (int i = 0; i < waiting; i++) {
+        int blockingTaskCount = 10;
+        CountDownLatch tasksDone = new CountDownLatch(blockingTaskCount);
+        for (int i = 0; i < blockingTaskCount; i++) {
             pool.execute(() -> {
-                CompletableFuture<String> answer = new CompletableFuture<>();
-                pool.execute(() -> answer.complete("added"));
-                String value = result(FutureConverters.asScala(answer));
+                CompletableFuture<String> pendingResult = new CompletableFuture<>();
+                pool.execute(() -> pendingResult.complete("added"));
+                String value = awaitResult(FutureConverters.asScala(pendingResult));
                 assertThat(value).isEqualTo("added");
-                done.countDown();
+                tasksDone.countDown();
             });
         }
-        await(done);
-        assertThat(uncaught).isEmpty();
+        await(tasksDone);
+        assertThat(uncaughtFailures).isEmpty();
     }
 
-    private static <T> T result(Future<T> future) {
+    private static <T> T awaitResult(Future<T> future) {
         try {
             return Await.result(future, Duration.create(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         } catch (Exception e) {
@@ -277,38 +277,38 @@ class LowWakeupPoolTest {
     @Test
     void aFailedTaskIsReportedAndItsThreadSurvives() {
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
-        CountDownLatch after = new CountDownLatch(1);
+        CountDownLatch nextTaskDone = new CountDownLatch(1);
         pool.execute(() -> {
             threads.add(Thread.currentThread());
             pool.execute(() -> {
                 threads.add(Thread.currentThread());
-                after.countDown();
+                nextTaskDone.countDown();
             });
             throw new IllegalStateException("injected failure");
         });
-        await(after);
+        await(nextTaskDone);
         assertThat(threads).hasSize(1);
-        assertThat(uncaught).singleElement().isInstanceOf(IllegalStateException.class);
+        assertThat(uncaughtFailures).singleElement().isInstanceOf(IllegalStateException.class);
     }
 
     @Test
     void shutdownRunsQueuedTasksAndRejectsNewTasks() throws InterruptedException {
-        CountDownLatch added = new CountDownLatch(1);
-        CountDownLatch release = new CountDownLatch(1);
-        AtomicInteger executed = new AtomicInteger();
+        CountDownLatch tasksSubmitted = new CountDownLatch(1);
+        CountDownLatch releaseTask = new CountDownLatch(1);
+        AtomicInteger executedCount = new AtomicInteger();
         pool.execute(() -> {
             for (int i = 0; i < 10; i++) {
-                pool.execute(executed::incrementAndGet);
+                pool.execute(executedCount::incrementAndGet);
             }
-            added.countDown();
-            await(release);
+            tasksSubmitted.countDown();
+            await(releaseTask);
         });
-        await(added);
+        await(tasksSubmitted);
         pool.shutdown();
-        release.countDown();
+        releaseTask.countDown();
         assertThat(pool.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-        assertThat(executed).hasValue(10);
-        assertThatThrownBy(() -> pool.execute(executed::incrementAndGet))
+        assertThat(executedCount).hasValue(10);
+        assertThatThrownBy(() -> pool.execute(executedCount::incrementAndGet))
                 .isInstanceOf(RejectedExecutionException.class);
     }
 

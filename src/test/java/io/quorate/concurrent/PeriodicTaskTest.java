@@ -14,12 +14,12 @@ class PeriodicTaskTest {
     void keepsRunningAfterAFailure() throws InterruptedException {
         ActorTestKit kit = ActorTestKit.create();
         try {
-            CountDownLatch rounds = new CountDownLatch(3);
+            CountDownLatch remainingRuns = new CountDownLatch(3);
             PeriodicTask.schedule(Duration.ofMillis(10), kit.system(), "failing task", () -> {
-                rounds.countDown();
+                remainingRuns.countDown();
                 throw new IllegalStateException("injected failure");
             });
-            assertThat(rounds.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(remainingRuns.await(60, TimeUnit.SECONDS)).isTrue();
         } finally {
             kit.shutdownTestKit();
         }

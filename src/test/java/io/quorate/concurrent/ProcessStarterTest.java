@@ -13,48 +13,48 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ProcessStarterTest {
 
-    private static final String PAGE_FAULT = "-1 0x7f10 0x7f20";
+    private static final String PAGE_FAULT_SYSCALL_LINE = "-1 0x7f10 0x7f20";
 
     @TempDir
-    Path threads;
+    Path threadsFolder;
 
     @Test
-    void refusesWhileAThreadIsBlockedInAPageFault() throws IOException {
-        thread(7, "main", "S", "202 0x1");
-        thread(8, "journal) S (", "D", PAGE_FAULT);
+    void timesOutWhileAThreadIsBlockedInAPageFault() throws IOException {
+        writeThreadState(7, "main", "S", "202 0x1");
+        writeThreadState(8, "journal) S (", "D", PAGE_FAULT_SYSCALL_LINE);
 
-        assertThatIOException().isThrownBy(() -> await(threads, Duration.ofMillis(5)));
+        assertThatIOException().isThrownBy(() -> awaitPageFaults(threadsFolder, Duration.ofMillis(5)));
     }
 
     @Test
-    void ignoresOtherWaits() throws IOException {
-        thread(7, "fsync", "D", "74 0x1");
-        thread(8, "stopped) D", "T", PAGE_FAULT);
-        Files.createDirectory(threads.resolve("9"));
+    void ignoresThreadsThatAreNotBlockedInAPageFault() throws IOException {
+        writeThreadState(7, "fsync", "D", "74 0x1");
+        writeThreadState(8, "stopped) D", "T", PAGE_FAULT_SYSCALL_LINE);
+        Files.createDirectory(threadsFolder.resolve("9"));
 
-        assertThatNoException().isThrownBy(() -> await(threads, Duration.ZERO));
-        assertThatNoException().isThrownBy(() -> await(threads.resolve("absent"), Duration.ZERO));
+        assertThatNoException().isThrownBy(() -> awaitPageFaults(threadsFolder, Duration.ZERO));
+        assertThatNoException().isThrownBy(() -> awaitPageFaults(threadsFolder.resolve("absent"), Duration.ZERO));
     }
 
     @Test
-    void continuesWhenTheFaultEnds() throws IOException {
-        thread(8, "journal", "D", PAGE_FAULT);
-        FutureTask<Boolean> waiting = new FutureTask<>(() -> {
-            await(threads, Duration.ofMinutes(1));
+    void stopsWaitingWhenThePageFaultEnds() throws IOException {
+        writeThreadState(8, "journal", "D", PAGE_FAULT_SYSCALL_LINE);
+        FutureTask<Boolean> awaitTask = new FutureTask<>(() -> {
+            awaitPageFaults(threadsFolder, Duration.ofMinutes(1));
             return true;
         });
-        new Thread(waiting).start();
-        thread(8, "journal", "R", "running");
+        new Thread(awaitTask).start();
+        writeThreadState(8, "journal", "R", "running");
 
-        assertThatNoException().isThrownBy(waiting::get);
+        assertThatNoException().isThrownBy(awaitTask::get);
     }
 
-    private static void await(Path threads, Duration timeout) throws IOException {
-        new ProcessStarter(threads.toFile()).awaitPageFaults(timeout);
+    private static void awaitPageFaults(Path threadsFolder, Duration timeout) throws IOException {
+        new ProcessStarter(threadsFolder.toFile()).awaitPageFaults(timeout);
     }
 
-    private void thread(int id, String name, String state, String systemCall) throws IOException {
-        Path folder = Files.createDirectories(threads.resolve(String.valueOf(id)));
+    private void writeThreadState(int id, String name, String state, String systemCall) throws IOException {
+        Path folder = Files.createDirectories(threadsFolder.resolve(String.valueOf(id)));
         Files.writeString(folder.resolve("stat"), id + " (" + name + ") " + state + " 1 7 7 0 -1\n");
         Files.writeString(folder.resolve("syscall"), systemCall + "\n");
     }

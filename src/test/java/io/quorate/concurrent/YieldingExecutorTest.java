@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Test;
 class YieldingExecutorTest {
     @Test
     void yieldsToOtherWorkAndRunsItsOwnTasksInOrder() {
-        Deque<Runnable> shared = new ArrayDeque<>();
-        List<Integer> done = new ArrayList<>();
-        YieldingExecutor executor = new YieldingExecutor(shared::add);
-        IntStream.range(0, 100).forEach(i -> executor.execute(() -> done.add(i)));
-        shared.add(() -> done.add(-1));
-        while (!shared.isEmpty()) {
-            shared.remove().run();
+        Deque<Runnable> sharedQueue = new ArrayDeque<>();
+        List<Integer> completedTasks = new ArrayList<>();
+        YieldingExecutor executor = new YieldingExecutor(sharedQueue::add);
+        IntStream.range(0, 100).forEach(i -> executor.execute(() -> completedTasks.add(i)));
+        sharedQueue.add(() -> completedTasks.add(-1));
+        while (!sharedQueue.isEmpty()) {
+            sharedQueue.remove().run();
         }
-        assertThat(done.remove(8)).isEqualTo(-1);
-        assertThat(done).hasSize(100).isSorted();
+        assertThat(completedTasks.remove(8)).isEqualTo(-1);
+        assertThat(completedTasks).hasSize(100).isSorted();
     }
 }

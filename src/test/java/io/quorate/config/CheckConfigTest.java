@@ -70,8 +70,8 @@ class CheckConfigTest {
             1 | MySQLOrchestratorDatabase | "BackendDB": "mysql", "MySQLOrchestratorUser": "quorate"
             1 | MySQLOrchestratorUser     | "BackendDB": "mysql", "MySQLOrchestratorDatabase": "quorate"
             """)
-    void namesSettingsThatPreventANodeFromWorking(int exitCode, String key, String members) {
-        files.write("a.json", "{" + VALID_SETTINGS + "}").write("b.json", "{" + members + "}");
+    void reportsSettingsThatPreventANodeFromWorking(int exitCode, String key, String jsonMembers) {
+        files.write("a.json", "{" + VALID_SETTINGS + "}").write("b.json", "{" + jsonMembers + "}");
         CheckConfig.Report report =
                 CheckConfig.run(List.of(Path.of("a.json"), Path.of("b.json")), files.configEnvironment());
         assertThat(report.text()).contains((exitCode == 0 ? "warning: " : "error: ") + key);

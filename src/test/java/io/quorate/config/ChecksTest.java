@@ -98,7 +98,7 @@ class ChecksTest {
 
     @ParameterizedTest
     @CsvSource({"FailureAgreement, quorum", "ProbeAssignment, shared"})
-    void aSettingForRaftIsRefusedOnASharedBackendButNotOnASingleNode(String key, String value) {
+    void aRaftOnlySettingIsRefusedOnASharedBackendButAcceptedOnASingleNode(String key, String value) {
         String jsonPrefix = "{\"" + key + "\": \"" + value + "\", \"LogMode\": ";
         assertThat(files.loadText(jsonPrefix + "\"shared\"}").errors())
                 .anyMatch(error -> error.key().equals(Optional.of(key)));
@@ -125,7 +125,7 @@ class ChecksTest {
     }
 
     @Test
-    void warnsOfASettingThatNeedsAnotherKey() {
+    void warnsOfASettingThatHasNoEffectWithoutAnotherSetting() {
         assertThat(files.warnings("{\"PreventCrossDataCenterMasterFailover\": true}"))
                 .singleElement()
                 .asString()
@@ -161,7 +161,7 @@ class ChecksTest {
     }
 
     @Test
-    void unknownValueOfALenientKeyFallsBackWithAWarning() {
+    void anUnknownHostnameResolveMethodFallsBackToTheDefaultWithAWarning() {
         assertThat(files.loadValid("{\"HostnameResolveMethod\": \"dns\"}").get(DiscoveryKeys.HOSTNAME_RESOLVE_METHOD))
                 .isEqualTo("default");
         assertThat(files.warnings("{\"HostnameResolveMethod\": \"dns\"}"))
@@ -171,7 +171,7 @@ class ChecksTest {
     }
 
     @Test
-    void warnsOfPlaceholdersInAHookThatSupportsNone() {
+    void warnsOfPlaceholdersInAHookThatDoesNotSupportThem() {
         assertThat(files.warnings("{\"PostTakeMasterProcesses\": [\"echo {failedHost}\"]}"))
                 .anyMatch(line -> line.contains("has no placeholders"));
     }

@@ -58,7 +58,8 @@ final class ConfigFiles {
     /** Loads one file with this text, which must have no errors. */
     Configuration loadValid(String text) {
         LoadResult result = loadText(text);
-        return result.configuration().orElseThrow(() -> new AssertionError("the configuration was refused: " + result.findings()));
+        return result.configuration()
+                .orElseThrow(() -> new AssertionError("the configuration was refused: " + result.findings()));
     }
 
     /** Loads one file with this text and returns its formatted errors. */

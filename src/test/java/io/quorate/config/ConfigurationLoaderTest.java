@@ -55,7 +55,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void aNamedFileIsTheOnlyOneRead() {
+    void anExplicitlyGivenFileIsReadInsteadOfTheDefaultFiles() {
         files.write("orchestrator.conf.json", "{\"MySQLTopologyUser\": \"other\"}")
                 .write("mine.json", "{\"ListenAddress\": \":9\"}");
 
@@ -67,7 +67,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void aNamedFileThatIsMissingIsAnError() {
+    void anExplicitlyGivenFileThatIsMissingIsAnError() {
         assertThat(files.load("missing.json").errors())
                 .extracting(Finding::toString)
                 .containsExactly("missing.json: error: the configuration file missing.json does not exist");
@@ -131,7 +131,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void anUnknownKeyIsAWarningWithTheNearestName() {
+    void anUnknownKeyGivesAWarningThatSuggestsASimilarKey() {
         assertThat(files.warnings("{\n  \"InstancePolSecond\": 5\n}"))
                 .containsExactly("a.json:2: warning: unknown key InstancePolSecond; did you mean InstancePollSeconds?");
         assertThat(files.warnings("{\"Zzzzzzzz\": 5}"))
@@ -146,7 +146,7 @@ class ConfigurationLoaderTest {
     }
 
     @Test
-    void obsoleteKeysGiveANoteRegardlessOfValue() {
+    void obsoleteKeysAreReportedAsNotesRegardlessOfTheirValue() {
         LoadResult result = files.loadText("{\"AuditPageSize\": \"twenty\", \"StatusSimpleHealth\": true}");
         assertThat(result.configuration()).isPresent();
         assertThat(result.findings()).hasSize(2).allMatch(finding -> finding.severity() == Finding.Severity.NOTE);
@@ -242,7 +242,7 @@ class ConfigurationLoaderTest {
             String value = switch (key.type()) {
                 case FLAG -> "true";
                 case INTEGER, NUMBER -> String.valueOf(Math.max(key.min(), Math.min(key.max(), 100)));
-                case WORD -> '"' + key.words().get(key.words().size() - 1) + '"';
+                case WORD -> '"' + key.allowedWords().get(key.allowedWords().size() - 1) + '"';
                 case TEXT, SECRET, PATTERN -> "\"(x)\"";
                 case TEXTS, COMMANDS, PATTERNS, HOST_PATTERNS, CLUSTER_FILTERS -> "[\"x\"]";
                 case MAPPING -> "{\"x\": \"y\"}";
@@ -250,11 +250,11 @@ class ConfigurationLoaderTest {
             };
             LoadResult result = files.loadText("{\"" + key.name() + "\": " + value + "}");
             List<Finding> typeErrors = result.errors().stream()
-                    .filter(error -> error.message().contains("expected " + key.expectation()))
+                    .filter(error -> error.message().contains("expected " + key.describeExpectedValue()))
                     .toList();
             assertThat(typeErrors).as(key.name()).isEmpty();
             if (key.isCurrent() && result.configuration().isPresent()) {
-                assertThat(result.configuration().get().isGiven(key))
+                assertThat(result.configuration().get().isExplicitlySet(key))
                         .as(key.name())
                         .isTrue();
             }

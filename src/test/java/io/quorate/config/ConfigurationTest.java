@@ -24,7 +24,7 @@ class ConfigurationTest {
         assertThat(defaults.get(TopologyKeys.DEFAULT_INSTANCE_PORT)).isEqualTo(3306);
         assertThat(defaults.get(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MULTIPLY_FACTOR))
                 .isEqualTo(1.0);
-        assertThat(defaults.duration(TopologyKeys.PULSE_MILLISECONDS)).isEqualTo(Duration.ofMillis(100));
+        assertThat(defaults.duration(TopologyKeys.PING_INTERVAL_MILLISECONDS)).isEqualTo(Duration.ofMillis(100));
         assertThat(defaults.duration(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS))
                 .isEqualTo(Duration.ofDays(10));
         assertThat(defaults.get(RecoveryKeys.FAILURE_AGREEMENT)).isEqualTo("leader");
@@ -35,18 +35,18 @@ class ConfigurationTest {
                 .isEmpty();
         assertThat(defaults.get(ClassificationKeys.CLUSTER_NAME_TO_ALIAS)).isEmpty();
         assertThat(defaults.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD).isEmpty()).isTrue();
-        assertThat(defaults.isGiven(ProcessKeys.DEBUG)).isFalse();
+        assertThat(defaults.isExplicitlySet(ProcessKeys.DEBUG)).isFalse();
     }
 
     @Test
-    void aKeyWithoutAUnitIsNotADuration() {
+    void aKeyWithoutATimeUnitCannotBeReadAsADuration() {
         assertThatIllegalArgumentException().isThrownBy(() -> defaults.duration(TopologyKeys.DEFAULT_INSTANCE_PORT));
     }
 
     @Test
     void toStringPrintsKeyNamesOnly() {
         ConfigLocation configLocation = new ConfigLocation(Path.of("x"), 1);
-        assertThat(defaults.withGiven(ProcessKeys.WEB_MESSAGE, "hello", configLocation)
+        assertThat(defaults.withExplicit(ProcessKeys.WEB_MESSAGE, "hello", configLocation)
                         .toString())
                 .isEqualTo("Configuration[WebMessage]");
     }

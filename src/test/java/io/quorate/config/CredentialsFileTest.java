@@ -20,14 +20,14 @@ class CredentialsFileTest {
         files = new ConfigFiles(directory).withVariables(Map.of("P", "from env"));
     }
 
-    private String password(String line) {
+    private String passwordParsedFrom(String line) {
         files.write("my.cnf", "[client]\n" + line + "\n");
         return files.loadValid(CONFIG_JSON)
                 .get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)
                 .reveal();
     }
 
-    private String error(String content) {
+    private String errorsForCredentialsFile(String content) {
         files.write("my.cnf", content);
         return String.join("\n", files.errors(CONFIG_JSON));
     }
@@ -65,33 +65,34 @@ class CredentialsFileTest {
 
     @Test
     void quotedValuesMayContainSpecialCharacters() {
-        assertThat(password("password = \"a#b;c\\\"d\\\\e\"")).isEqualTo("a#b;c\"d\\e");
-        assertThat(password("password = 'a\"b'")).isEqualTo("a\"b");
-        assertThat(password("password = \"\"")).isEmpty();
-        assertThat(password("password = a=b")).isEqualTo("a=b");
+        assertThat(passwordParsedFrom("password = \"a#b;c\\\"d\\\\e\"")).isEqualTo("a#b;c\"d\\e");
+        assertThat(passwordParsedFrom("password = 'a\"b'")).isEqualTo("a\"b");
+        assertThat(passwordParsedFrom("password = \"\"")).isEmpty();
+        assertThat(passwordParsedFrom("password = a=b")).isEqualTo("a=b");
     }
 
     @Test
     void passwordsMayComeFromTheEnvironment() {
-        assertThat(password("password = ${P}")).isEqualTo("from env");
-        assertThat(password("password = ${NOT_SET}")).isEmpty();
-        assertThat(error("[client]\npassword = ${env:NOT_SET}"))
+        assertThat(passwordParsedFrom("password = ${P}")).isEqualTo("from env");
+        assertThat(passwordParsedFrom("password = ${NOT_SET}")).isEmpty();
+        assertThat(errorsForCredentialsFile("[client]\npassword = ${env:NOT_SET}"))
                 .contains(
                         "MySQLTopologyPassword, from the credentials file: the environment variable NOT_SET is not set");
     }
 
     @Test
     void ambiguousValuesMustBeQuoted() {
-        assertThat(error("[client]\npassword=a#b"))
+        assertThat(errorsForCredentialsFile("[client]\npassword=a#b"))
                 .contains("line 2: a password that contains #, ;, \" or \\ must be in");
-        assertThat(error("[client]\npassword=a\\b")).contains("double quotes");
-        assertThat(error("[client]\npassword=\"ab")).contains("closing quote of password is missing");
-        assertThat(error("[client]\npassword")).contains("has no value");
+        assertThat(errorsForCredentialsFile("[client]\npassword=a\\b")).contains("double quotes");
+        assertThat(errorsForCredentialsFile("[client]\npassword=\"ab"))
+                .contains("closing quote of password is missing");
+        assertThat(errorsForCredentialsFile("[client]\npassword")).contains("has no value");
     }
 
     @Test
     void missingFileOrMissingCredentialsIsAnError() {
-        assertThat(error("[mysqld]\nuser=x\n")).contains("no user or password in section [client]");
+        assertThat(errorsForCredentialsFile("[mysqld]\nuser=x\n")).contains("no user or password in section [client]");
         assertThat(files.errors("{\"MySQLTopologyCredentialsConfigFile\": \"/no/such\"}"))
                 .containsExactly(
                         "a.json:1: error: MySQLTopologyCredentialsConfigFile: the file /no/such cannot be used: it"

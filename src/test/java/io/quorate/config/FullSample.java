@@ -15,7 +15,7 @@ import java.util.Map;
 public final class FullSample {
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final int WIDTH = 110;
+    private static final int MAX_COMMENT_WIDTH = 110;
     private static final String HEADER = """
             // Every key with its default. Start from one of the smaller samples in this directory and copy
             // the keys you need. See also docs/reference/configuration.md.
@@ -31,22 +31,26 @@ public final class FullSample {
     public static String text() {
         StringBuilder text = new StringBuilder(HEADER);
         for (Area area : Catalogue.areas()) {
-            List<Key<?>> currentKeys =
+            List<Key<?>> keysWithDefaults =
                     area.keys().stream().filter(Key::isCurrent).toList();
-            List<Key<?>> nonCurrentKeys =
+            List<Key<?>> commentOnlyKeys =
                     area.keys().stream().filter(key -> !key.isCurrent()).toList();
             text.append("\n  // ---- ").append(area.title()).append(" ----\n");
-            currentKeys.forEach(key -> appendCurrent(text, key));
-            nonCurrentKeys.forEach(key -> appendComment(text, key));
+            keysWithDefaults.forEach(key -> appendKeyWithDefault(text, key));
+            commentOnlyKeys.forEach(key -> appendKeyAsComment(text, key));
         }
         return text.append("}\n").toString();
     }
 
-    private static void appendCurrent(StringBuilder text, Key<?> key) {
+    private static void appendKeyWithDefault(StringBuilder text, Key<?> key) {
         text.append('\n');
         wrapLines(explanation(key))
                 .forEach(line -> text.append("  // ").append(line).append('\n'));
-        text.append("  \"").append(key.name()).append("\": ").append(json(key)).append(",\n");
+        text.append("  \"")
+                .append(key.name())
+                .append("\": ")
+                .append(defaultValueAsJson(key))
+                .append(",\n");
     }
 
     private static String explanation(Key<?> key) {
@@ -57,7 +61,7 @@ public final class FullSample {
         return key.reload() == Reload.RESTART ? text + " Requires a restart." : text;
     }
 
-    private static void appendComment(StringBuilder text, Key<?> key) {
+    private static void appendKeyAsComment(StringBuilder text, Key<?> key) {
         String reason = key.status() instanceof Status.NoEffect noEffect
                 ? "No effect. " + noEffect.reason()
                 : key.description();
@@ -65,7 +69,7 @@ public final class FullSample {
                 .forEach(line -> text.append("  // ").append(line).append('\n'));
     }
 
-    private static String json(Key<?> key) {
+    private static String defaultValueAsJson(Key<?> key) {
         Object value = key.isSecret() ? "" : key.defaultValue();
         if (value instanceof List<?> list && list.isEmpty()) {
             return "[]";
@@ -84,7 +88,7 @@ public final class FullSample {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder();
         for (String word : text.split(" ")) {
-            if (line.length() > 0 && line.length() + 1 + word.length() > WIDTH) {
+            if (line.length() > 0 && line.length() + 1 + word.length() > MAX_COMMENT_WIDTH) {
                 lines.add(line.toString());
                 line.setLength(0);
             }

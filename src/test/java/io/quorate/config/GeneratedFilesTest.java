@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 /** Run with {@code -Dquorate.write=true} to regenerate the files after a change to the catalogue. */
 class GeneratedFilesTest {
 
-    private static final Path SAMPLE = Path.of("conf", "quorate-full.conf.json");
-    private static final Path PAGE = Path.of("docs/reference/configuration.md");
-    private static final String FIRST_TABLE = "### Process, web, logging, audit\n";
+    private static final Path FULL_SAMPLE_FILE = Path.of("conf", "quorate-full.conf.json");
+    private static final Path REFERENCE_PAGE = Path.of("docs/reference/configuration.md");
+    private static final String FIRST_TABLE_HEADING = "### Process, web, logging, audit\n";
 
     private static final ConfigEnvironment ENVIRONMENT = new ConfigEnvironment(
             Path.of(""), Path.of("no-etc"), Map.of("QUORATE_TOPOLOGY_PASSWORD", "x", "QUORATE_AUTH_PASSWORD", "x"));
@@ -23,34 +23,34 @@ class GeneratedFilesTest {
     @Test
     void fullSampleMatchesTheCatalogue() throws IOException {
         if (Boolean.getBoolean("quorate.write")) {
-            Files.writeString(SAMPLE, FullSample.text());
+            Files.writeString(FULL_SAMPLE_FILE, FullSample.text());
         }
-        assertThat(Files.readString(SAMPLE)).isEqualTo(FullSample.text());
+        assertThat(Files.readString(FULL_SAMPLE_FILE)).isEqualTo(FullSample.text());
     }
 
     @Test
     void referenceTablesMatchTheCatalogue() throws IOException {
-        String page = Files.readString(PAGE);
-        int start = page.indexOf(FIRST_TABLE);
+        String page = Files.readString(REFERENCE_PAGE);
+        int start = page.indexOf(FIRST_TABLE_HEADING);
         String introduction = start < 0 ? page : page.substring(0, start);
         if (Boolean.getBoolean("quorate.write")) {
-            Files.writeString(PAGE, introduction + ReferenceTable.markdown());
+            Files.writeString(REFERENCE_PAGE, introduction + ReferenceTable.markdown());
         }
-        assertThat(Files.readString(PAGE)).isEqualTo(introduction + ReferenceTable.markdown());
+        assertThat(Files.readString(REFERENCE_PAGE)).isEqualTo(introduction + ReferenceTable.markdown());
     }
 
     @Test
     void fullSampleHasNoFindings() {
-        LoadResult result = new ConfigurationLoader(ENVIRONMENT).load(SAMPLE);
+        LoadResult result = new ConfigurationLoader(ENVIRONMENT).load(FULL_SAMPLE_FILE);
         assertThat(result.findings()).isEmpty();
-        assertThat(result.configuration().orElseThrow().given()).hasSizeGreaterThan(200);
+        assertThat(result.configuration().orElseThrow().explicitKeyNames()).hasSizeGreaterThan(200);
     }
 
     @Test
     void singleNodeSampleHasAtMostSixKeysAndNoFindings() {
         LoadResult result = new ConfigurationLoader(ENVIRONMENT).load(Path.of("conf", "quorate-sqlite.conf.json"));
         assertThat(result.findings()).isEmpty();
-        assertThat(result.configuration().orElseThrow().given()).hasSizeLessThanOrEqualTo(6);
+        assertThat(result.configuration().orElseThrow().explicitKeyNames()).hasSizeLessThanOrEqualTo(6);
     }
 
     @Test

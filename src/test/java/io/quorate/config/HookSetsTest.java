@@ -19,12 +19,12 @@ class HookSetsTest {
     private ConfigFiles files;
 
     @BeforeEach
-    void prepare() {
+    void createConfigFiles() {
         files = new ConfigFiles(folder);
     }
 
     @Test
-    void hookSetInheritsTheGlobalListsThatItOmits() {
+    void hookSetInheritsGlobalHooksForHookPointsThatItOmits() {
         Configuration configuration = files.loadText("""
                         {"PreFailoverProcesses": ["echo a", "echo b"],
                          "PostFailoverProcesses": ["echo c"],

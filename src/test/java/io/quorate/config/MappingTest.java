@@ -32,7 +32,7 @@ class MappingTest {
     }
 
     @Test
-    void aLostServerDowntimeOfZeroMeansTheDefault() {
+    void zeroDowntimeMinutesForLostServersSelectsTheDefault() {
         assertThat(policy("{\"MasterFailoverLostInstancesDowntimeMinutes\": 0}")
                         .lostServers()
                         .downtime())
@@ -41,31 +41,31 @@ class MappingTest {
     }
 
     @Test
-    void relayLogKeysMapToOnePolicy() {
-        assertThat(policy("{}").constraints().relayLogs()).isEqualTo(RecoveryPolicy.RelayLogs.WAIT);
+    void sqlThreadKeysSelectTheRelayLogPolicy() {
+        assertThat(policy("{}").constraints().relayLogPolicy()).isEqualTo(RecoveryPolicy.RelayLogPolicy.WAIT);
         assertThat(policy("{\"FailMasterPromotionIfSQLThreadNotUpToDate\": true}")
                         .constraints()
-                        .relayLogs())
-                .isEqualTo(RecoveryPolicy.RelayLogs.REFUSE);
+                        .relayLogPolicy())
+                .isEqualTo(RecoveryPolicy.RelayLogPolicy.REFUSE);
         assertThat(policy("{\"DelayMasterPromotionIfSQLThreadNotUpToDate\": true}")
                         .constraints()
-                        .relayLogs())
-                .isEqualTo(RecoveryPolicy.RelayLogs.WAIT_LONG);
+                        .relayLogPolicy())
+                .isEqualTo(RecoveryPolicy.RelayLogPolicy.WAIT_LONG);
     }
 
     @Test
     void eachConstraintOnTheSuccessorHasItsOwnKey() {
         assertThat(policy("{\"PreventCrossDataCenterMasterFailover\": true}")
                         .constraints()
-                        .sameDataCenter())
+                        .requiresSameDataCenter())
                 .isTrue();
         assertThat(policy("{\"PreventCrossRegionMasterFailover\": true}")
                         .constraints()
-                        .sameRegion())
+                        .requiresSameRegion())
                 .isTrue();
         assertThat(policy("{\"PreventCrossRegionMasterFailover\": true}")
                         .constraints()
-                        .sameDataCenter())
+                        .requiresSameDataCenter())
                 .isFalse();
         assertThat(policy("{\"ApplyMySQLPromotionAfterMasterFailover\": false}")
                         .promotion()
@@ -87,7 +87,7 @@ class MappingTest {
     }
 
     @Test
-    void topologyTlsDefaultsToMixed() {
+    void topologyConnectionsUseTlsOnlyIfRequiredByDefault() {
         assertThat(tls("{}").use()).isEqualTo(MySqlSettings.Tls.Use.IF_REQUIRED);
         assertThat(tls("{\"MySQLTopologyUseMixedTLS\": false}").use()).isEqualTo(MySqlSettings.Tls.Use.NEVER);
         assertThat(tls("{\"MySQLTopologyUseMutualTLS\": true, \"MySQLTopologyUseMixedTLS\": false}")

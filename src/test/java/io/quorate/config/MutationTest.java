@@ -66,23 +66,23 @@ class MutationTest {
         long seed = TestSeed.get();
         SplittableRandom random = new SplittableRandom(seed);
         ObjectNode sample = (ObjectNode) JSON.readTree(FullSample.text());
-        List<String> names = new ArrayList<>();
-        sample.fieldNames().forEachRemaining(names::add);
+        List<String> keyNames = new ArrayList<>();
+        sample.fieldNames().forEachRemaining(keyNames::add);
         for (int round = 0; round < ROUNDS; round++) {
-            ObjectNode mutant = sample.deepCopy();
-            Set<String> mutated = new HashSet<>();
+            ObjectNode mutatedSample = sample.deepCopy();
+            Set<String> mutatedKeyNames = new HashSet<>();
             for (int i = random.nextInt(1, 6); i > 0; i--) {
-                String name = names.get(random.nextInt(names.size()));
-                mutant.set(name, JSON.readTree(VALUES[random.nextInt(VALUES.length)]));
-                mutated.add(name);
+                String name = keyNames.get(random.nextInt(keyNames.size()));
+                mutatedSample.set(name, JSON.readTree(VALUES[random.nextInt(VALUES.length)]));
+                mutatedKeyNames.add(name);
             }
-            LoadResult result = files.loadText(mutant.toString());
+            LoadResult result = files.loadText(mutatedSample.toString());
             assertThat(result.configuration().isEmpty())
                     .isEqualTo(!result.errors().isEmpty());
-            for (String name : mutated) {
-                if (isWrongType(name, mutant.get(name))) {
+            for (String name : mutatedKeyNames) {
+                if (isWrongType(name, mutatedSample.get(name))) {
                     assertThat(result.errors())
-                            .as("seed %d, round %d: %s = %s", seed, round, name, mutant.get(name))
+                            .as("seed %d, round %d: %s = %s", seed, round, name, mutatedSample.get(name))
                             .anyMatch(error -> error.key().filter(name::equals).isPresent()
                                     && error.message().contains(name));
                 }

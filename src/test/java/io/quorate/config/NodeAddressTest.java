@@ -31,7 +31,7 @@ class NodeAddressTest {
     }
 
     @Test
-    void addsNoPortWhenTheDefaultIsZero() {
+    void addsNoPortWhenTheDefaultPortIsZero() {
         assertThat(NodeAddress.parse("a", 0)).map(NodeAddress::toString).contains("a");
         assertThat(NodeAddress.parse("a", 0)).map(NodeAddress::port).contains(0);
     }

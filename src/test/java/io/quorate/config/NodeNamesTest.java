@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeNamesTest {
 
-    private final Map<String, String> dns = new HashMap<>(Map.of(
+    private final Map<String, String> addressesByHost = new HashMap<>(Map.of(
             "a", "10.0.0.1",
             "a.example", "10.0.0.1",
             "a.example.", "10.0.0.1",
@@ -41,22 +41,26 @@ class NodeNamesTest {
     private ConfigEnvironment configEnvironment() {
         return new ConfigEnvironment(folder, folder, Map.of(), host -> {
             lookedUpHosts.add(host);
-            if (!dns.containsKey(host)) {
+            if (!addressesByHost.containsKey(host)) {
                 return CompletableFuture.failedFuture(new UnknownHostException(host));
             }
             return CompletableFuture.<List<InetAddress>>completedFuture(Stream.of(
-                            dns.get(host).split(" "))
-                    .map(literal -> new NodeAddress(literal, 0).literal().orElseThrow())
+                            addressesByHost.get(host).split(" "))
+                    .map(literal -> new NodeAddress(literal, 0).ipLiteral().orElseThrow())
                     .toList());
         });
     }
 
     /** @param extraKeys additional JSON entries, with backticks in place of double quotes */
-    private Configuration load(String bind, String nodes, String extraKeys) throws IOException {
+    private Configuration load(String raftBind, String raftNodes, String extraKeys) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("a.json"),
                 "{%s`RaftEnabled`: true, `RaftDataDir`: `%s`, `RaftBind`: `%s`, `RaftNodes`: [`%s`]}"
-                        .formatted(extraKeys.isEmpty() ? "" : extraKeys + ",", folder, bind, nodes.replace(" ", "`,`"))
+                        .formatted(
+                                extraKeys.isEmpty() ? "" : extraKeys + ",",
+                                folder,
+                                raftBind,
+                                raftNodes.replace(" ", "`,`"))
                         .replace('`', '"'));
         LoadResult result = new ConfigurationLoader(configEnvironment()).load(file);
         return result.configuration().orElseThrow(() -> new AssertionError(result.findings()));
@@ -69,14 +73,14 @@ class NodeNamesTest {
             10.0.0.1:1 | x@a:1 y@b:1 z@c:1| `NodeId`: `x`  | x@10.0.0.1:1 y@10.0.0.2:1 z@10.0.0.3:1
             127.0.0.1  | localhost        | ''             | 127.0.0.1:10008
             """)
-    void aNodeWithAnIpAddressUsesTheAddressesOfTheListedNames(
-            String bind, String nodes, String extraKeys, String expected) throws IOException {
-        Configuration configuration = load(bind, nodes, extraKeys);
+    void hostNamesInRaftNodesAreResolvedWhenRaftBindIsAnIpAddress(
+            String raftBind, String raftNodes, String extraKeys, String expected) throws IOException {
+        Configuration configuration = load(raftBind, raftNodes, extraKeys);
 
         assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly(expected.split(" "));
         assertThat(ToRaft.settings(configuration).nodes())
                 .anyMatch(peer -> peer.id().text().equals(configuration.get(RaftKeys.NODE_ID)));
-        assertThat(NodeNames.atStart(configuration, configEnvironment())).isEmpty();
+        assertThat(NodeNames.checkAtStartup(configuration, configEnvironment())).isEmpty();
     }
 
     @ParameterizedTest
@@ -93,11 +97,11 @@ class NodeNamesTest {
             debian    | debian b c           | RaftBind      | 127.0.1.1
             """)
     void unusableNodeAddressIsAnErrorAtFirstStartAndAWarningLater(
-            String bind, String nodes, String key, String expectedInMessage) throws IOException {
-        Configuration configuration = load(bind, nodes, "");
+            String raftBind, String raftNodes, String key, String expectedInMessage) throws IOException {
+        Configuration configuration = load(raftBind, raftNodes, "");
 
-        assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly(nodes.split(" "));
-        assertThat(NodeNames.atStart(configuration, configEnvironment()))
+        assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly(raftNodes.split(" "));
+        assertThat(NodeNames.checkAtStartup(configuration, configEnvironment()))
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.isError()).isTrue();
@@ -105,9 +109,9 @@ class NodeNamesTest {
                     assertThat(finding.toString()).contains(expectedInMessage);
                 });
 
-        Files.createFile(ToRaft.folder(configuration)
+        Files.createFile(ToRaft.dataDirectory(configuration)
                 .resolve("raft-" + ToRaft.settings(configuration).logName() + ".marker"));
-        assertThat(NodeNames.atStart(configuration, configEnvironment()))
+        assertThat(NodeNames.checkAtStartup(configuration, configEnvironment()))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.WARNING);
     }
@@ -122,11 +126,11 @@ class NodeNamesTest {
             0.0.0.0   | debian b c               | `RaftAdvertise`: `debian`
             10.0.0.1  | a b c                    | `RaftJoin`: [`b:3000`]
             """)
-    void usableNodeListsAreAcceptedUnchanged(String bind, String nodes, String extraKeys) throws IOException {
-        Configuration configuration = load(bind, nodes, extraKeys);
+    void usableNodeListsAreAcceptedUnchanged(String raftBind, String raftNodes, String extraKeys) throws IOException {
+        Configuration configuration = load(raftBind, raftNodes, extraKeys);
 
-        assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly(nodes.split(" "));
-        assertThat(NodeNames.atStart(configuration, configEnvironment())).noneMatch(Finding::isError);
+        assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly(raftNodes.split(" "));
+        assertThat(NodeNames.checkAtStartup(configuration, configEnvironment())).noneMatch(Finding::isError);
     }
 
     @Test
@@ -137,7 +141,7 @@ class NodeNamesTest {
                 "`RaftTLSEnabled`: true, `SSLCertFile`: `c`, `SSLPrivateKeyFile`: `k`, `SSLCAFile`: `ca`");
 
         assertThat(configuration.get(RaftKeys.RAFT_NODES)).containsExactly("a", "b", "c");
-        assertThat(NodeNames.atStart(configuration, configEnvironment()))
+        assertThat(NodeNames.checkAtStartup(configuration, configEnvironment()))
                 .singleElement()
                 .matches(Finding::isError);
     }
@@ -145,7 +149,7 @@ class NodeNamesTest {
     @Test
     void theNodeIdDoesNotDependOnDns() throws IOException {
         String id = load("10.0.0.1", "a b c", "").get(RaftKeys.NODE_ID);
-        dns.clear();
+        addressesByHost.clear();
 
         assertThat(load("10.0.0.1", "a b c", "").get(RaftKeys.NODE_ID)).isEqualTo(id);
     }

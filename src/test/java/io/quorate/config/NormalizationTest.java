@@ -25,7 +25,7 @@ class NormalizationTest {
     }
 
     @Test
-    void theUrlPrefixBeginsWithOneSlashAndEndsWithNone() {
+    void urlPrefixHasOneLeadingSlashAndNoTrailingSlash() {
         assertThat(files.loadValid("{\"URLPrefix\": \"//a/b//\"}").get(ProcessKeys.URL_PREFIX))
                 .isEqualTo("/a/b");
         assertThat(files.loadValid("{\"URLPrefix\": \"/\"}").get(ProcessKeys.URL_PREFIX))
@@ -43,7 +43,7 @@ class NormalizationTest {
     }
 
     @Test
-    void raftAdvertiseDefaultsToTheMergedRaftBind() {
+    void raftAdvertiseDefaultsToTheRaftBindOfTheLastFile() {
         files.write("1.json", "{\"RaftBind\": \"a\"}").write("2.json", "{\"RaftBind\": \"b\"}");
         assertThat(files.load("1.json", "2.json").configuration().orElseThrow().get(RaftKeys.RAFT_ADVERTISE))
                 .isEqualTo("b");
@@ -51,9 +51,10 @@ class NormalizationTest {
 
     @Test
     void nodeIdDefaultsToTheRaftAddress() {
-        String raft = "\"RaftEnabled\": true, \"RaftDataDir\": \"/d\", \"RaftBind\": \"node1.example.com\"";
-        assertThat(files.loadValid("{" + raft + "}").get(RaftKeys.NODE_ID)).isEqualTo("node1.example.com:10008");
-        assertThat(files.loadValid("{" + raft + ", \"NodeId\": \"x\"}").get(RaftKeys.NODE_ID))
+        String raftKeysJson = "\"RaftEnabled\": true, \"RaftDataDir\": \"/d\", \"RaftBind\": \"node1.example.com\"";
+        assertThat(files.loadValid("{" + raftKeysJson + "}").get(RaftKeys.NODE_ID))
+                .isEqualTo("node1.example.com:10008");
+        assertThat(files.loadValid("{" + raftKeysJson + ", \"NodeId\": \"x\"}").get(RaftKeys.NODE_ID))
                 .isEqualTo("x");
         assertThat(files.loadValid("{}").get(RaftKeys.NODE_ID)).isEmpty();
     }
@@ -83,7 +84,7 @@ class NormalizationTest {
     }
 
     @Test
-    void automaticPseudoGtidSetsItsFourKeys() {
+    void autoPseudoGtidOverridesThePatternHintAndDetectionKeys() {
         Configuration configuration = files.loadValid("{\"AutoPseudoGTID\": true, \"PseudoGTIDPattern\": \"other\"}");
         assertThat(configuration.get(PseudoGtidKeys.PSEUDO_GTID_PATTERN))
                 .isEqualTo("drop view if exists `_pseudo_gtid_`");
@@ -119,7 +120,7 @@ class NormalizationTest {
     }
 
     @Test
-    void lockedSemiSyncTimeoutDefaultsToTheMergedLagLimit() {
+    void lockedSemiSyncTimeoutDefaultsToTheLagLimitEvenFromALaterFile() {
         files.write("1.json", "{}").write("2.json", "{\"ReasonableReplicationLagSeconds\": 42}");
         assertThat(files.load("1.json", "2.json")
                         .configuration()

@@ -46,7 +46,7 @@ class OldNamesTest {
     }
 
     @Test
-    void bothNamesWithDifferentValuesAreAnError() {
+    void oldAndNewNamesWithDifferentValuesAreAnError() {
 
         assertThat(files.errors("{\"ReplicationLagQuery\": \"a\", \"SlaveLagQuery\": \"b\"}"))
                 .hasSize(1);
@@ -55,7 +55,7 @@ class OldNamesTest {
     }
 
     @Test
-    void bothNamesWithTheSameValueAreAccepted() {
+    void oldAndNewNamesWithTheSameValueAreAccepted() {
         assertThat(files.loadValid("{\"ReplicationLagQuery\": \"a\", \"SlaveLagQuery\": \"a\"}")
                         .get(ClassificationKeys.REPLICATION_LAG_QUERY))
                 .isEqualTo("a");
@@ -75,7 +75,7 @@ class OldNamesTest {
     }
 
     @Test
-    void anOldNameInOneFileAndTheNewOneInAnotherDoNotClash() {
+    void oldAndNewNamesInDifferentFilesDoNotConflict() {
         files.write("1.json", "{\"PostponeSlaveRecoveryOnLagMinutes\": 2, \"SlaveLagQuery\": \"a\"}")
                 .write("2.json", "{\"PostponeReplicaRecoveryOnLagMinutes\": 1, \"SlaveLagQuery\": \"\"}");
         Configuration merged = files.load("1.json", "2.json").configuration().orElseThrow();
@@ -112,7 +112,7 @@ class OldNamesTest {
     }
 
     @Test
-    void obsoleteConsensusKeyGivesANoteNamingFailureAgreement() {
+    void obsoleteConsensusKeyIsReportedWithAPointerToFailureAgreement() {
         LoadResult result = files.loadText("{\"ExpectFailureAnalysisConcensus\": true}");
         assertThat(result.findings()).singleElement().satisfies(note -> {
             assertThat(note.severity()).isEqualTo(Finding.Severity.NOTE);

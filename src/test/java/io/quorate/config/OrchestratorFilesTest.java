@@ -49,13 +49,13 @@ class OrchestratorFilesTest {
     }
 
     @Test
-    void conflictingNamesNeverTurnCertificateChecksOff() {
+    void conflictingSkipVerifyKeysAreAnError() {
         assertThat(files.errors("{\"MySQLSSLSkipVerify\": true, \"MySQLOrchestratorSSLSkipVerify\": false}"))
                 .hasSize(1);
     }
 
     @Test
-    void keysOfOldSamplesAndForksAreKnown() {
+    void keysFromOldSampleFilesAndForksGiveNoWarning() {
         assertThat(files.warnings("{\"RecoveryPollSeconds\": 10, \"RaftEnabledSingleNode\": false}"))
                 .isEmpty();
     }
@@ -76,7 +76,7 @@ class OrchestratorFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {";hunter2", "#hunter2", " ;hunter2"})
-    void aPasswordThatReadsAsACommentIsReported(String password) {
+    void warnsOfAPasswordThatStartsWithACommentCharacter(String password) {
         files.write("my.cnf", "[client]\nuser=u\npassword=" + password);
         for (String text : new String[] {CONFIG_WITH_CREDENTIALS_FILE, "{\"CredentialSets\": {\"a\": \"my.cnf\"}}"}) {
             assertThat(files.warnings(text))
@@ -88,7 +88,7 @@ class OrchestratorFilesTest {
     }
 
     @Test
-    void aReadTimeoutOfZeroIsNoLimit() {
+    void aReadTimeoutOfZeroMeansNoTimeout() {
         assertThat(ToMysql.settings(files.loadValid("{\"MySQLTopologyReadTimeoutSeconds\": 0}"))
                         .limits()
                         .operationRead())
@@ -105,7 +105,8 @@ class OrchestratorFilesTest {
                             .forEach(value -> files.loadText("{\"RaftEnabled\": true, \"RaftDataDir\": \"raft\", \""
                                             + key + "\": " + value + "}")
                                     .configuration()
-                                    .ifPresent(c -> softly.assertThatCode(() -> buildAllSettings(c))
+                                    .ifPresent(configuration -> softly.assertThatCode(
+                                                    () -> buildAllSettings(configuration))
                                             .as("%s = %d", key, value)
                                             .doesNotThrowAnyException()));
                 }
@@ -113,12 +114,12 @@ class OrchestratorFilesTest {
         });
     }
 
-    private static void buildAllSettings(Configuration c) {
-        ToMysql.settings(c);
-        ToHttp.settings(c);
-        ToProbing.settings(c);
-        ToRaft.settings(c);
-        ToHooks.settings(c);
-        ToSupervision.housekeeping(c);
+    private static void buildAllSettings(Configuration configuration) {
+        ToMysql.settings(configuration);
+        ToHttp.settings(configuration);
+        ToProbing.settings(configuration);
+        ToRaft.settings(configuration);
+        ToHooks.settings(configuration);
+        ToSupervision.housekeeping(configuration);
     }
 }

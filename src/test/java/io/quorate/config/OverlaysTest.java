@@ -27,57 +27,59 @@ class OverlaysTest {
         return directory.resolve(name).toString();
     }
 
-    private LiveConfiguration start(String json) {
+    private LiveConfiguration loadLiveConfiguration(String json) {
         String mainFile = write("conf/main.json", json);
         return new LiveConfiguration(files.load(mainFile).configuration().orElseThrow(), () -> files.load(mainFile));
     }
 
-    private static String userAndSuperReadOnly(LiveConfiguration live) {
-        return live.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER) + " "
-                + live.current().get(TopologyKeys.USE_SUPER_READ_ONLY);
+    private static String userAndSuperReadOnly(LiveConfiguration liveConfiguration) {
+        return liveConfiguration.current().get(TopologyKeys.MYSQL_TOPOLOGY_USER) + " "
+                + liveConfiguration.current().get(TopologyKeys.USE_SUPER_READ_ONLY);
     }
 
     @Test
     void reloadWithoutAnOverlayRevertsOnlyKeysThatTheRegularFilesSet() throws IOException {
-        LiveConfiguration live = start("{'MySQLTopologyUser': 'a'}");
+        LiveConfiguration liveConfiguration = loadLiveConfiguration("{'MySQLTopologyUser': 'a'}");
         String overlay = write("conf/more/x.json", "{'MySQLTopologyUser': 'b', 'UseSuperReadOnly': true}");
-        live.reload(Optional.of(overlay));
-        assertThat(userAndSuperReadOnly(live)).isEqualTo("b true");
+        liveConfiguration.reload(Optional.of(overlay));
+        assertThat(userAndSuperReadOnly(liveConfiguration)).isEqualTo("b true");
 
         Files.delete(Path.of(overlay));
-        live.reload(Optional.empty());
-        assertThat(userAndSuperReadOnly(live)).isEqualTo("a true");
+        liveConfiguration.reload(Optional.empty());
+        assertThat(userAndSuperReadOnly(liveConfiguration)).isEqualTo("a true");
 
         write("conf/main.json", "{}");
-        live.reload(Optional.empty());
-        assertThat(userAndSuperReadOnly(live)).isEqualTo(" true");
+        liveConfiguration.reload(Optional.empty());
+        assertThat(userAndSuperReadOnly(liveConfiguration)).isEqualTo(" true");
     }
 
     @Test
     void aRefusedOverlayDoesNotAffectLaterReloads() {
-        LiveConfiguration live = start("{'MySQLTopologyUser': 'a'}");
-        assertThat(live.reload(Optional.of(write("conf/x.json", "{'UseSuperReadOnly': true, 'Debug': 5}"))))
+        LiveConfiguration liveConfiguration = loadLiveConfiguration("{'MySQLTopologyUser': 'a'}");
+        assertThat(liveConfiguration.reload(
+                        Optional.of(write("conf/x.json", "{'UseSuperReadOnly': true, 'Debug': 5}"))))
                 .isInstanceOf(Reconfiguration.Refused.class);
-        assertThat(live.reload(Optional.empty())).isInstanceOf(Reconfiguration.Accepted.class);
-        assertThat(userAndSuperReadOnly(live)).isEqualTo("a false");
+        assertThat(liveConfiguration.reload(Optional.empty())).isInstanceOf(Reconfiguration.Accepted.class);
+        assertThat(userAndSuperReadOnly(liveConfiguration)).isEqualTo("a false");
     }
 
     @Test
     void overlayMustBeAJsonFileInAnAllowedDirectory() throws IOException {
-        LiveConfiguration live = start("{}");
-        String outside = write("conf2/x.json", "{}");
-        Path link = Files.createSymbolicLink(directory.resolve("conf/link.json"), Path.of(outside));
-        live.reload(Optional.of(write("conf/widen.json", "{'ReloadConfigDirectories': ['" + directory + "']}")));
+        LiveConfiguration liveConfiguration = loadLiveConfiguration("{}");
+        String fileOutsideAllowedDirectory = write("conf2/x.json", "{}");
+        Path link = Files.createSymbolicLink(directory.resolve("conf/link.json"), Path.of(fileOutsideAllowedDirectory));
+        liveConfiguration.reload(
+                Optional.of(write("conf/widen.json", "{'ReloadConfigDirectories': ['" + directory + "']}")));
 
         assertThat(List.of(
-                        outside,
+                        fileOutsideAllowedDirectory,
                         link.toString(),
                         directory + "/conf/../conf2/x.json",
                         directory + "/conf",
                         directory + "/conf/absent",
                         "a\0b",
                         write("conf/key", "hunter2")))
-                .allSatisfy(name -> assertThat(live.reload(Optional.of(name)))
+                .allSatisfy(name -> assertThat(liveConfiguration.reload(Optional.of(name)))
                         .isInstanceOf(Reconfiguration.Refused.class)
                         .asString()
                         .doesNotContain("hunter2"));
@@ -85,10 +87,11 @@ class OverlaysTest {
 
     @Test
     void reloadConfigDirectoriesReplacesTheDefaultDirectories() {
-        assertThat(start("{'ReloadConfigDirectories': ['" + directory + "/other']}")
+        assertThat(loadLiveConfiguration("{'ReloadConfigDirectories': ['" + directory + "/other']}")
                         .reload(Optional.of(write("other/x.json", "{}"))))
                 .isInstanceOf(Reconfiguration.Accepted.class);
-        assertThat(start("{'ReloadConfigDirectories': []}").reload(Optional.of(write("conf/x.json", "{}"))))
+        assertThat(loadLiveConfiguration("{'ReloadConfigDirectories': []}")
+                        .reload(Optional.of(write("conf/x.json", "{}"))))
                 .isInstanceOf(Reconfiguration.Refused.class);
     }
 }

@@ -20,68 +20,70 @@ class ReconfigurationTest {
         files = new ConfigFiles(directory);
     }
 
-    private Accepted reloadExpectingAcceptance(Configuration running, String text) {
-        return (Accepted) Reconfiguration.of(running, files.loadText(text));
+    private Accepted reloadExpectingAcceptance(Configuration runningConfiguration, String text) {
+        return (Accepted) Reconfiguration.of(runningConfiguration, files.loadText(text));
     }
 
     @Test
     void refusesAnInvalidFile() {
-        Configuration running = files.loadValid("{}");
-        Reconfiguration outcome =
-                Reconfiguration.of(running, files.loadText("{\"Debug\": 1, \"MySQLTopologyUser\": \"x\"}"));
+        Configuration runningConfiguration = files.loadValid("{}");
+        Reconfiguration outcome = Reconfiguration.of(
+                runningConfiguration, files.loadText("{\"Debug\": 1, \"MySQLTopologyUser\": \"x\"}"));
         assertThat(outcome).isInstanceOf(Refused.class);
         assertThat(((Refused) outcome).findings()).anyMatch(Finding::isError);
     }
 
     @Test
     void reportsAppliedKeysAndKeysThatNeedARestart() {
-        Configuration running = files.loadValid("{\"ListenAddress\": \":1\", \"MySQLTopologyUser\": \"a\"}");
-        Accepted outcome =
-                reloadExpectingAcceptance(running, "{\"ListenAddress\": \":2\", \"MySQLTopologyUser\": \"b\"}");
-        assertThat(outcome.effective()).containsExactly("MySQLTopologyUser");
-        assertThat(outcome.needRestart()).containsExactly("ListenAddress");
+        Configuration runningConfiguration =
+                files.loadValid("{\"ListenAddress\": \":1\", \"MySQLTopologyUser\": \"a\"}");
+        Accepted outcome = reloadExpectingAcceptance(
+                runningConfiguration, "{\"ListenAddress\": \":2\", \"MySQLTopologyUser\": \"b\"}");
+        assertThat(outcome.appliedKeys()).containsExactly("MySQLTopologyUser");
+        assertThat(outcome.keysNeedingRestart()).containsExactly("ListenAddress");
         assertThat(outcome.next().get(TopologyKeys.MYSQL_TOPOLOGY_USER)).isEqualTo("b");
         assertThat(outcome.next().get(ProcessKeys.LISTEN_ADDRESS)).isEqualTo(":1");
     }
 
     @Test
     void nextReloadStillReportsAKeyThatNeedsARestart() {
-        Configuration running = files.loadValid("{\"ListenAddress\": \":1\"}");
-        Accepted first = reloadExpectingAcceptance(running, "{\"ListenAddress\": \":2\"}");
-        assertThat(reloadExpectingAcceptance(first.next(), "{\"ListenAddress\": \":2\"}")
-                        .needRestart())
+        Configuration runningConfiguration = files.loadValid("{\"ListenAddress\": \":1\"}");
+        Accepted firstReload = reloadExpectingAcceptance(runningConfiguration, "{\"ListenAddress\": \":2\"}");
+        assertThat(reloadExpectingAcceptance(firstReload.next(), "{\"ListenAddress\": \":2\"}")
+                        .keysNeedingRestart())
                 .containsExactly("ListenAddress");
-        assertThat(reloadExpectingAcceptance(first.next(), "{\"ListenAddress\": \":1\"}")
-                        .needRestart())
+        assertThat(reloadExpectingAcceptance(firstReload.next(), "{\"ListenAddress\": \":1\"}")
+                        .keysNeedingRestart())
                 .isEmpty();
     }
 
     @Test
     void deletedKeyRevertsToItsDefault() {
-        Configuration running = files.loadValid("{\"UnseenInstanceForgetHours\": 5, \"PowerAuthUsers\": [\"a\"]}");
-        Accepted outcome = reloadExpectingAcceptance(running, "{}");
-        assertThat(outcome.effective()).containsExactlyInAnyOrder("UnseenInstanceForgetHours", "PowerAuthUsers");
+        Configuration runningConfiguration =
+                files.loadValid("{\"UnseenInstanceForgetHours\": 5, \"PowerAuthUsers\": [\"a\"]}");
+        Accepted outcome = reloadExpectingAcceptance(runningConfiguration, "{}");
+        assertThat(outcome.appliedKeys()).containsExactlyInAnyOrder("UnseenInstanceForgetHours", "PowerAuthUsers");
         assertThat(outcome.next().get(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS))
                 .isEqualTo(240);
         assertThat(outcome.next().get(HttpSecurityKeys.POWER_AUTH_USERS)).containsExactly("*");
     }
 
     @Test
-    void aNewPasswordIsAChange() {
-        Configuration running = files.loadValid("{\"MySQLTopologyPassword\": \"a\"}");
-        assertThat(reloadExpectingAcceptance(running, "{\"MySQLTopologyPassword\": \"b\"}")
-                        .effective())
+    void aChangedPasswordIsReportedAsAnAppliedKey() {
+        Configuration runningConfiguration = files.loadValid("{\"MySQLTopologyPassword\": \"a\"}");
+        assertThat(reloadExpectingAcceptance(runningConfiguration, "{\"MySQLTopologyPassword\": \"b\"}")
+                        .appliedKeys())
                 .containsExactly("MySQLTopologyPassword");
-        assertThat(reloadExpectingAcceptance(running, "{\"MySQLTopologyPassword\": \"a\"}")
-                        .effective())
+        assertThat(reloadExpectingAcceptance(runningConfiguration, "{\"MySQLTopologyPassword\": \"a\"}")
+                        .appliedKeys())
                 .isEmpty();
     }
 
     @Test
-    void theSameFileChangesNothing() {
+    void reloadingAnUnchangedFileChangesNothing() {
         String text = "{\"RaftBind\": \"a\", \"RecoveryPeriodBlockMinutes\": 5}";
         Accepted outcome = reloadExpectingAcceptance(files.loadValid(text), text);
-        assertThat(outcome.effective()).isEmpty();
-        assertThat(outcome.needRestart()).isEmpty();
+        assertThat(outcome.appliedKeys()).isEmpty();
+        assertThat(outcome.keysNeedingRestart()).isEmpty();
     }
 }

@@ -28,15 +28,16 @@ public final class ReferenceTable {
     }
 
     private static String row(Key<?> key) {
-        String change = key.isImplemented() ? key.reload().label() : "";
+        String reloadLabel = key.isImplemented() ? key.reload().label() : "";
         return "| `" + key.name() + "` | " + key.type().label() + " | " + defaultText(key) + " | "
-                + key.status().label() + " | " + change + " | " + key.origin().label() + " | " + description(key)
+                + key.status().label() + " | " + reloadLabel + " | "
+                + key.origin().label() + " | " + description(key)
                 + " |\n";
     }
 
     private static String defaultText(Key<?> key) {
         Object value = key.defaultValue();
-        if (key.target().isPresent()) {
+        if (key.aliasTarget().isPresent()) {
             return "";
         }
         if (value instanceof Secret) {
@@ -56,7 +57,9 @@ public final class ReferenceTable {
         String text = key.description();
         if (key.type() == KeyType.WORD) {
             text += " One of "
-                    + key.words().stream().map(word -> "`\"" + word + "\"`").collect(Collectors.joining(", ")) + ".";
+                    + key.allowedWords().stream()
+                            .map(word -> "`\"" + word + "\"`")
+                            .collect(Collectors.joining(", ")) + ".";
         }
         if (key.status() instanceof Status.NoEffect noEffect) {
             text += " " + noEffect.reason();

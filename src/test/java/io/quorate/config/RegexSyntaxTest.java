@@ -11,36 +11,36 @@ import org.junit.jupiter.api.Test;
 
 class RegexSyntaxTest {
 
-    private static boolean finds(String expression, String text) {
+    private static boolean patternMatches(String expression, String text) {
         return UserPattern.compileGo(expression).isFoundIn(text);
     }
 
     @Test
     void supportsGoNamedGroups() {
-        assertThat(finds("^(?P<dc>[a-z]+)-", "ams-db1")).isTrue();
+        assertThat(patternMatches("^(?P<dc>[a-z]+)-", "ams-db1")).isTrue();
     }
 
     @Test
     void supportsPosixClasses() {
-        assertThat(finds("^[[:alpha:]]+[[:digit:]]$", "db1")).isTrue();
-        assertThat(finds("^[[:alpha:]]+$", "12:")).isFalse();
-        assertThat(finds("^[^[:digit:]_]$", "a")).isTrue();
-        assertThat(finds("^[[:^digit:]]$", "1")).isFalse();
+        assertThat(patternMatches("^[[:alpha:]]+[[:digit:]]$", "db1")).isTrue();
+        assertThat(patternMatches("^[[:alpha:]]+$", "12:")).isFalse();
+        assertThat(patternMatches("^[^[:digit:]_]$", "a")).isTrue();
+        assertThat(patternMatches("^[[:^digit:]]$", "1")).isFalse();
         Assertions.assertThatExceptionOfType(PatternSyntaxException.class)
                 .isThrownBy(() -> UserPattern.compileGo("[[:nope:]]"));
     }
 
     @Test
     void bracketsAndAmpersandsInACharacterClassAreLiteral() {
-        assertThat(finds("^[[a]$", "[")).isTrue();
-        assertThat(finds("^[a&&b]$", "&")).isTrue();
-        assertThat(finds("^[]a]$", "]")).isTrue();
-        assertThat(finds("^[^]a]$", "]")).isFalse();
-        assertThat(finds("^[\\]a]$", "]")).isTrue();
+        assertThat(patternMatches("^[[a]$", "[")).isTrue();
+        assertThat(patternMatches("^[a&&b]$", "&")).isTrue();
+        assertThat(patternMatches("^[]a]$", "]")).isTrue();
+        assertThat(patternMatches("^[^]a]$", "]")).isFalse();
+        assertThat(patternMatches("^[\\]a]$", "]")).isTrue();
     }
 
     @Test
-    void anAddressMatchesThatHostOnly() {
+    void anIpAddressPatternMatchesOnlyThatAddress() {
         assertThat(HostPattern.compile("10.0.0.1").isFoundIn("10.0.0.1:3306")).isTrue();
         assertThat(HostPattern.compile("10.0.0.1").isFoundIn("10.0.0.11:3306")).isFalse();
         assertThat(HostPattern.compile("10.0.0.1").isFoundIn("110.0.0.1:3306")).isFalse();
@@ -50,7 +50,7 @@ class RegexSyntaxTest {
     }
 
     @Test
-    void otherHostPatternsMatchAnywhere() {
+    void hostPatternsThatAreNotIpAddressesMatchSubstrings() {
         assertThat(HostPattern.compile("db.:3306").isFoundIn("my-db1:3306.x")).isTrue();
         assertThat(HostPattern.compile("db:3306").isFoundIn("adb:33066")).isTrue();
         assertThat(HostPattern.compile("300.0.0.1").isFoundIn("1300.0.0.12:1")).isTrue();

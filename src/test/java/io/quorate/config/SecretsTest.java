@@ -19,7 +19,7 @@ class SecretsTest {
         files = new ConfigFiles(directory).withVariables(Map.of("SECRET", PASSWORD));
     }
 
-    private void assertHidden(String text) {
+    private void assertSecretIsHidden(String text) {
         LoadResult result = files.loadText(text);
         assertThat(result.toString()).as(text).doesNotContain("hunter2");
         assertThat(result.findings())
@@ -33,56 +33,57 @@ class SecretsTest {
     void findingsNeverContainASecret() {
         for (Key<?> key : Catalogue.keys()) {
             if (key.isSecret()) {
-                String name = "{\"" + key.name() + "\": ";
-                assertHidden(name + "\"" + PASSWORD + "\"}");
-                assertHidden(name + "[\"" + PASSWORD + "\"]}");
-                assertHidden(name + "{\"x\": \"" + PASSWORD + "\"}}");
-                assertHidden(name + "\"${" + PASSWORD + " x}\"}");
-                assertHidden(name + "\"${env:SECRET}\"}");
+                String jsonPrefix = "{\"" + key.name() + "\": ";
+                assertSecretIsHidden(jsonPrefix + "\"" + PASSWORD + "\"}");
+                assertSecretIsHidden(jsonPrefix + "[\"" + PASSWORD + "\"]}");
+                assertSecretIsHidden(jsonPrefix + "{\"x\": \"" + PASSWORD + "\"}}");
+                assertSecretIsHidden(jsonPrefix + "\"${" + PASSWORD + " x}\"}");
+                assertSecretIsHidden(jsonPrefix + "\"${env:SECRET}\"}");
             }
         }
     }
 
     @Test
     void syntaxErrorExcerptsNeverContainASecret() {
-        assertHidden("{\"MySQLTopologyPassword\": \"" + PASSWORD);
-        assertHidden("{\"MySQLTopologyPassword\": " + PASSWORD + "}");
-        assertHidden("{\"MySQLTopologyPassword: \"" + PASSWORD + "\"}");
-        assertHidden("{\"MySQLTopologyPassword\"  \"" + PASSWORD + "\"}");
-        assertHidden("{'MySQLTopologyPassword': '" + PASSWORD + "'}");
-        assertHidden("{\"MySQLTopologyPassword\":\n  \"" + PASSWORD + "\" \"x\"}");
-        assertHidden("{\"MySQLTopologyPassword\": \"a\"" + PASSWORD + "\"}");
-        assertHidden("{\"MySQLTopologyPassword\": \"" + PASSWORD + "\" \"ListenAddress\": 1}");
-        assertHidden("{\"MyPasswrd\": \"" + PASSWORD + "\", \"consulacltoken\": \"" + PASSWORD + "\" \"x\"}");
-        assertHidden("{\"MySQLTopologyPassword\": \"\\" + PASSWORD + "\\q\"}");
+        assertSecretIsHidden("{\"MySQLTopologyPassword\": \"" + PASSWORD);
+        assertSecretIsHidden("{\"MySQLTopologyPassword\": " + PASSWORD + "}");
+        assertSecretIsHidden("{\"MySQLTopologyPassword: \"" + PASSWORD + "\"}");
+        assertSecretIsHidden("{\"MySQLTopologyPassword\"  \"" + PASSWORD + "\"}");
+        assertSecretIsHidden("{'MySQLTopologyPassword': '" + PASSWORD + "'}");
+        assertSecretIsHidden("{\"MySQLTopologyPassword\":\n  \"" + PASSWORD + "\" \"x\"}");
+        assertSecretIsHidden("{\"MySQLTopologyPassword\": \"a\"" + PASSWORD + "\"}");
+        assertSecretIsHidden("{\"MySQLTopologyPassword\": \"" + PASSWORD + "\" \"ListenAddress\": 1}");
+        assertSecretIsHidden("{\"MyPasswrd\": \"" + PASSWORD + "\", \"consulacltoken\": \"" + PASSWORD + "\" \"x\"}");
+        assertSecretIsHidden("{\"MySQLTopologyPassword\": \"\\" + PASSWORD + "\\q\"}");
     }
 
     @Test
     void hidesASecretUnderAMisspelledKey() {
-        assertHidden("{\"MySQLTopologyPasword\": \"" + PASSWORD + "\"}");
+        assertSecretIsHidden("{\"MySQLTopologyPasword\": \"" + PASSWORD + "\"}");
     }
 
     @Test
     void hidesASecretThatConflictsWithAnAliasKey() {
-        assertHidden("{\"BackendDBPassword\": \"" + PASSWORD + "\", \"MySQLOrchestratorPassword\": \"other\"}");
+        assertSecretIsHidden("{\"BackendDBPassword\": \"" + PASSWORD + "\", \"MySQLOrchestratorPassword\": \"other\"}");
     }
 
     @Test
     void hidesEnvironmentVariableValues() {
-        assertHidden("{\"DataCenterPattern\": \"(${SECRET}\", \"DefaultInstancePort\": \"${SECRET}\"}");
-        assertHidden("{\"AuthenticationMethod\": \"${SECRET}\", \"RecoverMasterClusterFilters\": [\"(${SECRET}\"]}");
+        assertSecretIsHidden("{\"DataCenterPattern\": \"(${SECRET}\", \"DefaultInstancePort\": \"${SECRET}\"}");
+        assertSecretIsHidden(
+                "{\"AuthenticationMethod\": \"${SECRET}\", \"RecoverMasterClusterFilters\": [\"(${SECRET}\"]}");
     }
 
     @Test
     void hidesTheContentsOfACredentialsFile() {
         files.write("my.cnf", "[client]\nuser=u\npassword=" + PASSWORD + "#x\n");
-        assertHidden("{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}");
+        assertSecretIsHidden("{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}");
         files.write("my.cnf", "[client]\npassword=\"" + PASSWORD + "\n");
-        assertHidden("{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}");
+        assertSecretIsHidden("{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}");
         files.write("my.cnf", "[client]\npassword=\"${" + PASSWORD + " x}\"\n");
-        assertHidden("{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}");
+        assertSecretIsHidden("{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}");
         files.write("my.cnf", "[client]\npassword=" + PASSWORD + "\n");
-        assertHidden("{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}");
+        assertSecretIsHidden("{\"MySQLTopologyCredentialsConfigFile\": \"my.cnf\"}");
     }
 
     @Test

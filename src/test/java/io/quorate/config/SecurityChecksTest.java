@@ -53,7 +53,7 @@ class SecurityChecksTest {
             EtcdCAFile           | "EtcdAddress": "etcd.test", "EtcdCAFile": "ca"
             MySQLTopologySSLCAFile | "MySQLTopologySSLCAFile": "ca", "MySQLTopologyUseMixedTLS": false
             """)
-    void warningNamesTheInsecureSetting(String key, String settings) {
+    void warningNamesTheInsecureSetting(String expectedKey, String settings) {
         files.write(
                 "a.json",
                 "{"
@@ -65,19 +65,19 @@ class SecurityChecksTest {
                                 .replace("$RAFT", "'RaftEnabled': true, 'RaftDataDir': 'raft'")
                                 .replace('\'', '"')
                         + "}");
-        LoadResult loaded = files.load("base.json", "a.json");
+        LoadResult loadResult = files.load("base.json", "a.json");
 
-        assertThat(loaded.errors()).isEmpty();
+        assertThat(loadResult.errors()).isEmpty();
         assertThat(Stream.concat(
-                                loaded.warnings().stream(),
-                                SecurityChecks.of(loaded.configuration().orElseThrow()).stream())
+                                loadResult.warnings().stream(),
+                                SecurityChecks.of(loadResult.configuration().orElseThrow()).stream())
                         .flatMap(finding -> finding.key().stream())
                         .collect(Collectors.joining(" ")))
-                .isEqualTo(key);
+                .isEqualTo(expectedKey);
     }
 
     @Test
-    void theQuickStartBindsToLoopback() throws IOException {
+    void theQuickStartSampleListensOnLoopback() throws IOException {
         Configuration quickStart = files.withVariables(Map.of("QUORATE_TOPOLOGY_PASSWORD", "p"))
                 .loadValid(Files.readString(Path.of("conf/quorate-sqlite.conf.json")));
         assertThat(quickStart.get(ProcessKeys.LISTEN_ADDRESS)).isEqualTo("127.0.0.1:3000");

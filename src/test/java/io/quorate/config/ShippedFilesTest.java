@@ -56,8 +56,10 @@ class ShippedFilesTest {
     /** dpkg replaces an unmodified file without asking, so a change here would change running installations. */
     @Test
     void debianConfigurationKeepsItsRecoveryFilterAndHasNoSeeds() {
-        Configuration packaged = load(DEBIAN_CONFIG, Map.of()).configuration().orElseThrow();
-        assertThat(packaged.get(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS)).containsExactly("*");
-        assertThat(packaged.get(DiscoveryKeys.DISCOVERY_SEEDS)).isEmpty();
+        Configuration debianConfiguration =
+                load(DEBIAN_CONFIG, Map.of()).configuration().orElseThrow();
+        assertThat(debianConfiguration.get(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS))
+                .containsExactly("*");
+        assertThat(debianConfiguration.get(DiscoveryKeys.DISCOVERY_SEEDS)).isEmpty();
     }
 }

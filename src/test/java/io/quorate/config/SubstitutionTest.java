@@ -22,34 +22,34 @@ class SubstitutionTest {
                 .withVariables(Map.of("NAME", "value", "PORT", "3307", "ON", "true", "TRICKY", "a$1\\${NAME}"));
     }
 
-    private String substituted(String rawValue) {
+    private String substitute(String rawValue) {
         return files.loadValid("{\"WebMessage\": \"" + rawValue + "\"}").get(ProcessKeys.WEB_MESSAGE);
     }
 
     @Test
     void replacesVariablesInAllForms() {
-        assertThat(substituted("${NAME}")).isEqualTo("value");
-        assertThat(substituted("<${env:NAME}>")).isEqualTo("<value>");
-        assertThat(substituted("${NAME}-${NAME}")).isEqualTo("value-value");
-        assertThat(substituted("${env:MISSING:-else}")).isEqualTo("else");
-        assertThat(substituted("${MISSING:-}")).isEmpty();
-        assertThat(substituted("${env:NAME:-else}")).isEqualTo("value");
+        assertThat(substitute("${NAME}")).isEqualTo("value");
+        assertThat(substitute("<${env:NAME}>")).isEqualTo("<value>");
+        assertThat(substitute("${NAME}-${NAME}")).isEqualTo("value-value");
+        assertThat(substitute("${env:MISSING:-else}")).isEqualTo("else");
+        assertThat(substitute("${MISSING:-}")).isEmpty();
+        assertThat(substitute("${env:NAME:-else}")).isEqualTo("value");
     }
 
     @Test
     void substitutionIsNotRecursive() {
-        assertThat(substituted("${TRICKY}")).isEqualTo("a$1\\${NAME}");
+        assertThat(substitute("${TRICKY}")).isEqualTo("a$1\\${NAME}");
     }
 
     @Test
     void doubledDollarEscapesSubstitution() {
-        assertThat(substituted("$${NAME} $NAME $")).isEqualTo("${NAME} $NAME $");
+        assertThat(substitute("$${NAME} $NAME $")).isEqualTo("${NAME} $NAME $");
     }
 
     @Test
     void substitutesFileContentWithoutTheTrailingNewline() {
         files.write("secret.txt", "s3cret\n");
-        assertThat(substituted("${file:secret.txt}")).isEqualTo("s3cret");
+        assertThat(substitute("${file:secret.txt}")).isEqualTo("s3cret");
         assertThat(files.errors("{\"WebMessage\": \"${file:/no/such}\"}"))
                 .containsExactly("a.json:1: error: WebMessage: the file /no/such cannot be read: it does not exist");
     }
@@ -69,12 +69,15 @@ class SubstitutionTest {
                         .get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)
                         .isEmpty())
                 .isTrue();
-        assertThat(files.warnings(text)).singleElement().asString().contains("NOPE is not set, so an empty string is used");
+        assertThat(files.warnings(text))
+                .singleElement()
+                .asString()
+                .contains("NOPE is not set, so an empty string is used");
         assertThat(files.errors("{\"MySQLTopologyPassword\": \"${env:NOPE}\"}")).hasSize(1);
     }
 
     @Test
-    void textBesideAVariableInAPasswordIsKept() {
+    void textAroundAVariableInAPasswordIsPreserved() {
         assertThat(files.loadValid("{\"MySQLTopologyPassword\": \"a${NAME}b\"}")
                         .get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD)
                         .reveal())
@@ -82,7 +85,7 @@ class SubstitutionTest {
     }
 
     @Test
-    void replacesInsideListsAndObjects() {
+    void replacesVariablesInsideListsAndObjects() {
         Configuration configuration = files.loadValid("""
                 {"DiscoverySeeds": ["${NAME}:${PORT}"], "ClusterNameToAlias": {"x": "${NAME}"}}""");
         assertThat(configuration.get(DiscoveryKeys.DISCOVERY_SEEDS)).containsExactly("value:3307");
@@ -113,7 +116,7 @@ class SubstitutionTest {
                 .singleElement()
                 .asString()
                 .contains("write $${");
-        assertThat(substituted("half ${open")).isEqualTo("half ${open");
+        assertThat(substitute("half ${open")).isEqualTo("half ${open");
     }
 
     @Test

@@ -24,14 +24,14 @@ class TlsFilesTest {
     private final ConfigFiles files = new ConfigFiles(folder);
 
     @BeforeAll
-    static void makeKeys() throws Exception {
+    static void createKeysAndCertificates() throws Exception {
         openssl("genrsa -traditional -out rsa.key 2048");
         openssl("genrsa -out other-rsa.key 2048");
         openssl("ecparam -name prime256v1 -genkey -out ec.key");
         openssl("ecparam -name prime256v1 -genkey -out other-ec.key");
         openssl("genpkey -algorithm ed25519 -out ed.key");
-        for (String name : List.of("rsa", "ec", "ed")) {
-            openssl("req -x509 -subj /CN=node -key %s.key -out %s.crt".formatted(name, name));
+        for (String keyType : List.of("rsa", "ec", "ed")) {
+            openssl("req -x509 -subj /CN=node -key %s.key -out %s.crt".formatted(keyType, keyType));
         }
         Files.writeString(folder.resolve("empty"), "");
         Files.writeString(
@@ -40,14 +40,17 @@ class TlsFilesTest {
     }
 
     private static void openssl(String arguments) throws Exception {
-        new Certificates(folder).openssl(List.of(arguments.split(" ")));
+        new Certificates(folder).runOpenssl(List.of(arguments.split(" ")));
     }
 
-    private List<Finding> check(String certificate, String key, String passphrase) {
-        Configuration c = files.loadValid("{\"UseSSL\": true, \"SSLCertFile\": \"%s\", \"SSLPrivateKeyFile\": \"%s\"}"
-                .formatted(certificate, key));
+    private List<Finding> checkTlsFiles(String certificate, String key, String passphrase) {
+        Configuration configuration =
+                files.loadValid("{\"UseSSL\": true, \"SSLCertFile\": \"%s\", \"SSLPrivateKeyFile\": \"%s\"}"
+                        .formatted(certificate, key));
         return TlsFileChecks.of(
-                c, folder, file -> passphrase.isEmpty() ? Optional.empty() : Optional.of(passphrase.toCharArray()));
+                configuration,
+                folder,
+                file -> passphrase.isEmpty() ? Optional.empty() : Optional.of(passphrase.toCharArray()));
     }
 
     private int checkConfigExitCode() {
@@ -58,10 +61,10 @@ class TlsFilesTest {
 
     @ParameterizedTest
     @CsvSource({"rsa", "ec", "ed"})
-    void readsTraditionalAndPkcs8Keys(String name) throws Exception {
-        openssl("pkcs8 -topk8 -nocrypt -out 8.key -in " + name + ".key");
-        assertThat(check(name + ".crt", name + ".key", "")).isEmpty();
-        assertThat(check(name + ".crt", "8.key", "")).isEmpty();
+    void readsTraditionalAndPkcs8Keys(String keyType) throws Exception {
+        openssl("pkcs8 -topk8 -nocrypt -out 8.key -in " + keyType + ".key");
+        assertThat(checkTlsFiles(keyType + ".crt", keyType + ".key", "")).isEmpty();
+        assertThat(checkTlsFiles(keyType + ".crt", "8.key", "")).isEmpty();
         assertThat(checkConfigExitCode()).isZero();
     }
 
@@ -73,15 +76,15 @@ class TlsFilesTest {
         "ec, pkcs8 -topk8 -v1 PBE-SHA1-3DES",
         "ed, pkcs8 -topk8 -scrypt"
     })
-    void anEncryptedKeyNeedsItsPassphrase(String name, String command) throws Exception {
-        openssl(command + " -passout pass:hunter2 -out locked.key -in " + name + ".key");
-        assertThat(check(name + ".crt", "locked.key", "hunter2")).isEmpty();
-        assertThat(check(name + ".crt", "locked.key", "hunter3"))
+    void anEncryptedKeyNeedsItsPassphrase(String keyType, String command) throws Exception {
+        openssl(command + " -passout pass:hunter2 -out locked.key -in " + keyType + ".key");
+        assertThat(checkTlsFiles(keyType + ".crt", "locked.key", "hunter2")).isEmpty();
+        assertThat(checkTlsFiles(keyType + ".crt", "locked.key", "hunter3"))
                 .singleElement()
                 .matches(Finding::isError)
                 .asString()
                 .doesNotContain("hunter");
-        assertThat(check(name + ".crt", "locked.key", ""))
+        assertThat(checkTlsFiles(keyType + ".crt", "locked.key", ""))
                 .extracting(Finding::severity)
                 .containsExactly(Severity.WARNING);
     }
@@ -96,10 +99,10 @@ class TlsFilesTest {
                 keyAndCertificate.replace('\n', ' '),
                 "Bag Attributes\n" + keyAndCertificate)) {
             files.write("both.pem", text);
-            assertThat(check("both.pem", "both.pem", "")).isEmpty();
+            assertThat(checkTlsFiles("both.pem", "both.pem", "")).isEmpty();
         }
         openssl("x509 -in rsa.crt -outform der -out rsa.der");
-        assertThat(check("rsa.der", "rsa.key", "")).isEmpty();
+        assertThat(checkTlsFiles("rsa.der", "rsa.key", "")).isEmpty();
     }
 
     @ParameterizedTest
@@ -113,8 +116,10 @@ class TlsFilesTest {
         "empty, rsa.key, SSLCertFile",
         "rsa.key, rsa.key, SSLCertFile"
     })
-    void checkConfigNamesTheUnusableFile(String certificate, String key, String setting) {
-        assertThat(check(certificate, key, "")).extracting(Finding::key).containsExactly(Optional.of(setting));
+    void checkConfigNamesTheUnusableFile(String certificate, String key, String expectedConfigKey) {
+        assertThat(checkTlsFiles(certificate, key, ""))
+                .extracting(Finding::key)
+                .containsExactly(Optional.of(expectedConfigKey));
         assertThat(checkConfigExitCode()).isEqualTo(1);
     }
 }

@@ -12,27 +12,27 @@ class TlsBackoffTest {
 
     private static final InstanceKey KEY = new InstanceKey("db1", 3306);
 
-    private final AtomicLong now = new AtomicLong();
-    private final TlsBackoff backoff = new TlsBackoff(now::get);
+    private final AtomicLong nowNanos = new AtomicLong();
+    private final TlsBackoff backoff = new TlsBackoff(nowNanos::get);
 
     @Test
     void attemptsStayBoundedForAYearAndASuccessResetsTheBackoff() {
         int attempts = 0;
-        for (long at = 1_000_000; at < Duration.ofDays(365).toNanos(); at += at / 100) {
-            now.set(at);
-            if (isDue()) {
+        for (long timeNanos = 1_000_000; timeNanos < Duration.ofDays(365).toNanos(); timeNanos += timeNanos / 100) {
+            nowNanos.set(timeNanos);
+            if (isAttemptAllowed()) {
                 attempts++;
-                backoff.failed(KEY, "untrusted");
+                backoff.recordFailure(KEY, "untrusted");
             }
         }
         assertThat(attempts).isBetween(50, 90);
-        assertThat(isDue()).isFalse();
+        assertThat(isAttemptAllowed()).isFalse();
 
-        backoff.succeeded(KEY);
-        assertThat(isDue()).isTrue();
+        backoff.recordSuccess(KEY);
+        assertThat(isAttemptAllowed()).isTrue();
     }
 
-    private boolean isDue() {
+    private boolean isAttemptAllowed() {
         try {
             backoff.check(KEY);
             return true;

@@ -53,7 +53,7 @@ class LeaderDiesDuringRecoveryIT {
                         .start();
                 DemoNodes demoNodes = new DemoNodes(NodeOptions.javaCommand())) {
             List<DemoConfiguration.NodeSpec> nodeSpecs =
-                    DemoConfiguration.write(folder, 3, servers.replicas().get(0).key(), FreePort.take());
+                    DemoConfiguration.write(folder, 3, servers.replicas().get(0).key(), FreePort.allocate());
             delayRecoveryIfNeeded(nodeSpecs, step);
             demoNodes.start(nodeSpecs);
             DemoNode leader = demoNodes.awaitLeader();
@@ -67,24 +67,24 @@ class LeaderDiesDuringRecoveryIT {
             leader.kill();
 
             try {
-                assertFinished(demoNodes, servers, leader);
+                assertRecoveryFinished(demoNodes, servers, leader);
             } catch (RuntimeException | AssertionError e) {
                 throw new AssertionError(diagnostics(demoNodes), e);
             }
         }
     }
 
-    private static void assertFinished(DemoNodes demoNodes, SandboxTopology servers, DemoNode leader)
+    private static void assertRecoveryFinished(DemoNodes demoNodes, SandboxTopology servers, DemoNode leader)
             throws InterruptedException {
         JsonNode recovery = DemoNodes.await("no recovery succeeded", () -> successfulRecovery(demoNodes));
-        assertReplaced(servers, recovery.path("successor").asText());
+        assertAllReplicasFollowSuccessor(servers, recovery.path("successor").asText());
         assertThat(recoveries(demoNodes))
                 .filteredOn(entry -> entry.path("isSuccessful").asBoolean())
                 .hasSize(1);
         assertThat(recoveries(demoNodes))
                 .filteredOn(entry -> entry.path("node").asText().equals(leader.id())
                         && !entry.path("isSuccessful").asBoolean())
-                .allSatisfy(interrupted -> assertThat(interrupted
+                .allSatisfy(interruptedRecovery -> assertThat(interruptedRecovery
                                 .path("acknowledgement")
                                 .path("comment")
                                 .asText())
@@ -98,7 +98,7 @@ class LeaderDiesDuringRecoveryIT {
                 .forEach(entry -> text.append(entry.toPrettyString()).append('\n'));
         for (DemoNode node : demoNodes.nodes()) {
             try {
-                text.append(node.id()).append(":\n").append(Files.readString(node.log()));
+                text.append(node.id()).append(":\n").append(Files.readString(node.logFile()));
             } catch (IOException e) {
                 text.append(e);
             }
@@ -126,7 +126,7 @@ class LeaderDiesDuringRecoveryIT {
             knownCluster = node.get("api/v2/fleet").stream()
                     .flatMap(
                             fleet -> StreamSupport.stream(fleet.path("clusters").spliterator(), false))
-                    .filter(cluster -> DemoTree.replicating(cluster) == 3)
+                    .filter(cluster -> DemoTree.countReplicating(cluster) == 3)
                     .findFirst();
             if (knownCluster.isEmpty()) {
                 return knownCluster;
@@ -166,15 +166,15 @@ class LeaderDiesDuringRecoveryIT {
                 .findFirst();
     }
 
-    private static void assertReplaced(SandboxTopology servers, String successor) {
-        SandboxServer promoted = servers.replicas().stream()
+    private static void assertAllReplicasFollowSuccessor(SandboxTopology servers, String successor) {
+        SandboxServer newPrimary = servers.replicas().stream()
                 .filter(server -> server.key().toString().equals(successor))
                 .findFirst()
                 .orElseThrow();
-        promoted.execute("INSERT INTO shop.orders VALUES (1)");
+        newPrimary.execute("INSERT INTO shop.orders VALUES (1)");
         for (SandboxServer replica : servers.replicas()) {
-            if (replica != promoted) {
-                SandboxTopology.awaitCaughtUp(replica, promoted, TIMEOUT);
+            if (replica != newPrimary) {
+                SandboxTopology.awaitCaughtUp(replica, newPrimary, TIMEOUT);
                 assertThat(replica.queryOne("SELECT COUNT(*) FROM shop.orders")).contains("1");
             }
         }

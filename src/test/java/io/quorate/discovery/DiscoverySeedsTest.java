@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class DiscoverySeedsTest {
 
     @Test
-    void aFailedProposalIsRetried() {
+    void retriesRegisteringTheSeedsAfterTheRaftLogRejectsThem() {
         InstanceKey seed = Topologies.key("db1");
         FakeLog log = new FakeLog();
         log.rejectNext(FleetChange.Discover.class);

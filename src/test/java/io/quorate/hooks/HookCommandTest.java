@@ -24,7 +24,7 @@ class HookCommandTest {
     void leavesSuccessorPlaceholdersUnchangedWithoutASuccessor() {
         assertThat(script("mv {successorHost} {successorPort}", SampleHookContexts.deadPrimary()))
                 .isEqualTo("mv {successorHost} {successorPort}\n");
-        assertThat(script("mv {successorHost} {successorPort}", SampleHookContexts.recovered()))
+        assertThat(script("mv {successorHost} {successorPort}", SampleHookContexts.afterRecovery()))
                 .isEqualTo("mv db2 3307\n");
     }
 
@@ -117,34 +117,34 @@ class HookCommandTest {
                 "echo {successorHost}"
             })
     void otherBracesAreNotTreatedAsPlaceholders(String text) {
-        assertThat(parse(text).findings()).isEmpty();
+        assertThat(parse(text).warnings()).isEmpty();
         assertThat(script(text, SampleHookContexts.deadPrimary("a b"))).isEqualTo(text + "\n");
     }
 
     @ParameterizedTest
     @CsvSource({"{failedhost}, {failedHost}", "{sucessorHost}, {successorHost}", "{replicasHosts}, {replicaHosts}"})
-    void reportsAMistypedPlaceholder(String misspelled, String suggestion) {
-        HookCommand command = HookCommand.parse(HookPoint.PRE_FAILOVER, 2, "echo " + misspelled);
-        assertThat(command.findings())
+    void reportsAMistypedPlaceholder(String misspelledPlaceholder, String suggestion) {
+        HookCommand command = HookCommand.parse(HookPoint.PRE_FAILOVER, 2, "echo " + misspelledPlaceholder);
+        assertThat(command.warnings())
                 .singleElement()
-                .hasToString("PreFailoverProcesses hook 2: " + misspelled
+                .hasToString("PreFailoverProcesses hook 2: " + misspelledPlaceholder
                         + " is not a placeholder and is left unchanged;" + " did you mean " + suggestion + "?");
     }
 
     @Test
     void reportsUnclosedQuotesAndQuotedHereDocuments() {
-        assertThat(parse("echo \"{failedHost}").findings())
+        assertThat(parse("echo \"{failedHost}").warnings())
                 .singleElement()
                 .asString()
                 .contains("is not closed");
-        assertThat(parse("cat <<'E'\n{failedHost}\nE").findings())
+        assertThat(parse("cat <<'E'\n{failedHost}\nE").warnings())
                 .singleElement()
                 .asString()
                 .contains("here-document");
     }
 
     @Test
-    void descriptionSubstitutesValuesWithoutQuoting() {
+    void describeSubstitutesValuesWithoutQuoting() {
         assertThat(parse("echo '{failureClusterAlias}' &").describe(SampleHookContexts.deadPrimary("a 'b")))
                 .isEqualTo("echo 'a 'b'");
     }

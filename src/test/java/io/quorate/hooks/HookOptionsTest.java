@@ -41,9 +41,9 @@ class HookOptionsTest {
     }
 
     @Test
-    void theEventIsOnStandardInputAsJson() throws IOException {
+    void passesTheEventAsJsonOnStandardInput() throws IOException {
         HookResult result =
-                run(HookPoint.POST_FAILOVER, SampleHookContexts.recovered(), command("cat", HookOptions.DEFAULTS));
+                run(HookPoint.POST_FAILOVER, SampleHookContexts.afterRecovery(), command("cat", HookOptions.DEFAULTS));
 
         JsonNode event = new ObjectMapper().readTree(result.outcomes().get(0).outputTail());
         assertThat(event.path("id").asText()).isEqualTo("1:abc/PostFailoverProcesses/1");
@@ -70,7 +70,7 @@ class HookOptionsTest {
     }
 
     @Test
-    void aPlainTextHookGetsEmptyStandardInput() {
+    void aHookConfiguredAsAStringGetsEmptyStandardInput() {
         HookResult result =
                 run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookDefinition.text("cat; echo end"));
 
@@ -99,7 +99,7 @@ class HookOptionsTest {
     private String roleSwapEventId(String recoveryUid) throws IOException {
         HookContext sample = SampleHookContexts.deadPrimary();
         HookContext context = HookContext.of(sample.failure(), sample.cluster(), sample.node(), recoveryUid);
-        RecoveryRecord.Result promoted = new RecoveryRecord.Result(
+        RecoveryRecord.Result recoveryResult = new RecoveryRecord.Result(
                 true,
                 Optional.of(SampleHookContexts.SUCCESSOR),
                 "",
@@ -110,7 +110,7 @@ class HookOptionsTest {
                 List.of());
         HookResult result = run(
                 HookPoint.POST_TAKE_PRIMARY,
-                PostHooks.values(HookPoint.POST_TAKE_PRIMARY, context, SampleHookContexts.PRIMARY, promoted),
+                PostHooks.values(HookPoint.POST_TAKE_PRIMARY, context, SampleHookContexts.PRIMARY, recoveryResult),
                 command("cat", HookOptions.DEFAULTS));
         return new ObjectMapper()
                 .readTree(result.outcomes().get(0).outputTail())
@@ -125,14 +125,14 @@ class HookOptionsTest {
         HookResult result =
                 run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), command("sleep 60", shortTimeout));
 
-        assertThat(result.outcomes().get(0).ending()).isEqualTo(new HookOutcome.TimedOut(Duration.ofMillis(300)));
-        assertThat(result.veto()).isPresent();
+        assertThat(result.outcomes().get(0).termination()).isEqualTo(new HookOutcome.TimedOut(Duration.ofMillis(300)));
+        assertThat(result.vetoReason()).isPresent();
     }
 
     @Test
     void retriesAFailedHookUntilItSucceeds() throws IOException {
-        Path count = folder.resolve("count");
-        String succeedsOnThirdAttempt = "echo x >> " + count + "; [ $(wc -l < " + count + ") -ge 3 ]";
+        Path attemptsFile = folder.resolve("count");
+        String succeedsOnThirdAttempt = "echo x >> " + attemptsFile + "; [ $(wc -l < " + attemptsFile + ") -ge 3 ]";
 
         HookResult result = run(
                 HookPoint.PRE_FAILOVER,
@@ -140,7 +140,7 @@ class HookOptionsTest {
                 command(succeedsOnThirdAttempt, options(Optional.empty(), Optional.empty(), 5)));
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
-        assertThat(Files.readAllLines(count)).hasSize(3);
+        assertThat(Files.readAllLines(attemptsFile)).hasSize(3);
         assertThat(events).filteredOn(line -> line.contains("; attempt ")).hasSize(2);
         assertThat(events).anyMatch(line -> line.endsWith("; attempt 2 of 5 failed, retrying in 0.0 s"));
     }
@@ -152,7 +152,7 @@ class HookOptionsTest {
                 SampleHookContexts.deadPrimary(),
                 command("exit 7", options(Optional.empty(), Optional.empty(), 3)));
 
-        assertThat(result.veto().orElseThrow()).contains("hook 1 exited with status 7");
+        assertThat(result.vetoReason().orElseThrow()).contains("hook 1 exited with status 7");
         assertThat(events).filteredOn(line -> line.contains("; attempt ")).hasSize(2);
     }
 
@@ -166,7 +166,7 @@ class HookOptionsTest {
 
         assertThat(result.outcomes()).hasSize(2);
         assertThat(result).isInstanceOf(HookResult.Failed.class);
-        assertThat(result.veto()).isEmpty();
+        assertThat(result.vetoReason()).isEmpty();
         assertThat(events).contains("PreFailoverProcesses: failed at hook 1");
     }
 
@@ -178,38 +178,38 @@ class HookOptionsTest {
                 command("echo no; exit 1", options(Optional.empty(), Optional.of(OnFailure.IGNORE), 1)));
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
-        assertThat(result.veto()).isEmpty();
+        assertThat(result.vetoReason()).isEmpty();
         assertThat(events).anyMatch(line -> line.endsWith("last output: no (ignored)"));
     }
 
     @Test
     void aPostFailoverHookCannotVeto() {
-        HookDefinition veto = command("exit 1", options(Optional.empty(), Optional.of(OnFailure.VETO), 1));
+        HookDefinition vetoingHook = command("exit 1", options(Optional.empty(), Optional.of(OnFailure.VETO), 1));
 
-        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.recovered(), veto);
+        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.afterRecovery(), vetoingHook);
 
-        assertThat(result.veto()).isEmpty();
-        assertThat(settings(Map.of(HookPoint.POST_FAILOVER, List.of(veto)), List.of())
-                        .findings())
+        assertThat(result.vetoReason()).isEmpty();
+        assertThat(settings(Map.of(HookPoint.POST_FAILOVER, List.of(vetoingHook)), List.of())
+                        .warnings())
                 .singleElement()
                 .asString()
                 .contains("counts as \"fail\"");
     }
 
     @Test
-    void theTimelineKeepsTheEndOfTheOutputOnOneLine() {
+    void theFinishedEventShowsTheEndOfTheOutputOnOneLine() {
         run(
                 HookPoint.PRE_FAILOVER,
                 SampleHookContexts.deadPrimary(),
                 HookDefinition.text("seq 1 5000; printf 'two\\033[1m words\\nlast'"));
 
-        String finished = events.get(2);
-        assertThat(finished).contains("; output: …").endsWith("4999 | 5000 | two [1m words | last");
-        assertThat(finished.length()).isLessThan(1_200);
+        String finishedEvent = events.get(2);
+        assertThat(finishedEvent).contains("; output: …").endsWith("4999 | 5000 | two [1m words | last");
+        assertThat(finishedEvent.length()).isLessThan(1_200);
     }
 
     @Test
-    void redactsSecretsFromTheTimeline() {
+    void redactsSecretsFromEventsAndOutput() {
         Map<HookPoint, List<HookDefinition>> hooks = Map.of(
                 HookPoint.PRE_FAILOVER,
                 List.of(HookDefinition.text("echo the key is 'geheim42'; echo geheim; exit 1")));
@@ -222,15 +222,15 @@ class HookOptionsTest {
     }
 
     @Test
-    void anOptionMakesAHookAsynchronous() {
-        HookOptions asynchronous =
+    void theAsyncOptionMakesAHookAsynchronous() {
+        HookOptions asynchronousOptions =
                 new HookOptions(Optional.of("later"), Optional.empty(), Optional.empty(), 1, Duration.ZERO, true);
 
         HookResult result =
-                run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), command("exit 1", asynchronous));
+                run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), command("exit 1", asynchronousOptions));
 
-        assertThat(result.outcomes().get(0).ending()).isEqualTo(new HookOutcome.Detached());
-        assertThat(result.veto()).isEmpty();
+        assertThat(result.outcomes().get(0).termination()).isEqualTo(new HookOutcome.Detached());
+        assertThat(result.vetoReason()).isEmpty();
         assertThat(events).anyMatch(line -> line.contains("asynchronously: later: exit 1"));
     }
 

@@ -38,7 +38,7 @@ class HookRunnerTest {
     }
 
     @Test
-    void describesOneHookInTheSingular() {
+    void usesTheSingularWhenThereIsOneHookToRun() {
         assertThat(new HookEvent.ListStarted(HookPoint.POST_FAILOVER, 1).describe())
                 .isEqualTo("PostFailoverProcesses: 1 hook to run");
     }
@@ -47,7 +47,7 @@ class HookRunnerTest {
     void runsInOrderWithEnvironmentAndPlaceholders() {
         HookResult result = run(
                 HookPoint.POST_FAILOVER,
-                SampleHookContexts.recovered(),
+                SampleHookContexts.afterRecovery(),
                 "echo one {failedHost} $ORC_SUCCESSOR_HOST $QUORATE_SUCCESSOR_PORT",
                 "echo two >&2; echo \"${ORC_COUNT_LOST_REPLICAS-none} {countLostReplicas}\"");
 
@@ -76,10 +76,10 @@ class HookRunnerTest {
         assertThat(result.outcomes()).hasSize(2);
         List<HookResult.Failed> failures = new ArrayList<>();
         result.onFailure(failures::add);
-        assertThat(failures).singleElement().satisfies(failed -> {
-            assertThat(failed.first().ending()).isEqualTo(new HookOutcome.Exited(3));
-            assertThat(failed.first().outputTail()).isEqualTo("first\nnot today\n");
-            assertThat(failed.reason())
+        assertThat(failures).singleElement().satisfies(failure -> {
+            assertThat(failure.firstFailure().termination()).isEqualTo(new HookOutcome.Exited(3));
+            assertThat(failure.firstFailure().outputTail()).isEqualTo("first\nnot today\n");
+            assertThat(failure.reason())
                     .startsWith("PreFailoverProcesses: hook 2 exited with status 3 after 0.")
                     .endsWith("s, last output: not today");
         });
@@ -88,7 +88,7 @@ class HookRunnerTest {
 
     @Test
     void aFailedPostFailoverHookDoesNotStopLaterHooks() {
-        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.recovered(), "exit 1", "echo here");
+        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.afterRecovery(), "exit 1", "echo here");
 
         assertThat(result).isInstanceOf(HookResult.Failed.class);
         assertThat(result.outcomes()).extracting(HookOutcome::isSuccess).containsExactly(false, true);
@@ -117,18 +117,19 @@ class HookRunnerTest {
 
     @Test
     void aTimeoutKillsTheHookAndAllItsDescendants() throws IOException {
-        String ignoresSigterm = "(trap '' TERM; echo $BASHPID; sleep 300 & echo $!; wait; sleep 300) >> " + pidFile();
-        String orphan = "(sleep 300 & echo $! >> " + pidFile() + ")";
+        String childThatIgnoresSigterm =
+                "(trap '' TERM; echo $BASHPID; sleep 300 & echo $!; wait; sleep 300) >> " + pidFile();
+        String orphanedChild = "(sleep 300 & echo $! >> " + pidFile() + ")";
         HookSettings settings = settings(
                 HookPoint.PRE_FAILOVER,
                 Duration.ofSeconds(3),
-                ignoresSigterm + " &\n" + orphan + "\necho waiting; sleep 300");
+                childThatIgnoresSigterm + " &\n" + orphanedChild + "\necho waiting; sleep 300");
 
         HookResult result = HookRunner.of(settings)
                 .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), this::recordEvent);
 
         HookOutcome outcome = result.outcomes().get(0);
-        assertThat(outcome.ending()).isEqualTo(new HookOutcome.TimedOut(Duration.ofSeconds(3)));
+        assertThat(outcome.termination()).isEqualTo(new HookOutcome.TimedOut(Duration.ofSeconds(3)));
         assertThat(outcome.outputTail()).isEqualTo("waiting\n");
         assertThat(outcome.elapsed()).isLessThan(Duration.ofSeconds(60));
         List<String> startedPids = Files.readAllLines(pidFile());
@@ -146,7 +147,7 @@ class HookRunnerTest {
                 .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), receivedEvents::add);
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
-        assertThat(result.outcomes().get(0).ending()).isEqualTo(new HookOutcome.Detached());
+        assertThat(result.outcomes().get(0).termination()).isEqualTo(new HookOutcome.Detached());
         assertThat(receivedEvents.stream().filter(HookEvent.Finished.class::isInstance))
                 .hasSize(1);
         Files.createFile(releaseFile);
@@ -191,7 +192,7 @@ class HookRunnerTest {
     }
 
     @Test
-    void variablesThatHoldSecretsAreWithheld() {
+    void environmentVariablesThatHoldSecretsAreNotPassedToHooks() {
         Assumptions.assumeTrue(System.getenv("HOME") != null, "HOME is not set");
         HookSettings settings = HookSettings.of(
                 Map.of(HookPoint.PRE_FAILOVER, List.of("printenv HOME || echo none", "echo ${PATH:+some}")),
@@ -218,32 +219,32 @@ class HookRunnerTest {
     }
 
     @Test
-    void aMissingShellFailsTheHookAndIsReportedAtTheStart() {
+    void aMissingShellFailsTheHookAndIsReportedAtStartup() {
         HookSettings settings =
                 HookSettings.of(Map.of(HookPoint.PRE_FAILOVER, List.of("true")), "/nowhere/bash", TIMEOUT, Set.of());
 
-        assertThat(settings.findings()).singleElement().asString().contains("'/nowhere/bash' is not on the PATH");
+        assertThat(settings.warnings()).singleElement().asString().contains("'/nowhere/bash' is not on the PATH");
         assertThat(HookRunner.of(settings)
                         .run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), this::recordEvent))
                 .isInstanceOf(HookResult.Failed.class);
     }
 
     @Test
-    void aMissingShellVetoesAFailoverThroughEveryHookThatRunsBeforeThePromotion() {
+    void aMissingShellVetoesTheFailoverAtEveryHookPointBeforeThePromotion() {
         assertThat(HookPoint.values())
                 .filteredOn(point -> HookSettings.of(Map.of(point, List.of("true")), "/nowhere/bash", TIMEOUT, Set.of())
-                        .vetoByMissingShell()
+                        .missingShellWarning()
                         .isPresent())
                 .containsExactlyInAnyOrder(HookPoint.ON_FAILURE_DETECTION, HookPoint.PRE_FAILOVER, HookPoint.FENCING);
     }
 
     @Test
-    void anInterruptionKillsTheHook() {
+    void interruptingTheCallingThreadKillsTheHook() {
         Thread.currentThread().interrupt();
         HookResult result = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), "sleep 300");
 
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(result.outcomes().get(0).ending()).isEqualTo(new HookOutcome.Interrupted());
+        assertThat(result.outcomes().get(0).termination()).isEqualTo(new HookOutcome.Interrupted());
     }
 
     private HookResult run(HookPoint point, HookValues values, String... hooks) {

@@ -43,7 +43,7 @@ class HostileValuesTest {
             "printf '<%s>' \"$(cat <<END\n{failureClusterAlias}\nEND\n)\"",
             "(printf '<%s>' {failureClusterAlias})");
 
-    private static final List<String> BASH_ONLY = List.of(
+    private static final List<String> BASH_ONLY_PRINT_COMMANDS = List.of(
             "printf '<%s>' $'{failureClusterAlias}'",
             "read -rd '' x <<< \"{failureClusterAlias}\"; printf '<%s>' \"$x\"");
 
@@ -73,7 +73,7 @@ class HostileValuesTest {
         for (String shell : installedShells("bash", "sh")) {
             PRINT_COMMANDS.forEach(text -> assertPrints(shell, text, hostileValue));
         }
-        BASH_ONLY.forEach(text -> assertPrints("bash", text, hostileValue));
+        BASH_ONLY_PRINT_COMMANDS.forEach(text -> assertPrints("bash", text, hostileValue));
     }
 
     @Test
@@ -149,12 +149,12 @@ class HostileValuesTest {
     }
 
     private static List<String> installedShells(String... shells) {
-        List<String> found = List.of(shells).stream()
+        List<String> installedShellNames = List.of(shells).stream()
                 .filter(name -> new Shell(name).isFound())
                 .toList();
-        if (!found.contains("bash")) {
+        if (!installedShellNames.contains("bash")) {
             Assumptions.abort("bash is not installed");
         }
-        return found;
+        return installedShellNames;
     }
 }

@@ -15,7 +15,7 @@ class PlaceholderTest {
 
     @Test
     void environmentOfARecoveryHasTheDocumentedNamesAndValues() throws IOException {
-        assertThat(orcVariables(SampleHookContexts.recovered()))
+        assertThat(orcVariables(SampleHookContexts.afterRecovery()))
                 .containsExactly(
                         Map.entry("ORC_AUTO_INTERMEDIATE_MASTER_RECOVERY", "false"),
                         Map.entry("ORC_AUTO_MASTER_RECOVERY", "true"),
@@ -45,7 +45,7 @@ class PlaceholderTest {
 
     @Test
     void orchestratorHostIsTheHostnameAndQuorateNodeIsTheNodeId() throws IOException {
-        HookContext context = SampleHookContexts.recovered();
+        HookContext context = SampleHookContexts.afterRecovery();
         assertThat(Placeholder.ofName("orchestratorHost").flatMap(context::value))
                 .contains(hostName());
         assertThat(context.environment()).containsEntry("QUORATE_NODE", "node1");
@@ -71,7 +71,7 @@ class PlaceholderTest {
     }
 
     @Test
-    void synonymsNameTheSamePlaceholder() {
+    void slaveAndReplicaSpellingsNameTheSamePlaceholder() {
         assertThat(Placeholder.ofName("countSlaves")).isEqualTo(Placeholder.ofName("countReplicas"));
         assertThat(Placeholder.ofName("lostSlaves")).contains(Placeholder.LOST_REPLICAS);
         assertThat(Placeholder.ofName("slaveHosts")).contains(Placeholder.REPLICA_HOSTS);

@@ -35,7 +35,7 @@ final class SampleHookContexts {
         return HookContext.of(failure, cluster, "node1", "1:abc");
     }
 
-    static HookContext recovered() {
+    static HookContext afterRecovery() {
         return deadPrimary()
                 .withCommand("force-master-failover")
                 .withLostReplicas(List.of(new InstanceKey("db3", 3306)))

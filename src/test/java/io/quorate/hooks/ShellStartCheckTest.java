@@ -17,22 +17,22 @@ class ShellStartCheckTest {
     }
 
     @Test
-    void startsTheShellButNoHook(@TempDir Path folder) {
-        assertThat(ShellStartCheck.failure(settings("sh", "touch " + folder.resolve("ran"))))
+    void startsTheShellButRunsNoHook(@TempDir Path folder) {
+        assertThat(ShellStartCheck.findStartFailure(settings("sh", "touch " + folder.resolve("ran"))))
                 .isEmpty();
         assertThat(folder).isEmptyDirectory();
     }
 
     @Test
-    void namesAShellThatIsMissing() {
-        assertThat(ShellStartCheck.failure(settings("/nonexistent/shell", "true"))
+    void failureMessageNamesTheMissingShell() {
+        assertThat(ShellStartCheck.findStartFailure(settings("/nonexistent/shell", "true"))
                         .orElseThrow())
                 .contains("/nonexistent/shell");
     }
 
     @Test
     void passesIfANonShellProgramStartsButExitsWithAnError() {
-        assertThat(ShellStartCheck.failure(settings("false", "true"))).isEmpty();
+        assertThat(ShellStartCheck.findStartFailure(settings("false", "true"))).isEmpty();
     }
 
     @Test

@@ -51,10 +51,10 @@ class WebhookTest {
     }
 
     @Test
-    void postsTheEventWithTheHeadersGiven() throws IOException {
+    void postsTheEventWithTheConfiguredHeaders() throws IOException {
         respondWith(200, "thanks");
 
-        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.recovered(), HookOptions.DEFAULTS);
+        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.afterRecovery(), HookOptions.DEFAULTS);
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
         Request request = requests.get(0);
@@ -73,7 +73,7 @@ class WebhookTest {
 
         HookResult result = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookOptions.DEFAULTS);
 
-        assertThat(result.veto().orElseThrow())
+        assertThat(result.vetoReason().orElseThrow())
                 .contains("was answered with status 403")
                 .contains("last output: *** is not allowed at ***");
         assertThat(events).noneMatch(line -> line.contains("s3cr3t") || line.contains("hidden"));
@@ -105,7 +105,7 @@ class WebhookTest {
     }
 
     @Test
-    void aRedirectionIsNotFollowed() {
+    void aRedirectIsNotFollowed() {
         server.createContext("/", exchange -> {
             exchange.getResponseHeaders().add("Location", "http://127.0.0.1:" + port() + "/elsewhere");
             recordAndRespond(exchange, 302, "");
@@ -113,7 +113,7 @@ class WebhookTest {
 
         HookResult result = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookOptions.DEFAULTS);
 
-        assertThat(result.veto().orElseThrow()).contains("status 302");
+        assertThat(result.vetoReason().orElseThrow()).contains("status 302");
         assertThat(requests).hasSize(1);
     }
 
@@ -133,7 +133,7 @@ class WebhookTest {
                 SampleHookContexts.deadPrimary(),
                 HookOptionsTest.options(Optional.of(Duration.ofMillis(300)), Optional.empty(), 1));
 
-        assertThat(result.outcomes().get(0).ending()).isInstanceOf(HookOutcome.NoResponse.class);
+        assertThat(result.outcomes().get(0).termination()).isInstanceOf(HookOutcome.NoResponse.class);
         assertThat(result.outcomes().get(0).elapsed()).isLessThan(Duration.ofSeconds(60));
     }
 
@@ -151,7 +151,7 @@ class WebhookTest {
             }
         });
 
-        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.recovered(), HookOptions.DEFAULTS);
+        HookResult result = run(HookPoint.POST_FAILOVER, SampleHookContexts.afterRecovery(), HookOptions.DEFAULTS);
 
         assertThat(result).isInstanceOf(HookResult.Passed.class);
         assertThat(result.outcomes().get(0).outputTail()).hasSize(OutputTail.MAX_BYTES);
@@ -164,7 +164,7 @@ class WebhookTest {
 
         HookResult result = run(HookPoint.PRE_FAILOVER, SampleHookContexts.deadPrimary(), HookOptions.DEFAULTS);
 
-        assertThat(result.veto().orElseThrow()).contains("was not answered (connection refused");
+        assertThat(result.vetoReason().orElseThrow()).contains("was not answered (connection refused");
         assertThat(events).anyMatch(line -> line.contains("127.0.0.1:" + port));
     }
 

@@ -27,17 +27,17 @@ import org.junit.jupiter.api.io.TempDir;
 class WebhookTlsTest {
 
     @Test
-    void aServerIsVerifiedAndGetsTheTokenFromTheEnvironment(@TempDir Path folder) throws Exception {
+    void sendsTheTokenOnlyToAServerWithATrustedCertificate(@TempDir Path folder) throws Exception {
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("ours");
         certificates.createAuthority("theirs");
         IssuedCertificate issuedCertificate = certificates.issue("ours", "server", "IP:127.0.0.1");
-        List<String> tokens = Collections.synchronizedList(new ArrayList<>());
+        List<String> receivedTokens = Collections.synchronizedList(new ArrayList<>());
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(ClientTls.context(
                 Optional.empty(), "", Optional.of(issuedCertificate.chain()), Optional.of(issuedCertificate.key()))));
         server.createContext("/", exchange -> {
-            tokens.add(exchange.getRequestHeaders().getFirst("Authorization"));
+            receivedTokens.add(exchange.getRequestHeaders().getFirst("Authorization"));
             exchange.sendResponseHeaders(204, -1);
             exchange.close();
         });
@@ -45,22 +45,22 @@ class WebhookTlsTest {
         try {
             String url = "https://127.0.0.1:" + server.getAddress().getPort() + "/events";
 
-            HookResult trusted = run(folder, url, "ours.crt");
-            HookResult untrusted = run(folder, url, "theirs.crt");
+            HookResult trustedResult = run(folder, url, "ours.crt");
+            HookResult untrustedResult = run(folder, url, "theirs.crt");
 
-            assertThat(trusted).isInstanceOf(HookResult.Passed.class);
-            assertThat(untrusted.veto().orElseThrow()).contains("was not answered");
-            assertThat(tokens).containsExactly("Bearer t0k3n-value");
+            assertThat(trustedResult).isInstanceOf(HookResult.Passed.class);
+            assertThat(untrustedResult.vetoReason().orElseThrow()).contains("was not answered");
+            assertThat(receivedTokens).containsExactly("Bearer t0k3n-value");
         } finally {
             server.stop(0);
         }
     }
 
-    private static HookResult run(Path folder, String url, String authority) throws Exception {
+    private static HookResult run(Path folder, String url, String caFile) throws Exception {
         Path file = folder.resolve("hooks.conf.json");
         Files.writeString(file, """
                 {"BackendDB": "sqlite", "SQLite3DataFile": "q.db", "PreFailoverProcesses": [
-                  {"url": "%s", "caFile": "%s", "headers": {"Authorization": "Bearer ${TOKEN}"}}]}""".formatted(url, folder.resolve(authority)));
+                  {"url": "%s", "caFile": "%s", "headers": {"Authorization": "Bearer ${TOKEN}"}}]}""".formatted(url, folder.resolve(caFile)));
         Configuration configuration = new ConfigurationLoader(
                         new ConfigEnvironment(folder, folder, Map.of("TOKEN", "t0k3n-value")))
                 .load(file)

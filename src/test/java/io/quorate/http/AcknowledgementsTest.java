@@ -22,12 +22,12 @@ class AcknowledgementsTest {
     private TestNode node;
 
     @BeforeEach
-    void failOver() {
+    void startNodeWithPastRecoveries() {
         node = new TestNode();
-        PastRecoveries past = new PastRecoveries(node.log);
-        past.addCompleted(RecoveryKind.INTERMEDIATE_SOURCE, "db5:3306", "db6:3306");
-        past.addCompleted("db7:3306", "db8:3306");
-        past.addCompleted("db9:3306", "db10:3306");
+        PastRecoveries pastRecoveries = new PastRecoveries(node.log);
+        pastRecoveries.addCompleted(RecoveryKind.INTERMEDIATE_SOURCE, "db5:3306", "db6:3306");
+        pastRecoveries.addCompleted("db7:3306", "db8:3306");
+        pastRecoveries.addCompleted("db9:3306", "db10:3306");
         node.readModel.publish(Topologies.parse("db8 primary writable\n+ db6", TestNode.NOW));
     }
 
@@ -38,7 +38,7 @@ class AcknowledgementsTest {
 
     private List<String> acknowledgedUids() {
         return node.log.state().recoveries().recoveries().stream()
-                .filter(r -> r.acknowledgement().isPresent())
+                .filter(recovery -> recovery.acknowledgement().isPresent())
                 .map(RecoveryRecord::uid)
                 .toList();
     }

@@ -21,36 +21,37 @@ class ApiNamesTest {
 
     @Test
     void everyPinnedNameStillExists() throws IOException {
-        Set<String> current = new TreeSet<>();
+        Set<String> currentNames = new TreeSet<>();
         try (TestNode node = new TestNode()) {
             node.get("/api/v2/openapi.json")
                     .json()
                     .at("/components/schemas")
                     .forEachEntry((schema, type) -> type.path("properties").forEachEntry((name, property) -> {
                         String field = "field " + schema + "." + name;
-                        current.add(field);
+                        currentNames.add(field);
                         property.findValues("enum")
                                 .forEach(enumValues -> enumValues.forEach(
-                                        enumValue -> current.add(field + " = " + enumValue.asText())));
+                                        enumValue -> currentNames.add(field + " = " + enumValue.asText())));
                     }));
         }
         for (OperationKind kind : OperationCatalog.ALL) {
-            current.add("operation " + kind.name() + " " + kind.roles());
+            currentNames.add("operation " + kind.name() + " " + kind.roles());
             kind.options()
                     .forEach(option ->
-                            current.add("option " + kind.name() + "." + option.name() + ": " + option.kind()));
+                            currentNames.add("option " + kind.name() + "." + option.name() + ": " + option.kind()));
         }
-        Stream.of(ProblemCode.values()).forEach(code -> current.add("problem " + code.apiName() + " " + code.status()));
-        Stream.of(RefusalCode.values()).forEach(code -> current.add("refusal " + code.apiName()));
+        Stream.of(ProblemCode.values())
+                .forEach(code -> currentNames.add("problem " + code.apiName() + " " + code.status()));
+        Stream.of(RefusalCode.values()).forEach(code -> currentNames.add("refusal " + code.apiName()));
 
         Set<String> pinnedNames = new TreeSet<>(Files.readAllLines(PINNED_NAMES_FILE));
         if (Boolean.getBoolean("quorate.write")) {
-            pinnedNames.addAll(current);
+            pinnedNames.addAll(currentNames);
             Files.write(PINNED_NAMES_FILE, pinnedNames);
         }
         assertThat(pinnedNames)
                 .isNotEmpty()
-                .filteredOn(name -> !current.contains(name))
+                .filteredOn(name -> !currentNames.contains(name))
                 .isEmpty();
     }
 }

@@ -79,10 +79,10 @@ class ApiV2ChangesTest {
     void setsReadsAndRemovesInstanceMetadata(String metadataPath, String body, String field, String value) {
         String target = "instances/db2:3306/" + metadataPath;
         assertThat(problemCode(get(target))).isEqualTo("not-set");
-        TestNode.Response put = send("PUT", target, body);
-        assertThat(put.status()).as(put.body()).isEqualTo(200);
-        assertThat(put.json().path(field).asText()).isEqualTo(value == null ? "" : value);
-        assertThat(get(target).body()).isEqualTo(put.body());
+        TestNode.Response putResponse = send("PUT", target, body);
+        assertThat(putResponse.status()).as(putResponse.body()).isEqualTo(200);
+        assertThat(putResponse.json().path(field).asText()).isEqualTo(value == null ? "" : value);
+        assertThat(get(target).body()).isEqualTo(putResponse.body());
         assertThat(send("DELETE", target, "").status()).isEqualTo(204);
         assertThat(send("DELETE", target, "").status()).isEqualTo(204);
         assertThat(get(target).status()).isEqualTo(404);
@@ -108,7 +108,7 @@ class ApiV2ChangesTest {
 
     @Test
     void dryRunChangesNothing() {
-        for (String[] dryRun : new String[][] {
+        for (String[] methodPathAndBody : new String[][] {
             {"PUT", "instances/db2:3306/downtime", REASON_BODY},
             {"PUT", "instances/db2:3306/tags/a", "{\"value\":\"b\"}"},
             {"DELETE", "instances/db2:3306", ""},
@@ -119,58 +119,59 @@ class ApiV2ChangesTest {
             {"POST", "instances", "{\"instance\":\"new1:3306\"}"},
             {"DELETE", "tags/a", ""},
         }) {
-            HttpResponse response = node.sendRaw(request(dryRun[0], dryRun[1] + "?dryRun=true", dryRun[2]));
-            assertThat(response.status().isSuccess()).as(dryRun[1]).isTrue();
+            HttpResponse response = node.sendRaw(
+                    request(methodPathAndBody[0], methodPathAndBody[1] + "?dryRun=true", methodPathAndBody[2]));
+            assertThat(response.status().isSuccess()).as(methodPathAndBody[1]).isTrue();
             assertThat(response.getHeader("X-Quorate-Dry-Run").map(HttpHeader::value))
                     .contains("true");
         }
-        assertThat(node.log.proposed()).isEmpty();
+        assertThat(node.log.proposedChanges()).isEmpty();
     }
 
     @Test
     void refusesAnUnknownParameterWithoutChangingAnything() {
         TestNode.Response response = send("DELETE", "instances/db2:3306?dryrun=true", "");
         assertThat(problemCode(response)).isEqualTo("invalid-parameter");
-        assertThat(node.log.proposed()).isEmpty();
+        assertThat(node.log.proposedChanges()).isEmpty();
     }
 
     @Test
     void maintenanceConflictNamesTheOwner() {
         send("PUT", "instances/db2:3306/maintenance", "{\"reason\":\"a new disk\",\"owner\":\"eva\"}");
-        TestNode.Response second =
+        TestNode.Response secondResponse =
                 send("PUT", "instances/db2:3306/maintenance", "{\"reason\":\"mine\",\"owner\":\"tom\"}");
-        assertThat(second.status()).isEqualTo(409);
-        assertThat(second.json().path("detail").asText())
+        assertThat(secondResponse.status()).isEqualTo(409);
+        assertThat(secondResponse.json().path("detail").asText())
                 .isEqualTo("db2:3306 is already in maintenance by eva: a new disk");
         assertThat(get("maintenances").json().at("/items/0/owner").asText()).isEqualTo("eva");
     }
 
     @Test
     void appliesARepeatedRequestOnce() {
-        HttpRequest first = request("PUT", "instances/db2:3306/maintenance", REASON_BODY)
+        HttpRequest maintenanceRequest = request("PUT", "instances/db2:3306/maintenance", REASON_BODY)
                 .addHeader(RawHeader.create("Idempotency-Key", "once"));
-        String body = send(first).body();
-        assertThat(send(first).body()).isEqualTo(body);
-        HttpResponse repeatedResponse = node.sendRaw(first);
+        String body = send(maintenanceRequest).body();
+        assertThat(send(maintenanceRequest).body()).isEqualTo(body);
+        HttpResponse repeatedResponse = node.sendRaw(maintenanceRequest);
         assertThat(repeatedResponse.status().intValue()).isEqualTo(200);
         assertThat(repeatedResponse.getHeader("X-Request-Id").map(HttpHeader::value))
                 .contains("once");
-        assertThat(node.log.proposed()).hasSize(1);
+        assertThat(node.log.proposedChanges()).hasSize(1);
     }
 
     @Test
     void appliesDifferentChangesThatShareARequestId() {
-        RawHeader id = RawHeader.create("Idempotency-Key", "once");
+        RawHeader idempotencyKey = RawHeader.create("Idempotency-Key", "once");
         assertThat(send(request("PUT", "instances/db2:3306/downtime", REASON_BODY)
-                                .addHeader(id))
+                                .addHeader(idempotencyKey))
                         .status())
                 .isEqualTo(200);
         assertThat(send(request("PUT", "instances/db3:3306/downtime", REASON_BODY)
-                                .addHeader(id))
+                                .addHeader(idempotencyKey))
                         .status())
                 .isEqualTo(200);
         assertThat(get("instances/db3:3306/downtime").status()).isEqualTo(200);
-        assertThat(send(request("DELETE", "instances/db3:3306/downtime", "").addHeader(id))
+        assertThat(send(request("DELETE", "instances/db3:3306/downtime", "").addHeader(idempotencyKey))
                         .status())
                 .isEqualTo(204);
         assertThat(get("instances/db3:3306/downtime").status()).isEqualTo(404);
@@ -191,27 +192,27 @@ class ApiV2ChangesTest {
                 .getHeader("ETag")
                 .map(HttpHeader::value)
                 .orElseThrow();
-        HttpRequest change =
+        HttpRequest conditionalRequest =
                 request("PUT", target, "{\"alias\":\"store\"}").addHeader(RawHeader.create("If-Match", etag));
-        assertThat(send(change).status()).isEqualTo(200);
-        TestNode.Response staleResponse = send(change.withEntity("{\"alias\":\"market\"}"));
+        assertThat(send(conditionalRequest).status()).isEqualTo(200);
+        TestNode.Response staleResponse = send(conditionalRequest.withEntity("{\"alias\":\"market\"}"));
         assertThat(staleResponse.status()).isEqualTo(412);
         assertThat(get("clusters/db1:3306").json().path("alias").asText()).isEqualTo("store");
     }
 
     @Test
     void ifNoneMatchCreatesOnlyAnAbsentResource() {
-        HttpRequest put = request("PUT", "instances/db2:3306/tags/a", "{\"value\":\"1\"}")
+        HttpRequest createRequest = request("PUT", "instances/db2:3306/tags/a", "{\"value\":\"1\"}")
                 .addHeader(RawHeader.create("If-None-Match", "*"));
-        assertThat(send(put).status()).isEqualTo(200);
-        assertThat(send(put).status()).isEqualTo(412);
+        assertThat(send(createRequest).status()).isEqualTo(200);
+        assertThat(send(createRequest).status()).isEqualTo(412);
     }
 
     @Test
     void discoversAndForgetsServers() {
-        TestNode.Response created = send("POST", "instances", "{\"instance\":\"new1:3306\"}");
-        assertThat(created.status()).isEqualTo(201);
-        assertThat(created.json().path("wasKnown").asBoolean()).isFalse();
+        TestNode.Response createResponse = send("POST", "instances", "{\"instance\":\"new1:3306\"}");
+        assertThat(createResponse.status()).isEqualTo(201);
+        assertThat(createResponse.json().path("wasKnown").asBoolean()).isFalse();
         assertThat(send("POST", "instances", "{\"instance\":\"new1:3306\"}").status())
                 .isEqualTo(200);
         assertThat(send("POST", "instances", "{\"instance\":\"new2\",\"isAsynchronous\":true}")
@@ -231,8 +232,8 @@ class ApiV2ChangesTest {
     void removesATagByValueFromAllServers() {
         send("PUT", "instances/db2:3306/tags/a", "{\"value\":\"1\"}");
         send("PUT", "instances/db3:3306/tags/a", "{\"value\":\"2\"}");
-        JsonNode removed = send("DELETE", "tags/a?value=2", "").json();
-        assertThat(removed.path("instances").toString()).isEqualTo("[\"db3:3306\"]");
+        JsonNode removalResult = send("DELETE", "tags/a?value=2", "").json();
+        assertThat(removalResult.path("instances").toString()).isEqualTo("[\"db3:3306\"]");
         assertThat(get("instances?tag=a").json().path("total").asInt()).isEqualTo(1);
     }
 
@@ -245,16 +246,18 @@ class ApiV2ChangesTest {
                 .isFalse();
         assertThat(get("recoveries/settings").json().path("isEnabled").asBoolean())
                 .isFalse();
-        assertThat(node.log.state().recoveries().areDisabled()).isTrue();
+        assertThat(node.log.state().recoveries().areRecoveriesDisabled()).isTrue();
     }
 
     @Test
-    void recoversOnRequest() {
-        TestNode.Response recovered = send("POST", "recoveries", "{\"instance\":\"db1:3306\",\"candidate\":\"db3\"}");
-        assertThat(recovered.json().path("promoted").asText()).isEqualTo("db3:3306");
-        TestNode.Response refused = send("POST", "recoveries", "{\"instance\":\"pay1:3306\",\"skipHooks\":true}");
-        assertThat(refused.status()).isEqualTo(422);
-        assertThat(problemCode(refused)).isEqualTo("not-recovered");
+    void runsAManualRecoveryOrReportsWhyItWasRefused() {
+        TestNode.Response recoveryResponse =
+                send("POST", "recoveries", "{\"instance\":\"db1:3306\",\"candidate\":\"db3\"}");
+        assertThat(recoveryResponse.json().path("promoted").asText()).isEqualTo("db3:3306");
+        TestNode.Response refusedResponse =
+                send("POST", "recoveries", "{\"instance\":\"pay1:3306\",\"skipHooks\":true}");
+        assertThat(refusedResponse.status()).isEqualTo(422);
+        assertThat(problemCode(refusedResponse)).isEqualTo("not-recovered");
         assertThat(node.recovery.skippedHooks).isTrue();
     }
 
@@ -272,7 +275,7 @@ class ApiV2ChangesTest {
         "clusters/shop/alias",
         "maintenances",
     })
-    void listsHistoryAndNames(String target) {
+    void historyAndNameEndpointsReturn200(String target) {
         assertThat(get(target).status()).isEqualTo(200);
     }
 
@@ -305,7 +308,7 @@ class ApiV2ChangesTest {
         assertThat(problemCode(response)).isEqualTo(code);
         assertThat(response.json().path("detail").asText()).isEqualTo(detail);
         assertThat(response.json().path("requestId").asText()).isNotEmpty();
-        assertThat(node.log.proposed()).isEmpty();
+        assertThat(node.log.proposedChanges()).isEmpty();
     }
 
     @Test

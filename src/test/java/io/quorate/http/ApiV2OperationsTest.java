@@ -82,8 +82,8 @@ class ApiV2OperationsTest {
             JsonNode plan = postExpecting(scriptedNode, "?dryRun=true", body, 200);
             assertThat(plan.at("/steps/0/statements/0").asText()).isEqualTo("STOP REPLICA");
             assertThat(plan.path("tree").size()).isEqualTo(3);
-            scriptedNode.operations.willReport(
-                    new OperationReport.Ended(relocate, Prediction.of(db2, db3), new PlanReport(List.of(), Map.of())));
+            scriptedNode.operations.willReport(new OperationReport.FinishedRun(
+                    relocate, Prediction.of(db2, db3), new PlanReport(List.of(), Map.of())));
             JsonNode result = postExpecting(scriptedNode, "", body, 200);
             assertThat(result.path("isDone").asBoolean()).isTrue();
             assertThat(result.at("/moved/0").asText()).isEqualTo("db2:3306");
@@ -91,7 +91,8 @@ class ApiV2OperationsTest {
                     relocate, Refusal.of(RefusalCode.LOCKED, "db2:3306 is in maintenance, by eva: a new disk")));
             assertThat(postExpecting(scriptedNode, "", body, 409).path("type").asText())
                     .isEqualTo("urn:quorate:problem:locked");
-            scriptedNode.operations.willReport(new OperationReport.Broken(relocate, "an error of this program"));
+            scriptedNode.operations.willReport(
+                    new OperationReport.InterruptedRun(relocate, "an error of this program"));
             assertThat(postExpecting(scriptedNode, "", body, 500).path("type").asText())
                     .isEqualTo("urn:quorate:problem:internal-error");
         }

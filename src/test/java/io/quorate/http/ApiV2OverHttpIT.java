@@ -81,7 +81,7 @@ class ApiV2OverHttpIT {
     /** Waits for both followers, because a busy machine can cause an election between two tests. */
     private static List<Member> awaitFollowers() {
         return await().atMost(Duration.ofSeconds(60))
-                .until(ApiV2OverHttpIT::currentFollowers, found -> found.size() == 2);
+                .until(ApiV2OverHttpIT::currentFollowers, followers -> followers.size() == 2);
     }
 
     private static List<Member> currentFollowers() {
@@ -96,17 +96,17 @@ class ApiV2OverHttpIT {
     }
 
     @Test
-    void changeThroughAFollowerIsVisibleLocallyAndInLeaderReads() {
+    void changeSentToAFollowerIsVisibleOnThatFollowerAndInLeaderReads() {
         for (Member member : awaitFollowers()) {
             String tagPath = "instances/db1:3306/tags/by-" + member.uri().replaceAll("\\D", "");
-            HttpResponse<String> put = send("PUT", member, tagPath, "{\"value\":\"yes\"}");
-            assertThat(put.statusCode()).as(put.body()).isEqualTo(200);
-            assertThat(put.headers().firstValue("X-Request-Id")).isPresent();
-            assertThat(get(member, tagPath).body()).isEqualTo(put.body());
-            for (Member other : nodes.members()) {
-                assertThat(send("GET", other, tagPath + "?consistency=leader", "")
+            HttpResponse<String> putResponse = send("PUT", member, tagPath, "{\"value\":\"yes\"}");
+            assertThat(putResponse.statusCode()).as(putResponse.body()).isEqualTo(200);
+            assertThat(putResponse.headers().firstValue("X-Request-Id")).isPresent();
+            assertThat(get(member, tagPath).body()).isEqualTo(putResponse.body());
+            for (Member otherMember : nodes.members()) {
+                assertThat(send("GET", otherMember, tagPath + "?consistency=leader", "")
                                 .body())
-                        .isEqualTo(put.body());
+                        .isEqualTo(putResponse.body());
             }
             assertThat(send("DELETE", member, tagPath, "").statusCode()).isEqualTo(204);
             assertThat(get(member, tagPath).statusCode()).isEqualTo(404);
@@ -116,14 +116,14 @@ class ApiV2OverHttpIT {
     @Test
     void repeatedRequestTakesEffectOnceAcrossNodes() {
         for (Member member : nodes.members()) {
-            HttpResponse<String> put = send(
+            HttpResponse<String> putResponse = send(
                     "PUT",
                     member,
                     "instances/db2:3306/maintenance",
                     "{\"reason\":\"a new disk\",\"owner\":\"eva\",\"durationSeconds\":3600}",
                     "Idempotency-Key",
                     "maintenance-of-db2");
-            assertThat(put.statusCode()).as(put.body()).isEqualTo(200);
+            assertThat(putResponse.statusCode()).as(putResponse.body()).isEqualTo(200);
         }
         HttpResponse<String> conflictingResponse =
                 send("PUT", awaitFollowers().get(0), "instances/db2:3306/maintenance", "{\"reason\":\"mine\"}");
@@ -140,13 +140,13 @@ class ApiV2OverHttpIT {
         String etag = get(follower, target).headers().firstValue("ETag").orElseThrow();
         HttpResponse<String> disableResponse = send("PUT", follower, target, "{\"isEnabled\":false}", "If-Match", etag);
         assertThat(disableResponse.statusCode()).as(disableResponse.body()).isEqualTo(200);
-        Member other = awaitFollowers().get(1);
-        assertThat(send("PUT", other, target, "{\"isEnabled\":false}", "If-Match", etag)
+        Member otherMember = awaitFollowers().get(1);
+        assertThat(send("PUT", otherMember, target, "{\"isEnabled\":false}", "If-Match", etag)
                         .statusCode())
                 .isEqualTo(412);
-        assertThat(send("PUT", other, target, "{\"isEnabled\":true}").statusCode())
+        assertThat(send("PUT", otherMember, target, "{\"isEnabled\":true}").statusCode())
                 .isEqualTo(200);
-        assertThat(send("GET", other, target, "", "If-None-Match", etag).statusCode())
+        assertThat(send("GET", otherMember, target, "", "If-None-Match", etag).statusCode())
                 .isEqualTo(304);
     }
 

@@ -40,11 +40,12 @@ class ApiV2PoolsAndAuditTest {
 
     @Test
     void setsReadsAndRemovesPools() {
-        TestNode.Response put = send("PUT", "pools/readers", "{\"instances\":[\"db2\",\"db3:3306\",\"pay2:3306\"]}");
-        assertThat(put.status()).as(put.body()).isEqualTo(200);
-        assertThat(put.json().path("instances").size()).isEqualTo(3);
-        assertThat(put.json().path("lagSeconds").asLong(-1)).isZero();
-        assertThat(send("GET", "pools/readers", "").body()).isEqualTo(put.body());
+        TestNode.Response putResponse =
+                send("PUT", "pools/readers", "{\"instances\":[\"db2\",\"db3:3306\",\"pay2:3306\"]}");
+        assertThat(putResponse.status()).as(putResponse.body()).isEqualTo(200);
+        assertThat(putResponse.json().path("instances").size()).isEqualTo(3);
+        assertThat(putResponse.json().path("lagSeconds").asLong(-1)).isZero();
+        assertThat(send("GET", "pools/readers", "").body()).isEqualTo(putResponse.body());
         JsonNode shopPools = send("GET", "clusters/shop/pools", "").json();
         assertThat(shopPools.at("/items/0/instances").toString()).isEqualTo("[\"db2:3306\",\"db3:3306\"]");
         assertThat(send("DELETE", "pools/readers", "").status()).isEqualTo(204);

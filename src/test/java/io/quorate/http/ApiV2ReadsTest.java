@@ -136,8 +136,8 @@ class ApiV2ReadsTest {
             JsonNode page = get(target).json();
             assertThat(page.path("total").asInt()).isEqualTo(5);
             keys.addAll(keys(page));
-            String next = page.path("next").asText("");
-            target = page.path("next").isNull() ? "" : next.substring("/api/v2/".length());
+            String nextPageUrl = page.path("next").asText("");
+            target = page.path("next").isNull() ? "" : nextPageUrl.substring("/api/v2/".length());
         }
         assertThat(keys).containsExactly("db1:3306", "db2:3306", "db3:3306", "pay1:3306", "pay2:3306");
     }
@@ -170,13 +170,13 @@ class ApiV2ReadsTest {
 
     @Test
     void returns304ForAMatchingEtag() {
-        HttpResponse first = node.sendRaw(HttpRequest.GET("/api/v2/instances/db1:3306"));
-        String etag = first.getHeader("ETag").map(HttpHeader::value).orElseThrow();
+        HttpResponse firstResponse = node.sendRaw(HttpRequest.GET("/api/v2/instances/db1:3306"));
+        String etag = firstResponse.getHeader("ETag").map(HttpHeader::value).orElseThrow();
         assertThat(etag).matches("\"[0-9a-f]{24}\"");
-        HttpResponse second = node.sendRaw(HttpRequest.GET("/api/v2/instances/db1:3306")
+        HttpResponse conditionalResponse = node.sendRaw(HttpRequest.GET("/api/v2/instances/db1:3306")
                 .addHeader(RawHeader.create("If-None-Match", "W/" + etag)));
-        assertThat(second.status().intValue()).isEqualTo(304);
-        assertThat(second.entity().isKnownEmpty()).isTrue();
+        assertThat(conditionalResponse.status().intValue()).isEqualTo(304);
+        assertThat(conditionalResponse.entity().isKnownEmpty()).isTrue();
         HttpResponse otherInstanceResponse = node.sendRaw(
                 HttpRequest.GET("/api/v2/instances/db2:3306").addHeader(RawHeader.create("If-None-Match", etag)));
         assertThat(otherInstanceResponse.status().intValue()).isEqualTo(200);
@@ -209,9 +209,9 @@ class ApiV2ReadsTest {
 
     @Test
     void unhealthyNodeReturns503() {
-        try (TestNode unhealthy = new TestNode()) {
-            unhealthy.markUnhealthy("the disk is full");
-            TestNode.Response response = unhealthy.get("/api/v2/node");
+        try (TestNode unhealthyNode = new TestNode()) {
+            unhealthyNode.markUnhealthy("the disk is full");
+            TestNode.Response response = unhealthyNode.get("/api/v2/node");
             assertThat(response.status()).isEqualTo(503);
             openApiValidator.check("GET", "/api/v2/node", response.status(), response.contentType(), response.body());
         }

@@ -59,13 +59,13 @@ class ApiV2RegistrationsTest {
     }
 
     @Test
-    void createsAccessTokensThatCanBeExchanged() {
-        TestNode.Response created = send("POST", "access-tokens", "{\"owner\":\"eva\"}");
-        assertThat(created.status()).isEqualTo(201);
-        String token = created.json().path("publicToken").asText();
+    void createsAccessTokensThatCanBeExchangedForACookie() {
+        TestNode.Response createResponse = send("POST", "access-tokens", "{\"owner\":\"eva\"}");
+        assertThat(createResponse.status()).isEqualTo(201);
+        String token = createResponse.json().path("publicToken").asText();
         assertThat(token).hasSize(64);
-        TestNode.Response exchanged = node.get("/web/access-token?publicToken=" + token);
-        assertThat(exchanged.status()).as(exchanged.body()).isEqualTo(302);
+        TestNode.Response exchangeResponse = node.get("/web/access-token?publicToken=" + token);
+        assertThat(exchangeResponse.status()).as(exchangeResponse.body()).isEqualTo(302);
         assertThat(send("POST", "access-tokens?dryRun=true", "{\"owner\":\"eva\"}")
                         .status())
                 .isEqualTo(201);
@@ -86,7 +86,7 @@ class ApiV2RegistrationsTest {
     }
 
     @Test
-    void recordsAllTopologies() {
+    void takesASnapshotOfAllTopologies() {
         TestNode.Response snapshotResponse = send("POST", "topology-snapshots", "");
         assertThat(snapshotResponse.status()).isEqualTo(201);
         assertThat(snapshotResponse.json().path("servers").asInt()).isPositive();
@@ -101,21 +101,21 @@ class ApiV2RegistrationsTest {
                         .asText())
                 .isEqualTo("urn:quorate:problem:not-recorded");
         send("POST", "topology-snapshots", "");
-        JsonNode recorded = get("clusters/shop/topology?at=" + TestNode.NOW.plusSeconds(60));
-        JsonNode current = get("clusters/shop/topology");
-        assertThat(recorded.path("recordedAt").asText()).isEqualTo(TestNode.NOW.toString());
-        assertThat(current.path("recordedAt").isNull()).isTrue();
-        assertThat(recorded.path("lines").path(0).asText()).isEqualTo("db1:3306");
-        assertThat(recorded.path("links").findValuesAsText("instance"))
-                .isEqualTo(current.path("links").findValuesAsText("instance"));
-        assertThat(recorded.path("links").findValuesAsText("depth"))
-                .isEqualTo(current.path("links").findValuesAsText("depth"));
+        JsonNode recordedTopology = get("clusters/shop/topology?at=" + TestNode.NOW.plusSeconds(60));
+        JsonNode currentTopology = get("clusters/shop/topology");
+        assertThat(recordedTopology.path("recordedAt").asText()).isEqualTo(TestNode.NOW.toString());
+        assertThat(currentTopology.path("recordedAt").isNull()).isTrue();
+        assertThat(recordedTopology.path("lines").path(0).asText()).isEqualTo("db1:3306");
+        assertThat(recordedTopology.path("links").findValuesAsText("instance"))
+                .isEqualTo(currentTopology.path("links").findValuesAsText("instance"));
+        assertThat(recordedTopology.path("links").findValuesAsText("depth"))
+                .isEqualTo(currentTopology.path("links").findValuesAsText("depth"));
         assertThat(send("GET", "clusters/shop/topology?at=yesterday", "").status())
                 .isEqualTo(400);
     }
 
     @Test
-    void listsCandidatesControlReplicasAndAdvertisedHosts() {
+    void servesTheCandidateControlReplicaAndAdvertisedHostEndpoints() {
         JsonNode candidateRanking = get("instances/db1:3306/best-candidate");
         assertThat(candidateRanking.path("ranked").size()).isPositive();
         assertThat(get("clusters/shop/control-replicas").path("items").size()).isPositive();
@@ -135,7 +135,7 @@ class ApiV2RegistrationsTest {
     }
 
     @Test
-    void storesTheInstanceBehindAClusterDomain() {
+    void storesWhichInstanceServesAClusterDomain() {
         assertThat(send("GET", "clusters/shop/domain-instance", "").status()).isEqualTo(404);
         assertThat(send("PUT", "clusters/shop/domain-instance", "")
                         .json()
@@ -150,9 +150,10 @@ class ApiV2RegistrationsTest {
     void webUiEndpointsMatchTheOpenApiDocument() {
         assertThat(get("fleet").path("clusters").size()).isPositive();
         get("cluster/shop");
-        TestNode.Response unknown = send("GET", "cluster/nothing", "");
-        assertThat(unknown.status()).isEqualTo(404);
-        assertThat(unknown.json().path("type").asText()).isEqualTo("urn:quorate:problem:unknown-cluster");
+        TestNode.Response unknownClusterResponse = send("GET", "cluster/nothing", "");
+        assertThat(unknownClusterResponse.status()).isEqualTo(404);
+        assertThat(unknownClusterResponse.json().path("type").asText())
+                .isEqualTo("urn:quorate:problem:unknown-cluster");
         assertThat(send("GET", "recovery/none", "").json().path("type").asText())
                 .isEqualTo("urn:quorate:problem:unknown-recovery");
     }

@@ -47,15 +47,15 @@ class AuditOriginTest {
         "10.0.0.2, n2, the boss, 10.0.0.2"
     })
     void trustsXForwardedForOnlyFromARaftPeer(
-            String remoteAddress, String member, String forwardedFor, String expectedOrigin)
+            String remoteAddress, String forwardingMember, String forwardedFor, String expectedOrigin)
             throws UnknownHostException {
-        raftCluster.put("named", "localhost:10008", "http://localhost:3000", true);
+        raftCluster.putMember("named", "localhost:10008", "http://localhost:3000", true);
         send(
                 remoteAddress,
                 HttpRequest.GET("/api/tag/db1/3306/a/b")
-                        .addHeader(RawHeader.create("X-Quorate-Forwarded", member))
+                        .addHeader(RawHeader.create("X-Quorate-Forwarded", forwardingMember))
                         .addHeader(RawHeader.create("X-Forwarded-For", "10.9.9.9, " + forwardedFor)));
-        assertThat(records()).extracting(AuditRecord::by).containsExactly(expectedOrigin);
+        assertThat(records()).extracting(AuditRecord::requestedBy).containsExactly(expectedOrigin);
     }
 
     @Test
@@ -66,7 +66,7 @@ class AuditOriginTest {
         send("10.0.0.9", HttpRequest.DELETE("/hraftd/key/other"));
         send("10.0.0.9", HttpRequest.DELETE("/hraftd/raft/remove").withEntity("{\"id\":\"n3\"}"));
         assertThat(records())
-                .filteredOn(record -> record.by().equals("10.0.0.9"))
+                .filteredOn(record -> record.requestedBy().equals("10.0.0.9"))
                 .extracting(AuditRecord::type)
                 .containsExactlyInAnyOrder("acquire-access-token", "put-key", "delete-key", "raft-remove");
         assertThat(records().toString())

@@ -18,7 +18,8 @@ public record CertificateFiles(Path folder) {
     }
 
     /** Creates {@code name.pem} and {@code name-key.pem}. */
-    public CertificateFiles sign(String name, String organizationalUnit) throws IOException, InterruptedException {
+    public CertificateFiles issueCertificate(String name, String organizationalUnit)
+            throws IOException, InterruptedException {
         Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=IP:127.0.0.1\n");
         openssl("req -newkey rsa:2048 -nodes -subj /O=shop/OU=" + organizationalUnit + "/CN=" + name + " -keyout "
                 + name + "-key.pem -out " + name + ".csr");

@@ -41,17 +41,19 @@ class ClientCommandsTest {
         return json.get("Hostname").asText() + ":" + json.get("Port").asText();
     }
 
-    private static String join(JsonNode list, Function<JsonNode, String> element) {
+    private static String join(JsonNode list, Function<JsonNode, String> formatElement) {
         return String.join(
                 " ",
-                StreamSupport.stream(list.spliterator(), false).map(element).toList());
+                StreamSupport.stream(list.spliterator(), false)
+                        .map(formatElement)
+                        .toList());
     }
 
-    private static String keys(JsonNode json) {
-        return join(json, i -> key(i.get("Key")));
+    private static String instanceKeys(JsonNode json) {
+        return join(json, instance -> key(instance.get("Key")));
     }
 
-    private static String bareKeys(JsonNode json) {
+    private static String hostPortList(JsonNode json) {
         return join(json, ClientCommandsTest::key);
     }
 
@@ -75,45 +77,62 @@ class ClientCommandsTest {
         return json -> json.get(name).asText();
     }
 
-    private static Arguments row(
+    private static Arguments testCase(
             String command, String path, Function<JsonNode, String> filter, String expectedOutput) {
         return Arguments.of(command, path, filter, expectedOutput);
     }
 
-    static Stream<Arguments> readingCommands() {
+    static Stream<Arguments> readCommands() {
         return Stream.of(
-                row("clusters", "clusters-info", j -> join(j, field("ClusterName")), "db1:3306 pay1:3306"),
-                row("clusters-alias", "clusters-info", j -> join(j, field("ClusterAlias")), "shop pay1:3306"),
-                row("search", "search?s=db%0A", ClientCommandsTest::keys, "db1:3306 db2:3306 db3:3306"),
-                row(
+                testCase("clusters", "clusters-info", json -> join(json, field("ClusterName")), "db1:3306 pay1:3306"),
+                testCase(
+                        "clusters-alias", "clusters-info", json -> join(json, field("ClusterAlias")), "shop pay1:3306"),
+                testCase("search", "search?s=db%0A", ClientCommandsTest::instanceKeys, "db1:3306 db2:3306 db3:3306"),
+                testCase(
                         "all-instances",
                         "all-instances",
-                        ClientCommandsTest::keys,
+                        ClientCommandsTest::instanceKeys,
                         "db1:3306 pay1:3306 db2:3306 db3:3306 pay2:3306"),
-                row("instance", "instance/db2/3306", ClientCommandsTest::instanceKey, "db2:3306"),
-                row("instance, fuzzy", "instance/y2/3306", ClientCommandsTest::instanceKey, "pay2:3306"),
-                row("instance, resolved", "instance/shop-vip/3306", ClientCommandsTest::instanceKey, "db1:3306"),
-                row("which-master", "instance/db2/3306", j -> key(j.get("MasterKey")), "db1:3306"),
-                row("which-master of a master", "instance/db1/3306", j -> key(j.get("MasterKey")), ":0"),
-                row("which-replicas", "instance-replicas/db1/3306", ClientCommandsTest::keys, "db2:3306 db3:3306"),
-                row("which-replicas of an unknown server", "instance-replicas/nobody/3306", ClientCommandsTest::rawJson, "[]"),
-                row("which-cluster", "cluster-info/db2:3306", field("ClusterName"), "db1:3306"),
-                row("which-cluster by name", "cluster-info/db2", field("ClusterName"), "db1:3306"),
-                row("which-cluster-alias", "cluster-info/shop", field("ClusterAlias"), "shop"),
-                row("which-cluster-master", "master/shop", field("ClusterName"), "db1:3306"),
-                row("which-cluster-instances", "cluster/shop", ClientCommandsTest::keys, "db1:3306 db2:3306 db3:3306"),
-                row("all-clusters-masters", "masters", ClientCommandsTest::keys, "db1:3306 pay1:3306"),
-                row("dominant-dc", "masters", j -> join(j, field("DataCenter")), "dc1 dc1"),
-                row("downtimed", "downtimed/", ClientCommandsTest::rawJson, "[]"),
-                row("downtimed -a", "downtimed/shop", ClientCommandsTest::rawJson, "[]"),
-                row("is-replicating", "instance/db2/3306", field("ReplicationSQLThreadState"), "1"),
-                row("is-replication-stopped", "instance/pay2/3306", field("ReplicationIOThreadState"), "0"),
-                row("which-gtid-errant", "instance/db2/3306", field("GtidErrant"), ""),
-                row("check-global-recoveries", "check-global-recoveries", ClientCommandsTest::details, "enabled"),
-                row("tags", "tags/db1/3306", ClientCommandsTest::rawJson, "[]"),
-                row("leader detection", "leader-check", ClientCommandsTest::rawJson, "\"OK\""),
-                row("leader detection, routed", "routed-leader-check", ClientCommandsTest::rawJson, "\"OK\""),
-                row("status", "status", j -> j.get("Details").get("Hostname").asText(), "node1"));
+                testCase("instance", "instance/db2/3306", ClientCommandsTest::instanceKey, "db2:3306"),
+                testCase("instance, fuzzy", "instance/y2/3306", ClientCommandsTest::instanceKey, "pay2:3306"),
+                testCase("instance, resolved", "instance/shop-vip/3306", ClientCommandsTest::instanceKey, "db1:3306"),
+                testCase("which-master", "instance/db2/3306", json -> key(json.get("MasterKey")), "db1:3306"),
+                testCase("which-master of a master", "instance/db1/3306", json -> key(json.get("MasterKey")), ":0"),
+                testCase(
+                        "which-replicas",
+                        "instance-replicas/db1/3306",
+                        ClientCommandsTest::instanceKeys,
+                        "db2:3306 db3:3306"),
+                testCase(
+                        "which-replicas of an unknown server",
+                        "instance-replicas/nobody/3306",
+                        ClientCommandsTest::rawJson,
+                        "[]"),
+                testCase("which-cluster", "cluster-info/db2:3306", field("ClusterName"), "db1:3306"),
+                testCase("which-cluster by name", "cluster-info/db2", field("ClusterName"), "db1:3306"),
+                testCase("which-cluster-alias", "cluster-info/shop", field("ClusterAlias"), "shop"),
+                testCase("which-cluster-master", "master/shop", field("ClusterName"), "db1:3306"),
+                testCase(
+                        "which-cluster-instances",
+                        "cluster/shop",
+                        ClientCommandsTest::instanceKeys,
+                        "db1:3306 db2:3306 db3:3306"),
+                testCase("all-clusters-masters", "masters", ClientCommandsTest::instanceKeys, "db1:3306 pay1:3306"),
+                testCase("dominant-dc", "masters", json -> join(json, field("DataCenter")), "dc1 dc1"),
+                testCase("downtimed", "downtimed/", ClientCommandsTest::rawJson, "[]"),
+                testCase("downtimed -a", "downtimed/shop", ClientCommandsTest::rawJson, "[]"),
+                testCase("is-replicating", "instance/db2/3306", field("ReplicationSQLThreadState"), "1"),
+                testCase("is-replication-stopped", "instance/pay2/3306", field("ReplicationIOThreadState"), "0"),
+                testCase("which-gtid-errant", "instance/db2/3306", field("GtidErrant"), ""),
+                testCase("check-global-recoveries", "check-global-recoveries", ClientCommandsTest::details, "enabled"),
+                testCase("tags", "tags/db1/3306", ClientCommandsTest::rawJson, "[]"),
+                testCase("leader detection", "leader-check", ClientCommandsTest::rawJson, "\"OK\""),
+                testCase("leader detection, routed", "routed-leader-check", ClientCommandsTest::rawJson, "\"OK\""),
+                testCase(
+                        "status",
+                        "status",
+                        json -> json.get("Details").get("Hostname").asText(),
+                        "node1"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -124,52 +143,64 @@ class ClientCommandsTest {
         assertThat(filter.apply(response.json())).isEqualTo(expectedOutput);
     }
 
-    static Stream<Arguments> changingCommands() {
+    static Stream<Arguments> writeCommands() {
         return Stream.of(
-                row("discover", "discover/new1/3306", j -> instanceKey(j.get("Details")), "new1:3306"),
-                row("async-discover", "async-discover/new1/3306", ClientCommandsTest::details, "null"),
-                row("forget", "forget/db3/3306", ClientCommandsTest::detailsKey, "db3:3306"),
-                row("forget-cluster", "forget-cluster/shop", ClientCommandsTest::details, "null"),
-                row(
+                testCase("discover", "discover/new1/3306", json -> instanceKey(json.get("Details")), "new1:3306"),
+                testCase("async-discover", "async-discover/new1/3306", ClientCommandsTest::details, "null"),
+                testCase("forget", "forget/db3/3306", ClientCommandsTest::detailsKey, "db3:3306"),
+                testCase("forget-cluster", "forget-cluster/shop", ClientCommandsTest::details, "null"),
+                testCase(
                         "begin-downtime",
                         "begin-downtime/db2/3306/me%0A/some%20reason%0A/5m",
                         ClientCommandsTest::detailsKey,
                         "db2:3306"),
-                row("end-downtime", "end-downtime/db2/3306", ClientCommandsTest::detailsKey, "db2:3306"),
-                row(
+                testCase("end-downtime", "end-downtime/db2/3306", ClientCommandsTest::detailsKey, "db2:3306"),
+                testCase(
                         "begin-maintenance",
                         "begin-maintenance/db2/3306/me%0A/why%0A",
                         ClientCommandsTest::detailsKey,
                         "db2:3306"),
-                row("end-maintenance", "end-maintenance/db2/3306", ClientCommandsTest::detailsKey, "db2:3306"),
-                row(
+                testCase("end-maintenance", "end-maintenance/db2/3306", ClientCommandsTest::detailsKey, "db2:3306"),
+                testCase(
                         "register-candidate",
                         "register-candidate/db2/3306/prefer",
                         ClientCommandsTest::detailsKey,
                         "db2:3306"),
-                row(
+                testCase(
                         "register-hostname-unresolve",
                         "register-hostname-unresolve/db2/3306/vip",
                         ClientCommandsTest::detailsKey,
                         "db2:3306"),
-                row(
+                testCase(
                         "deregister-hostname-unresolve",
                         "deregister-hostname-unresolve/db2/3306",
                         ClientCommandsTest::detailsKey,
                         "db2:3306"),
-                row("tag", "tag/db2/3306?tag=role%3Dbackup%0A", ClientCommandsTest::detailsKey, "db2:3306"),
-                row("untag", "untag/db2/3306?tag=role", j -> bareKeys(j.get("Details")), ""),
-                row("untag-all", "untag-all?tag=role=backup", j -> bareKeys(j.get("Details")), ""),
-                row("recover", "recover/db1/3306", ClientCommandsTest::detailsKey, "db2:3306"),
-                row(
+                testCase("tag", "tag/db2/3306?tag=role%3Dbackup%0A", ClientCommandsTest::detailsKey, "db2:3306"),
+                testCase("untag", "untag/db2/3306?tag=role", json -> hostPortList(json.get("Details")), ""),
+                testCase("untag-all", "untag-all?tag=role=backup", json -> hostPortList(json.get("Details")), ""),
+                testCase("recover", "recover/db1/3306", ClientCommandsTest::detailsKey, "db2:3306"),
+                testCase(
                         "ack-cluster-recoveries",
                         "ack-recovery/cluster/shop?comment=seen%0A",
                         ClientCommandsTest::details,
                         "db1:3306"),
-                row("ack-recovery", "ack-recovery/uid/u7?comment=seen%0A", ClientCommandsTest::details, "u7"),
-                row("ack-all-recoveries", "ack-all-recoveries?comment=seen%0A", ClientCommandsTest::details, "seen"),
-                row("disable-global-recoveries", "disable-global-recoveries", ClientCommandsTest::details, "disabled"),
-                row("enable-global-recoveries", "enable-global-recoveries", ClientCommandsTest::details, "enabled"));
+                testCase("ack-recovery", "ack-recovery/uid/u7?comment=seen%0A", ClientCommandsTest::details, "u7"),
+                testCase(
+                        "ack-all-recoveries",
+                        "ack-all-recoveries?comment=seen%0A",
+                        ClientCommandsTest::details,
+                        "seen"),
+                testCase(
+                        "disable-global-recoveries",
+                        "disable-global-recoveries",
+                        ClientCommandsTest::details,
+                        "disabled"),
+                testCase(
+                        "enable-global-recoveries",
+                        "enable-global-recoveries",
+                        ClientCommandsTest::details,
+                        "enabled"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -202,10 +233,10 @@ class ClientCommandsTest {
     @Test
     void listsADowntimeUntilItIsEnded() {
         node.get("/api/begin-downtime/db2/3306/me%0A/some%20reason%0A/5m");
-        JsonNode downtimed = node.get("/api/downtimed").json().get(0);
-        assertThat(instanceKey(downtimed)).isEqualTo("db2:3306");
-        assertThat(downtimed.get("DowntimeReason").asText()).isEqualTo("some reason");
-        assertThat(downtimed.get("DowntimeEndTimestamp").asText()).isEqualTo("2026-03-01 10:25:30");
+        JsonNode downtimedServer = node.get("/api/downtimed").json().get(0);
+        assertThat(instanceKey(downtimedServer)).isEqualTo("db2:3306");
+        assertThat(downtimedServer.get("DowntimeReason").asText()).isEqualTo("some reason");
+        assertThat(downtimedServer.get("DowntimeEndTimestamp").asText()).isEqualTo("2026-03-01 10:25:30");
         node.get("/api/end-downtime/db2/3306");
         assertThat(node.get("/api/downtimed/shop").body()).isEqualTo("[]");
     }
@@ -214,16 +245,17 @@ class ClientCommandsTest {
     void downtimeDefaultsToTenMinutes() {
         node.get("/api/begin-downtime/db2/3306/me/why");
         node.get("/api/begin-downtime/db3/3306/me/why/0s");
-        JsonNode downtimed = node.get("/api/downtimed").json();
-        assertThat(join(downtimed, field("DowntimeEndTimestamp"))).isEqualTo("2026-03-01 10:30:30 2026-03-01 10:30:30");
+        JsonNode downtimedServers = node.get("/api/downtimed").json();
+        assertThat(join(downtimedServers, field("DowntimeEndTimestamp")))
+                .isEqualTo("2026-03-01 10:30:30 2026-03-01 10:30:30");
     }
 
     @Test
     void refusesASecondMaintenanceAndReturnsZeroInDetails() {
         node.get("/api/begin-maintenance/db2/3306/me/why");
-        TestNode.Response second = node.get("/api/begin-maintenance/db2/3306/you/why");
-        assertThat(second.status()).isEqualTo(500);
-        assertThat(second.details().asInt(-1)).isZero();
+        TestNode.Response secondResponse = node.get("/api/begin-maintenance/db2/3306/you/why");
+        assertThat(secondResponse.status()).isEqualTo(500);
+        assertThat(secondResponse.details().asInt(-1)).isZero();
         assertThat(node.get("/api/maintenance").body())
                 .isEqualTo("[{\"MaintenanceId\":1,\"Key\":{\"Hostname\":\"db2\",\"Port\":3306},"
                         + "\"BeginTimestamp\":\"2026-03-01 10:20:30\",\"SecondsElapsed\":0,\"IsActive\":true,"
@@ -249,21 +281,22 @@ class ClientCommandsTest {
         assertThat(serversWithTags("role")).isEqualTo("db2:3306 db3:3306");
         assertThat(serversWithTags("role,~in_service")).isEqualTo("db2:3306");
         assertThat(serversWithTags("!role%3Dbackup")).isEqualTo("db3:3306");
-        assertThat(bareKeys(node.get("/api/untag-all/role/live").details())).isEqualTo("db3:3306");
-        assertThat(bareKeys(node.get("/api/untag/db2/3306?tag=role").details())).isEqualTo("db2:3306");
+        assertThat(hostPortList(node.get("/api/untag-all/role/live").details())).isEqualTo("db3:3306");
+        assertThat(hostPortList(node.get("/api/untag/db2/3306?tag=role").details()))
+                .isEqualTo("db2:3306");
         assertThat(serversWithTags("role")).isEmpty();
     }
 
     private String serversWithTags(String tags) {
-        return bareKeys(node.get("/api/tagged/?tag=" + tags).json());
+        return hostPortList(node.get("/api/tagged/?tag=" + tags).json());
     }
 
     @Test
     void namesTheFailedServerWhenNothingWasPromoted() {
-        TestNode.Response refused = node.get("/api/recover/pay1/3306");
-        assertThat(refused.status()).isEqualTo(500);
-        assertThat(key(refused.details())).isEqualTo("pay1:3306");
-        assertThat(refused.json().get("Message").asText()).startsWith("Recovery not attempted");
+        TestNode.Response refusedResponse = node.get("/api/recover/pay1/3306");
+        assertThat(refusedResponse.status()).isEqualTo(500);
+        assertThat(key(refusedResponse.details())).isEqualTo("pay1:3306");
+        assertThat(refusedResponse.json().get("Message").asText()).startsWith("Recovery not attempted");
     }
 
     @Test
@@ -282,7 +315,7 @@ class ClientCommandsTest {
                         .get("ClusterName")
                         .asText())
                 .isEqualTo("pay1:3306");
-        assertThat(node.log.proposed()).contains(new MetadataChange.SetAliasOverride("pay1:3306", "payments"));
+        assertThat(node.log.proposedChanges()).contains(new MetadataChange.SetAliasOverride("pay1:3306", "payments"));
         assertThat(node.get("/api/set-cluster-alias/pay1:3306?alias=")
                         .json()
                         .get("Message")
@@ -292,8 +325,8 @@ class ClientCommandsTest {
 
     @Test
     void listsServersWithProblemsAndReturnsNullIfThereAreNone() {
-        assertThat(keys(node.get("/api/problems").json())).isEqualTo("pay2:3306");
-        assertThat(keys(node.get("/api/problems/pay%25").json())).isEqualTo("pay2:3306");
+        assertThat(instanceKeys(node.get("/api/problems").json())).isEqualTo("pay2:3306");
+        assertThat(instanceKeys(node.get("/api/problems/pay%25").json())).isEqualTo("pay2:3306");
         assertThat(node.get("/api/problems/db1:3306").body()).isEqualTo("null");
     }
 
@@ -313,9 +346,9 @@ class ClientCommandsTest {
 
     @Test
     void reportsHealthInOrchestratorsFormat() {
-        JsonNode healthy = node.get("/api/health").json();
+        JsonNode healthyReport = node.get("/api/health").json();
         List<String> names = new ArrayList<>();
-        healthy.get("Details").fieldNames().forEachRemaining(names::add);
+        healthyReport.get("Details").fieldNames().forEachRemaining(names::add);
         assertThat(names)
                 .containsExactly(
                         "Healthy",
@@ -330,11 +363,11 @@ class ClientCommandsTest {
                         "RaftLeaderURI",
                         "RaftAdvertise",
                         "RaftHealthyMembers");
-        assertThat(healthy.get("Details").get("Healthy").asBoolean()).isTrue();
+        assertThat(healthyReport.get("Details").get("Healthy").asBoolean()).isTrue();
         node.markUnhealthy("the database cannot be written");
-        TestNode.Response unhealthy = node.get("/api/health");
-        assertThat(unhealthy.status()).isEqualTo(500);
-        assertThat(unhealthy.details().get("Healthy").asBoolean()).isFalse();
-        assertThat(unhealthy.json().get("Message").asText()).endsWith("the database cannot be written");
+        TestNode.Response unhealthyResponse = node.get("/api/health");
+        assertThat(unhealthyResponse.status()).isEqualTo(500);
+        assertThat(unhealthyResponse.details().get("Healthy").asBoolean()).isFalse();
+        assertThat(unhealthyResponse.json().get("Message").asText()).endsWith("the database cannot be written");
     }
 }

@@ -32,7 +32,7 @@ class ClusterDowntimesTest {
     }
 
     private void confirmClusterIdentity() {
-        node.log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>()));
+        node.log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
     }
 
     private TestNode.Response send(String method, String target, String body) {
@@ -44,7 +44,7 @@ class ClusterDowntimesTest {
         return response;
     }
 
-    private int downtimedCount() {
+    private int downtimedServerCount() {
         return node.get("/api/downtimed").json().size();
     }
 
@@ -63,12 +63,12 @@ class ClusterDowntimesTest {
         JsonNode metadata = send("GET", "instances/db2:3306", "").json().path("notes");
         assertThat(metadata.path("clusterDowntime")).isEqualTo(downtime);
         assertThat(metadata.path("downtime").isNull()).isTrue();
-        assertThat(downtimedCount()).isEqualTo(serverCount);
+        assertThat(downtimedServerCount()).isEqualTo(serverCount);
 
         assertThat(send("DELETE", DOWNTIME_PATH, "").status()).isEqualTo(204);
         assertThat(send("GET", "clusters/shop", "").json().path("downtime").isNull())
                 .isTrue();
-        assertThat(downtimedCount()).isZero();
+        assertThat(downtimedServerCount()).isZero();
     }
 
     @Test
@@ -86,27 +86,37 @@ class ClusterDowntimesTest {
         assertThat(send("GET", DOWNTIME_PATH, "").json().path("until").asText())
                 .isEqualTo(TestNode.NOW.plus(Duration.ofHours(2)).toString());
         assertThat(node.get("/api/end-cluster-downtime/shop").status()).isEqualTo(200);
-        assertThat(downtimedCount()).isZero();
+        assertThat(downtimedServerCount()).isZero();
     }
 
     @Test
     void downtimeSurvivesAFailoverAndExpires() {
         confirmClusterIdentity();
         send("PUT", DOWNTIME_PATH, "{\"reason\":\"new switch\",\"durationSeconds\":60}");
-        node.log.propose(new ClusterChange.Follow("db1:3306", "db2:3306", "shop"));
-        assertThat(node.log.state().clusters().named("db2:3306").orElseThrow().downtime())
+        node.log.propose(new ClusterChange.RenameCluster("db1:3306", "db2:3306", "shop"));
+        assertThat(node.log
+                        .state()
+                        .clusters()
+                        .findByName("db2:3306")
+                        .orElseThrow()
+                        .downtime())
                 .isPresent();
-        node.log.propose(new HousekeepingChange.RemoveLapsed(
+        node.log.propose(new HousekeepingChange.RemoveExpired(
                 TestNode.NOW.plusSeconds(61), TestNode.NOW, TestNode.NOW.minusSeconds(60)));
-        assertThat(node.log.state().clusters().named("db2:3306").orElseThrow().downtime())
+        assertThat(node.log
+                        .state()
+                        .clusters()
+                        .findByName("db2:3306")
+                        .orElseThrow()
+                        .downtime())
                 .isEmpty();
     }
 
     @Test
     void refusesADowntimeForAnUnconfirmedCluster() {
-        TestNode.Response refused = send("PUT", DOWNTIME_PATH, "{\"reason\":\"new switch\"}");
-        assertThat(refused.status()).isEqualTo(409);
-        assertThat(refused.json().path("detail").asText())
+        TestNode.Response refusedResponse = send("PUT", DOWNTIME_PATH, "{\"reason\":\"new switch\"}");
+        assertThat(refusedResponse.status()).isEqualTo(409);
+        assertThat(refusedResponse.json().path("detail").asText())
                 .startsWith("db1:3306 is not yet confirmed as a separate cluster");
         assertThat(node.get("/api/begin-cluster-downtime/shop/eva/why")
                         .json()

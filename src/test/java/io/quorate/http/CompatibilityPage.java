@@ -21,7 +21,7 @@ import java.util.TreeMap;
  */
 final class CompatibilityPage {
 
-    static final String NOT_YET = "not yet";
+    static final String NOT_YET_IMPLEMENTED = "not yet";
 
     private static final String INTRODUCTION = """
             # Compatibility with orchestrator and ham4db
@@ -38,7 +38,7 @@ final class CompatibilityPage {
             orchestrator and ham4db entries against the route table; a command is available if its endpoint exists.
             """;
 
-    private static final String ADDITIONS = """
+    private static final String ADDITIONAL_SECTIONS = """
 
             ### ham4db
 
@@ -81,7 +81,7 @@ final class CompatibilityPage {
         endpoints.patterns().forEach(pattern -> patterns.add(withoutParameterNames(pattern)));
         for (String line : lines("/compatibility/remarks.txt")) {
             String[] columns = line.split(" \\| ", 3);
-            remarks.merge(columns[0], new Remark(columns[1], columns[2]), (one, other) -> {
+            remarks.merge(columns[0], new Remark(columns[1], columns[2]), (firstRemark, secondRemark) -> {
                 throw new IllegalStateException("remarks.txt has more than one remark for " + columns[0]);
             });
         }
@@ -124,28 +124,28 @@ final class CompatibilityPage {
     String text() {
         List<String> page = new ArrayList<>(INTRODUCTION.lines().toList());
         List<String> rows = new ArrayList<>();
-        Map<String, Integer> counts = new TreeMap<>();
-        addEndpoints(rows, counts);
-        page.addAll(List.of("", "## Endpoints under `/api/`", "", summary(counts)));
+        Map<String, Integer> countsByState = new TreeMap<>();
+        addEndpoints(rows, countsByState);
+        page.addAll(List.of("", "## Endpoints under `/api/`", "", summary(countsByState)));
         page.addAll(rows);
-        page.addAll(ADDITIONS.lines().toList());
+        page.addAll(ADDITIONAL_SECTIONS.lines().toList());
         rows.clear();
-        counts.clear();
-        addCommands(rows, counts);
-        page.addAll(List.of("", "## Commands", "", summary(counts)));
+        countsByState.clear();
+        addCommands(rows, countsByState);
+        page.addAll(List.of("", "## Commands", "", summary(countsByState)));
         page.addAll(rows);
         return String.join("\n", page) + "\n";
     }
 
-    private static String summary(Map<String, Integer> counts) {
+    private static String summary(Map<String, Integer> countsByState) {
         List<String> parts = new ArrayList<>();
-        for (String state : List.of("same", "better", "less", NOT_YET, "not offered")) {
-            parts.add(counts.getOrDefault(state, 0) + " " + state);
+        for (String state : List.of("same", "better", "less", NOT_YET_IMPLEMENTED, "not offered")) {
+            parts.add(countsByState.getOrDefault(state, 0) + " " + state);
         }
         return String.join(", ", parts) + ".";
     }
 
-    private void addEndpoints(List<String> rows, Map<String, Integer> counts) {
+    private void addEndpoints(List<String> rows, Map<String, Integer> countsByState) {
         for (String line : lines("/compatibility/endpoints.txt")) {
             if (line.startsWith("[")) {
                 rows.addAll(List.of(
@@ -158,7 +158,7 @@ final class CompatibilityPage {
                 isImplemented &= patterns.contains(withoutParameterNames(name));
             }
             String state = state(remark(names[0]), isImplemented);
-            counts.merge(kind(state), names.length, Integer::sum);
+            countsByState.merge(kind(state), names.length, Integer::sum);
             rows.add("| `" + String.join("`, `", names) + "` | " + state + " |");
         }
     }
@@ -173,17 +173,17 @@ final class CompatibilityPage {
             return "not offered: " + remark.get().text();
         }
         if (!isImplemented) {
-            return NOT_YET;
+            return NOT_YET_IMPLEMENTED;
         }
         return remark.map(difference -> difference.kind() + ": " + difference.text())
                 .orElse("same");
     }
 
     private Optional<Remark> remark(String name) {
-        Remark exact = remarks.get(name);
-        if (exact != null) {
+        Remark exactRemark = remarks.get(name);
+        if (exactRemark != null) {
             usedRemarks.add(name);
-            return Optional.of(exact);
+            return Optional.of(exactRemark);
         }
         for (Map.Entry<String, Remark> remark : remarks.entrySet()) {
             String key = remark.getKey();
@@ -195,7 +195,7 @@ final class CompatibilityPage {
         return Optional.empty();
     }
 
-    private void addCommands(List<String> rows, Map<String, Integer> counts) {
+    private void addCommands(List<String> rows, Map<String, Integer> countsByState) {
         for (String line : lines("/compatibility/commands.txt")) {
             if (line.startsWith("[")) {
                 String title = line.substring(1, line.length() - 1);
@@ -209,7 +209,7 @@ final class CompatibilityPage {
             }
             String path = commandPaths.get(line);
             String state = state(remark("-c " + line), path != null && hasEndpoint(line, path));
-            counts.merge(kind(state), 1, Integer::sum);
+            countsByState.merge(kind(state), 1, Integer::sum);
             rows.add("| `" + line + "` | " + state + " |");
         }
     }
@@ -219,14 +219,14 @@ final class CompatibilityPage {
             return true;
         }
         String requiredPath = path.replaceAll("\\[[^]]*]", "");
-        int query = requiredPath.indexOf('?');
-        String samplePath = (query < 0 ? requiredPath : requiredPath.substring(0, query))
+        int queryStart = requiredPath.indexOf('?');
+        String samplePath = (queryStart < 0 ? requiredPath : requiredPath.substring(0, queryStart))
                 .replace("{instance}", "h/1")
                 .replace("{destination}", "h/1")
                 .replace("{position}", "f/1")
                 .replaceAll("\\{[^}]*}", "x");
-        List<String> elements = List.of(samplePath.split("/"));
-        return endpoints.find(elements, HttpMethods.GET).isPresent()
-                || endpoints.find(elements, HttpMethods.POST).isPresent();
+        List<String> pathSegments = List.of(samplePath.split("/"));
+        return endpoints.find(pathSegments, HttpMethods.GET).isPresent()
+                || endpoints.find(pathSegments, HttpMethods.POST).isPresent();
     }
 }

@@ -42,18 +42,19 @@ class CompatibilityTest {
 
     @Test
     void pageMatchesTheImplementation() throws IOException {
-        String generated = page().text();
+        String generatedPage = page().text();
         if (Boolean.getBoolean("compatibility.write")) {
-            Files.writeString(PAGE, generated);
+            Files.writeString(PAGE, generatedPage);
         }
-        Map<String, String> documented = statesByRow(Files.readString(PAGE));
-        Map<String, String> actual = statesByRow(generated);
-        assertThat(documented.keySet()).isEqualTo(actual.keySet());
+        Map<String, String> documentedStates = statesByRow(Files.readString(PAGE));
+        Map<String, String> actualStates = statesByRow(generatedPage);
+        assertThat(documentedStates.keySet()).isEqualTo(actualStates.keySet());
         List<String> mismatches = new ArrayList<>();
-        documented.forEach((row, state) -> {
+        documentedStates.forEach((row, state) -> {
             // A "not yet" entry may be out of date. Regenerating the page corrects it.
-            if (!state.equals(actual.get(row)) && !state.equals(CompatibilityPage.NOT_YET)) {
-                mismatches.add(row + ": the page says '" + state + "', but the code says '" + actual.get(row) + "'");
+            if (!state.equals(actualStates.get(row)) && !state.equals(CompatibilityPage.NOT_YET_IMPLEMENTED)) {
+                mismatches.add(
+                        row + ": the page says '" + state + "', but the code says '" + actualStates.get(row) + "'");
             }
         });
         assertThat(mismatches)
@@ -70,11 +71,11 @@ class CompatibilityTest {
 
     @Test
     void endpointAndCommandListsAreComplete() {
-        long endpoints = CompatibilityPage.lines("/compatibility/endpoints.txt").stream()
+        long endpointCount = CompatibilityPage.lines("/compatibility/endpoints.txt").stream()
                 .filter(line -> !line.startsWith("["))
                 .mapToLong(line -> line.split(" = ").length)
                 .sum();
-        assertThat(endpoints)
+        assertThat(endpointCount)
                 .as("245 endpoints from orchestrator and 5 from Percona's fork")
                 .isEqualTo(250);
         List<String> commands = CompatibilityPage.lines("/compatibility/commands.txt");

@@ -47,28 +47,28 @@ class CounterpartsTest {
 
     @Test
     void everyV1EndpointHasAV2CounterpartOrAReason() {
-        Set<String> missing = new TreeSet<>();
+        Set<String> endpointsWithoutCounterpart = new TreeSet<>();
         for (EndpointTable.Endpoint endpoint : servedEndpoints()) {
             String firstSegment = endpoint.pattern().get(0);
             if (!endpoint.isV2() && !isAgentEndpoint(firstSegment) && !V2_COUNTERPARTS.containsKey(firstSegment)) {
-                missing.add(firstSegment);
+                endpointsWithoutCounterpart.add(firstSegment);
             }
         }
-        assertThat(missing)
+        assertThat(endpointsWithoutCounterpart)
                 .as("add the API v2 counterparts of these endpoints to src/test/resources/compatibility/version2.txt")
                 .isEmpty();
     }
 
     @Test
     void everyListedV2EndpointExists() {
-        Set<String> existing = new TreeSet<>();
+        Set<String> servedV2Endpoints = new TreeSet<>();
         for (EndpointTable.Endpoint endpoint : servedEndpoints()) {
             if (endpoint.isV2()) {
                 String path = String.join(
                                 "/",
                                 endpoint.pattern().subList(1, endpoint.pattern().size()))
                         .replaceAll(":([A-Za-z]+)", "{$1}");
-                existing.add(
+                servedV2Endpoints.add(
                         endpoint.requiredMethod().map(method -> method.value()).orElse("GET") + " /" + path);
             }
         }
@@ -76,6 +76,6 @@ class CounterpartsTest {
         V2_COUNTERPARTS.values().stream()
                 .filter(column -> !column.startsWith("- "))
                 .forEach(column -> listedV2Endpoints.addAll(Arrays.asList(column.split(", "))));
-        assertThat(existing).containsAll(listedV2Endpoints);
+        assertThat(servedV2Endpoints).containsAll(listedV2Endpoints);
     }
 }

@@ -41,11 +41,11 @@ class CrossSiteCheckTest {
         node.close();
     }
 
-    private static int status(String request, String headers) {
+    private static int responseStatus(String request, String headers) {
         try (RawClient client = new RawClient(server.address())) {
-            String head = request + " HTTP/1.1|Host: node.test:3000|Connection: close|" + headers + "||";
+            String requestHead = request + " HTTP/1.1|Host: node.test:3000|Connection: close|" + headers + "||";
             return Integer.parseInt(
-                    client.send(head.replace("|", "\r\n")).readAll().split(" ")[1]);
+                    client.send(requestHead.replace("|", "\r\n")).readAll().split(" ")[1]);
         }
     }
 
@@ -65,8 +65,8 @@ class CrossSiteCheckTest {
                 BROWSER_HEADERS + "|Referer: http://other.test/http://node.test:3000/"
             })
     void allowsCrossSiteReadsButRefusesChanges(String headers) {
-        assertThat(status("GET /api/tag/db1/3306/a/b", headers)).isEqualTo(403);
-        assertThat(status("GET /api/clusters", headers)).isEqualTo(200);
+        assertThat(responseStatus("GET /api/tag/db1/3306/a/b", headers)).isEqualTo(403);
+        assertThat(responseStatus("GET /api/clusters", headers)).isEqualTo(200);
     }
 
     @ParameterizedTest
@@ -84,7 +84,7 @@ class CrossSiteCheckTest {
                 BROWSER_HEADERS + "|Referer: http://node.test:3000/web/"
             })
     void allowsChangesFromScriptsTheWebUiAndAllowedOrigins(String headers) {
-        assertThat(status("GET /api/tag/db1/3306/a/b", headers)).isEqualTo(200);
+        assertThat(responseStatus("GET /api/tag/db1/3306/a/b", headers)).isEqualTo(200);
     }
 
     @Test
@@ -97,24 +97,25 @@ class CrossSiteCheckTest {
         ApiRoutes.table(node.system, node.ports, SETTINGS, SharedResources.of(node.system, SETTINGS, node.ports))
                 .endpoints()
                 .stream()
-                .filter(EndpointTable.Endpoint::changes)
+                .filter(EndpointTable.Endpoint::isChange)
                 .map(endpoint ->
                         endpoint.requiredMethod().orElse(HttpMethods.GET).value() + " /api/"
                                 + String.join("/", endpoint.pattern()))
                 .forEach(requests::add);
-        int proposalCountBefore = node.log.proposed().size();
+        int proposalCountBefore = node.log.proposedChanges().size();
         assertThat(requests)
                 .hasSizeGreaterThan(100)
-                .filteredOn(request -> status(request, "Sec-Fetch-Site: cross-site|Sec-Fetch-Dest: image") != 403)
+                .filteredOn(
+                        request -> responseStatus(request, "Sec-Fetch-Site: cross-site|Sec-Fetch-Dest: image") != 403)
                 .isEmpty();
-        assertThat(node.log.proposed()).hasSize(proposalCountBefore);
+        assertThat(node.log.proposedChanges()).hasSize(proposalCountBefore);
         assertThat(node.operations.requests).isEmpty();
     }
 
     @Test
     void acceptsASignInLinkOpenedFromAnotherSite() {
         String token = node.get("/api/generate-access-token/ann").details().asText();
-        assertThat(status(
+        assertThat(responseStatus(
                         "GET /web/access-token?publicToken=" + token,
                         "Sec-Fetch-Site: cross-site|Sec-Fetch-Dest: document"))
                 .isEqualTo(302);

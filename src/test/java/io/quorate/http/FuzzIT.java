@@ -58,9 +58,9 @@ class FuzzIT {
         send(traffic, 0, WARM_UP_REQUESTS);
         long heapBefore = usedHeapAfterGc();
         send(traffic, WARM_UP_REQUESTS, REQUESTS);
-        long growth = usedHeapAfterGc() - heapBefore;
-        System.out.println("FuzzIT statuses " + statusCounts + ", heap growth " + (growth >> 10) + " KiB");
-        assertThat(growth)
+        long heapGrowthBytes = usedHeapAfterGc() - heapBefore;
+        System.out.println("FuzzIT statuses " + statusCounts + ", heap growth " + (heapGrowthBytes >> 10) + " KiB");
+        assertThat(heapGrowthBytes)
                 .as("seed %s: heap growth after garbage collection, in bytes", seed)
                 .isLessThan(MAX_HEAP_GROWTH_BYTES);
         assertThat(statusCounts.keySet()).as("seed %s", seed).contains(200, 400, 404, 500);
@@ -87,8 +87,9 @@ class FuzzIT {
     }
 
     private RawHttpConnection.Reply sendAndCheck(
-            RawHttpConnection rawHttpConnection, HostileTraffic.RawRequest rawRequest, int number) throws IOException {
-        String description = "seed " + seed + ", request " + number + ": " + rawRequest.summary();
+            RawHttpConnection rawHttpConnection, HostileTraffic.RawRequest rawRequest, int requestNumber)
+            throws IOException {
+        String description = "seed " + seed + ", request " + requestNumber + ": " + rawRequest.summary();
         RawHttpConnection.Reply reply;
         try {
             reply = rawHttpConnection.send(rawRequest);

@@ -142,8 +142,8 @@ final class HostileTraffic {
     }
 
     private String target() {
-        String raw = random.nextInt(3) == 0 ? pick(OTHER_TARGETS) : targets.next();
-        return raw.replace(' ', '+');
+        String rawTarget = random.nextInt(3) == 0 ? pick(OTHER_TARGETS) : targets.next();
+        return rawTarget.replace(' ', '+');
     }
 
     private byte[] body() {

@@ -17,8 +17,9 @@ class HttpIsolationTest {
 
     /** Raft's transport, the probers and the supervisors all run on the default dispatcher. */
     @Test
-    void stuckRequestsLeaveTheDefaultDispatcherFree() throws InterruptedException {
-        int threads = Math.min(64, Math.max(4, Runtime.getRuntime().availableProcessors()));
+    void blockedRequestsDoNotOccupyTheDefaultDispatcher() throws InterruptedException {
+        int dispatcherThreadCount =
+                Math.min(64, Math.max(4, Runtime.getRuntime().availableProcessors()));
         Semaphore reloadsStarted = new Semaphore(0);
         CompletableFuture<ConfigReloader.Outcome> reloadResult = new CompletableFuture<>();
         ConfigReloader blockingReloader = overlay -> {
@@ -40,7 +41,7 @@ class HttpIsolationTest {
                     nodePorts.audit(),
                     blockingReloader);
             HttpServer server = TestNode.await(HttpServer.start(node.system, HttpSettings.onLoopback(0), ports));
-            for (int i = 0; i < threads; i++) {
+            for (int i = 0; i < dispatcherThreadCount; i++) {
                 clients.add(new RawClient(server.address())
                         .send("GET /api/reload-configuration HTTP/1.1\r\nHost: x\r\n\r\n"));
                 assertThat(reloadsStarted.tryAcquire(60, TimeUnit.SECONDS)).isTrue();

@@ -41,16 +41,16 @@ class HttpsSettingsTest {
     private Optional<HttpServer> server = Optional.empty();
 
     @BeforeAll
-    static void makeCertificates() throws IOException, InterruptedException {
+    static void createCertificates() throws IOException, InterruptedException {
         files = CertificateFiles.create(folder)
-                .sign("server", "nodes")
-                .sign("dba", "dba")
-                .sign("stranger", "sales");
+                .issueCertificate("server", "nodes")
+                .issueCertificate("dba", "dba")
+                .issueCertificate("stranger", "sales");
     }
 
     @AfterEach
     void stop() {
-        server.ifPresent(s -> TestNode.await(s.stop(Duration.ofMillis(100))));
+        server.ifPresent(runningServer -> TestNode.await(runningServer.stop(Duration.ofMillis(100))));
         node.close();
     }
 
@@ -60,21 +60,24 @@ class HttpsSettingsTest {
         server = Optional.of(TestNode.await(HttpServer.start(node.system, settings, node.ports)));
     }
 
-    /** @param client the name of the client certificate to present; empty for none */
-    private HttpResponse<String> get(String path, String client) throws IOException, InterruptedException {
-        SSLContext context = Certificates.forOtherNodes(
-                client.isEmpty() ? files.httpsSettings("server") : files.httpsSettings(client, VALID_OUS));
-        HttpClient http = HttpClient.newBuilder().sslContext(context).build();
+    /** @param clientCertificateName the name of the client certificate to present; empty for none */
+    private HttpResponse<String> get(String path, String clientCertificateName)
+            throws IOException, InterruptedException {
+        SSLContext context = Certificates.clientContext(
+                clientCertificateName.isEmpty()
+                        ? files.httpsSettings("server")
+                        : files.httpsSettings(clientCertificateName, VALID_OUS));
+        HttpClient httpClient = HttpClient.newBuilder().sslContext(context).build();
         int port = server.orElseThrow().address().getPort();
-        return http.send(
+        return httpClient.send(
                 HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
                         .timeout(Duration.ofSeconds(60))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
     }
 
-    private String statusAndBody(String path, String client) throws IOException, InterruptedException {
-        HttpResponse<String> response = get(path, client);
+    private String statusAndBody(String path, String clientCertificateName) throws IOException, InterruptedException {
+        HttpResponse<String> response = get(path, clientCertificateName);
         return response.statusCode() + " " + response.body().strip();
     }
 
@@ -98,7 +101,7 @@ class HttpsSettingsTest {
     }
 
     @Test
-    void onlyTheStatusPathNeedsNoClientCertificate() throws IOException, InterruptedException {
+    void onlyTheStatusPathIsExemptFromTheClientCertificateCheck() throws IOException, InterruptedException {
         listen(files.httpsSettings("server", VALID_OUS));
         assertThat(statusAndBody("/api/status", "")).startsWith("200 ");
         assertThat(statusAndBody("/api/clusters?x=/api/status", "")).isEqualTo("401 No TLS");
@@ -113,7 +116,7 @@ class HttpsSettingsTest {
 
     @Test
     void newConnectionsUseARenewedCertificate() throws IOException, InterruptedException {
-        files.sign("renewed", "nodes");
+        files.issueCertificate("renewed", "nodes");
         Path directory = Files.createDirectories(folder.resolve("own"));
         Files.copy(folder.resolve("server.pem"), directory.resolve("c.pem"), StandardCopyOption.REPLACE_EXISTING);
         Files.copy(folder.resolve("server-key.pem"), directory.resolve("k.pem"), StandardCopyOption.REPLACE_EXISTING);
@@ -138,12 +141,13 @@ class HttpsSettingsTest {
     }
 
     @Test
-    void namesAMissingCertificateFile() {
-        HttpsSettings missing = files.httpsSettings("nobody");
+    void startupErrorNamesTheMissingCertificateFile() {
+        HttpsSettings settingsWithMissingFile = files.httpsSettings("nobody");
         assertThatThrownBy(() -> TestNode.await(HttpServer.start(
                         node.system,
                         HttpSettings.onLoopback(0)
-                                .with(new HttpSettings.Transport(Optional.empty(), Optional.of(missing), true)),
+                                .with(new HttpSettings.Transport(
+                                        Optional.empty(), Optional.of(settingsWithMissingFile), true)),
                         node.ports)))
                 .hasStackTraceContaining("nobody.pem");
     }

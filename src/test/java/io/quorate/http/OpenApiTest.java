@@ -43,7 +43,7 @@ class OpenApiTest {
         HttpSettings settings = HttpSettings.onLoopback(0);
         EndpointTable table = ApiRoutes.table(
                 node.system, node.ports, settings, SharedResources.of(node.system, settings, node.ports));
-        Set<String> served = new TreeSet<>();
+        Set<String> endpoints = new TreeSet<>();
         for (EndpointTable.Endpoint endpoint : table.endpoints()) {
             if (endpoint.isV2()) {
                 String path = String.join(
@@ -53,22 +53,22 @@ class OpenApiTest {
                 String method = endpoint.requiredMethod()
                         .map(requiredMethod -> requiredMethod.value())
                         .orElse("GET");
-                served.add(method + " /" + path);
+                endpoints.add(method + " /" + path);
             }
         }
-        return served;
+        return endpoints;
     }
 
     @Test
-    void describesExactlyWhatIsServed() {
-        Set<String> described = new TreeSet<>();
+    void documentsExactlyTheServedEndpoints() {
+        Set<String> documentedEndpoints = new TreeSet<>();
         document.path("paths")
                 .properties()
                 .forEach(path -> path.getValue()
                         .fieldNames()
-                        .forEachRemaining(
-                                method -> described.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
-        assertThat(described).isEqualTo(servedEndpoints());
+                        .forEachRemaining(method ->
+                                documentedEndpoints.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+        assertThat(documentedEndpoints).isEqualTo(servedEndpoints());
     }
 
     @Test
@@ -126,13 +126,13 @@ class OpenApiTest {
     }
 
     private static Set<String> parametersOf(String path) {
-        Set<String> found = new TreeSet<>();
+        Set<String> pathParameters = new TreeSet<>();
         for (String element : path.split("/", -1)) {
             if (element.startsWith("{")) {
-                found.add(element);
+                pathParameters.add(element);
             }
         }
-        return found;
+        return pathParameters;
     }
 
     @Test

@@ -70,12 +70,12 @@ public final class OpenApiValidator {
 
     private JsonNode operation(String method, String target) {
         String path = target.replaceFirst("\\?.*", "").substring(BASE_PATH.length());
-        JsonNode found = document.path("paths").properties().stream()
+        JsonNode pathItem = document.path("paths").properties().stream()
                 .filter(entry -> matchesTemplate(entry.getKey(), path.isEmpty() ? "/" : path))
                 .min((a, b) -> Integer.compare(parameterCount(a.getKey()), parameterCount(b.getKey())))
                 .orElseThrow(() -> new AssertionError(path + " is not in the OpenAPI document"))
                 .getValue();
-        return found.path(method.toLowerCase(Locale.ROOT));
+        return pathItem.path(method.toLowerCase(Locale.ROOT));
     }
 
     /** Maps the method and path of each documented operation to the names of its query parameters. */
@@ -105,9 +105,9 @@ public final class OpenApiValidator {
     }
 
     private Schema compile(JsonNode schema) {
-        ObjectNode withComponents = schema.deepCopy();
-        withComponents.set("components", document.path("components"));
-        return registry.getSchema(withComponents);
+        ObjectNode schemaWithComponents = schema.deepCopy();
+        schemaWithComponents.set("components", document.path("components"));
+        return registry.getSchema(schemaWithComponents);
     }
 
     private List<String> errors(JsonNode schema, String body) {

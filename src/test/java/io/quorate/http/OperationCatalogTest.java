@@ -26,7 +26,7 @@ class OperationCatalogTest {
 
     @Test
     void everyOperationHasExactlyOneCatalogEntry() {
-        List<String> types = new ClassFileImporter()
+        List<String> operationClassNames = new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
                         .importPackages("io.quorate.operations", "io.quorate.recovery")
                         .stream()
@@ -37,7 +37,7 @@ class OperationCatalogTest {
         assertThat(OperationCatalog.ALL).extracting(OperationKind::name).doesNotHaveDuplicates();
         assertThat(OperationCatalog.ALL)
                 .extracting(kind -> sampleOperation(kind).getClass().getName())
-                .containsExactlyInAnyOrderElementsOf(types);
+                .containsExactlyInAnyOrderElementsOf(operationClassNames);
     }
 
     @Test
@@ -49,15 +49,15 @@ class OperationCatalogTest {
                         .map(row -> firstPathSegment(row[2]))
                         .filter(name -> !name.matches("(graceful|force)-master-.*"))
                         .toList();
-        List<List<String>> commands = OperationCatalog.ALL.stream()
+        List<List<String>> catalogCommands = OperationCatalog.ALL.stream()
                 .flatMap(kind -> kind.commands().stream())
                 .map(command -> command.names().stream()
                         .map(OperationCatalogTest::firstPathSegment)
                         .toList())
                 .toList();
-        assertThat(commands).allSatisfy(synonyms -> assertThat(synonyms).containsAnyElementsOf(clientCommands));
+        assertThat(catalogCommands).allSatisfy(synonyms -> assertThat(synonyms).containsAnyElementsOf(clientCommands));
         assertThat(clientCommands)
-                .isSubsetOf(commands.stream().flatMap(List::stream).toList());
+                .isSubsetOf(catalogCommands.stream().flatMap(List::stream).toList());
     }
 
     @Test
@@ -69,10 +69,11 @@ class OperationCatalogTest {
                         if (name.endsWith("/")) {
                             continue; // The default target depends on the recovery history.
                         }
-                        String pathSuffix = kind.target().isPresent() ? "/db3/3306" : name.contains(":") ? "/3" : "";
+                        String pathSuffix =
+                                kind.targetRole().isPresent() ? "/db3/3306" : name.contains(":") ? "/3" : "";
                         Operation expected = sampleOperation(kind);
                         node.operations.requests.clear();
-                        node.operations.willReport(new OperationReport.Broken(expected, "not run"));
+                        node.operations.willReport(new OperationReport.InterruptedRun(expected, "not run"));
                         node.get("/api/" + firstPathSegment(name) + "/db2/3306" + pathSuffix);
                         assertThat(node.operations.requests)
                                 .as(name)
@@ -96,6 +97,6 @@ class OperationCatalogTest {
         Map<String, String> options = new HashMap<>();
         kind.options()
                 .forEach(option -> options.put(option.name(), SAMPLE_OPTION_VALUES.getOrDefault(option.kind(), "3")));
-        return kind.make(new InstanceKey("db2", 3306), Optional.of(new InstanceKey("db3", 3306)), options);
+        return kind.createOperation(new InstanceKey("db2", 3306), Optional.of(new InstanceKey("db3", 3306)), options);
     }
 }

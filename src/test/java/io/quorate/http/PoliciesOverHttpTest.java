@@ -26,7 +26,7 @@ class PoliciesOverHttpTest {
     void start() {
         node = new TestNode();
         openApiValidator = new OpenApiValidator(node.get("/api/v2/openapi.json").json());
-        node.log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>()));
+        node.log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
     }
 
     @AfterEach
@@ -64,24 +64,24 @@ class PoliciesOverHttpTest {
     }
 
     @Test
-    void changesApplyAtOnceAndReportTheSourceOfEachSetting() {
+    void changesApplyImmediatelyAndReportTheSourceOfEachSetting() {
         assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "recoverPrimary"))
                 .isEqualTo("false by default");
-        TestNode.Response put =
+        TestNode.Response putResponse =
                 send("PUT", POLICY_PATH, "{\"settings\":{\"recoverPrimary\":\"true\",\"relayLogs\":\"refuse\"}}");
-        assertThat(put.status()).as(put.body()).isEqualTo(200);
-        assertThat(valueAndSource(put, "recoverPrimary")).isEqualTo("true by cluster");
+        assertThat(putResponse.status()).as(putResponse.body()).isEqualTo(200);
+        assertThat(valueAndSource(putResponse, "recoverPrimary")).isEqualTo("true by cluster");
         assertThat(send("GET", "clusters/c-1", "")
                         .json()
                         .path("recoversPrimary")
                         .asBoolean())
                 .isTrue();
 
-        TestNode.Response patched =
+        TestNode.Response patchResponse =
                 send("PATCH", POLICY_PATH, "{\"settings\":{\"recoverPrimary\":null,\"sameRegion\":\"true\"}}");
-        assertThat(valueAndSource(patched, "recoverPrimary")).isEqualTo("false by default");
-        assertThat(valueAndSource(patched, "relayLogs")).isEqualTo("refuse by cluster");
-        assertThat(valueAndSource(patched, "sameRegion")).isEqualTo("true by cluster");
+        assertThat(valueAndSource(patchResponse, "recoverPrimary")).isEqualTo("false by default");
+        assertThat(valueAndSource(patchResponse, "relayLogs")).isEqualTo("refuse by cluster");
+        assertThat(valueAndSource(patchResponse, "sameRegion")).isEqualTo("true by cluster");
 
         assertThat(send("DELETE", POLICY_PATH, "").status()).isEqualTo(204);
         assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "relayLogs")).isEqualTo("wait by default");
@@ -90,8 +90,8 @@ class PoliciesOverHttpTest {
     @Test
     void dryRunAndStaleEtagChangeNothing() {
         String body = "{\"settings\":{\"sameRegion\":\"true\"}}";
-        TestNode.Response dryRun = send("PATCH", POLICY_PATH + "?dryRun=true", body);
-        assertThat(valueAndSource(dryRun, "sameRegion")).isEqualTo("true by cluster");
+        TestNode.Response dryRunResponse = send("PATCH", POLICY_PATH + "?dryRun=true", body);
+        assertThat(valueAndSource(dryRunResponse, "sameRegion")).isEqualTo("true by cluster");
         assertThat(valueAndSource(send("GET", POLICY_PATH, ""), "sameRegion")).isEqualTo("false by default");
 
         String etag = node.sendRaw(HttpRequest.GET("/api/v2/" + POLICY_PATH))

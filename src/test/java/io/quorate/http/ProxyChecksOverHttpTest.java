@@ -13,8 +13,8 @@ class ProxyChecksOverHttpTest {
             assertThat(node.get("/api/primary-check/shop/db1/3306").status()).isEqualTo(200);
             assertThat(node.get("/api/primary-check/shop/pay1/3306").status()).isEqualTo(503);
             assertThat(node.get("/api/replica-check/shop/db2/3306/60").status()).isEqualTo(200);
-            for (String invalid : List.of("shop/db2/3306/-1", "shop/db2/3306/soon", "nowhere/db2/3306/1")) {
-                assertThat(node.get("/api/replica-check/" + invalid)
+            for (String invalidPath : List.of("shop/db2/3306/-1", "shop/db2/3306/soon", "nowhere/db2/3306/1")) {
+                assertThat(node.get("/api/replica-check/" + invalidPath)
                                 .json()
                                 .path("Code")
                                 .asText())

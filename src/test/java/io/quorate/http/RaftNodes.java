@@ -41,19 +41,19 @@ final class RaftNodes implements AutoCloseable {
     /** Creates a node's {@link OperationCommands}. */
     @FunctionalInterface
     interface OperationsFactory {
-        OperationCommands of(ActorSystem<Void> system, RaftLog log, String address);
+        OperationCommands create(ActorSystem<Void> system, RaftLog log, String address);
     }
 
-    private final OperationsFactory operations;
+    private final OperationsFactory operationsFactory;
 
     RaftNodes(Path folder, int count) {
         this(folder, count, (system, log, address) -> OperationCommands.NONE);
     }
 
-    RaftNodes(Path folder, int count, OperationsFactory operations) {
-        this.operations = operations;
+    RaftNodes(Path folder, int count, OperationsFactory operationsFactory) {
+        this.operationsFactory = operationsFactory;
         List<String> addresses = IntStream.range(0, count)
-                .mapToObj(i -> "127.0.0.1:" + FreePort.take())
+                .mapToObj(i -> "127.0.0.1:" + FreePort.allocate())
                 .toList();
         addresses.forEach(address -> members.add(start(folder, address, addresses)));
     }
@@ -89,7 +89,7 @@ final class RaftNodes implements AutoCloseable {
     }
 
     private Member start(Path folder, String address, List<String> addresses) {
-        int httpPort = FreePort.take();
+        int httpPort = FreePort.allocate();
         String uri = "http://127.0.0.1:" + httpPort;
         RaftNodeSettings settings = settings(address, addresses, uri);
         RaftLog log = new RaftLog(settings);
@@ -129,7 +129,7 @@ final class RaftNodes implements AutoCloseable {
                 log,
                 new TestNode.FakeDiscovery(key -> {}),
                 new TestNode.FakeRecovery(),
-                operations.of(system, log, address),
+                operationsFactory.create(system, log, address),
                 new TestNode.FakeHostResolver(),
                 clock,
                 Optional.of(new LocalMember(log, address, address, 10_008, Optional.empty())),

@@ -68,7 +68,10 @@ final class RawHttpConnection implements AutoCloseable {
         int status = Integer.parseInt(head.substring(9, 12));
         boolean closesConnection = lowerCaseHead.contains("\r\nconnection: close");
         return new Reply(
-                status, head, isHead || status == 304 || status == 204 ? "" : readBody(lowerCaseHead), closesConnection);
+                status,
+                head,
+                isHead || status == 304 || status == 204 ? "" : readBody(lowerCaseHead),
+                closesConnection);
     }
 
     private String readHead() throws IOException {
@@ -88,10 +91,10 @@ final class RawHttpConnection implements AutoCloseable {
         int contentLengthIndex = lowerCaseHead.indexOf("\r\ncontent-length: ");
         if (contentLengthIndex >= 0) {
             int end = lowerCaseHead.indexOf("\r\n", contentLengthIndex + 2);
-            return text(in.readNBytes(Integer.parseInt(lowerCaseHead.substring(contentLengthIndex + 18, end))));
+            return decodeUtf8(in.readNBytes(Integer.parseInt(lowerCaseHead.substring(contentLengthIndex + 18, end))));
         }
         if (!lowerCaseHead.contains("\r\ntransfer-encoding: chunked")) {
-            return text(in.readAllBytes());
+            return decodeUtf8(in.readAllBytes());
         }
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         for (int size = readChunkSize(); size > 0; size = readChunkSize()) {
@@ -99,7 +102,7 @@ final class RawHttpConnection implements AutoCloseable {
             readLine();
         }
         readLine();
-        return text(body.toByteArray());
+        return decodeUtf8(body.toByteArray());
     }
 
     private int readChunkSize() throws IOException {
@@ -116,7 +119,7 @@ final class RawHttpConnection implements AutoCloseable {
         return line.toString();
     }
 
-    private static String text(byte[] bytes) {
+    private static String decodeUtf8(byte[] bytes) {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 

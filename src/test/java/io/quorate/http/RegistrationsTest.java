@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RegistrationsTest {
 
-    private static final String DB1 = "{\"Hostname\":\"db1\",\"Port\":3306}";
-    private static final String DB2 = "{\"Hostname\":\"db2\",\"Port\":3306}";
+    private static final String DB1_KEY_JSON = "{\"Hostname\":\"db1\",\"Port\":3306}";
+    private static final String DB2_KEY_JSON = "{\"Hostname\":\"db2\",\"Port\":3306}";
 
     @SuppressWarnings("NullAway.Init") // set before each test
     private TestNode node;
@@ -56,15 +56,16 @@ class RegistrationsTest {
     }
 
     @Test
-    void poolMemberNamesAreTrimmedResolvedAndCompleted() {
+    void poolMembersMayBeGivenWithSpacesByDnsAliasOrByPartialName() {
         assertThat(details("submit-pool-instances/readers?instances=%20db1:3306,b2,shop-vip%0A"))
                 .isEqualTo("\"readers\"");
-        assertThat(details("cluster-pool-instances/db1:3306")).isEqualTo("{\"readers\":[" + DB1 + "," + DB2 + "]}");
+        assertThat(details("cluster-pool-instances/db1:3306"))
+                .isEqualTo("{\"readers\":[" + DB1_KEY_JSON + "," + DB2_KEY_JSON + "]}");
         assertThat(node.get("/api/cluster-pool-instances").body())
                 .startsWith("[{\"ClusterName\":\"db1:3306\",\"ClusterAlias\":\"shop\",\"Pool\":\"readers\","
                         + "\"Hostname\":\"db1\",\"Port\":3306},{");
         assertThat(details("cluster-pool-instances/db1:3306/readers"))
-                .isEqualTo("{\"readers\":[" + DB1 + "," + DB2 + "]}");
+                .isEqualTo("{\"readers\":[" + DB1_KEY_JSON + "," + DB2_KEY_JSON + "]}");
         assertThat(details("cluster-pool-instances/db1:3306/writers")).isEqualTo("{}");
         assertThat(details("cluster-pool-instances/shop"))
                 .as("this endpoint matches cluster names, not aliases")
@@ -90,7 +91,7 @@ class RegistrationsTest {
         JsonNode poolInstances =
                 node.get("/api/heuristic-cluster-pool-instances/shop/").details();
         assertThat(poolInstances).hasSize(2);
-        assertThat(poolInstances.get(0).get("Key").toString()).isEqualTo(DB2);
+        assertThat(poolInstances.get(0).get("Key").toString()).isEqualTo(DB2_KEY_JSON);
         assertThat(details("heuristic-cluster-pool-instances/shop/none")).isEqualTo("[]");
         assertThat(errorMessage("heuristic-cluster-pool-instances/nothing")).contains("'nothing'");
     }
@@ -131,7 +132,9 @@ class RegistrationsTest {
 
     @Test
     void allInstancesAreListedByKey() {
-        assertThat(body("bulk-instances")).startsWith("[" + DB1 + "," + DB2).contains("pay2");
+        assertThat(body("bulk-instances"))
+                .startsWith("[" + DB1_KEY_JSON + "," + DB2_KEY_JSON)
+                .contains("pay2");
         assertThat(node.get("/api/audit").body()).isEqualTo("[]");
     }
 
@@ -158,8 +161,8 @@ class RegistrationsTest {
     @Test
     void domainInstanceIsSetToThePrimary() {
         assertThat(errorMessage("heuristic-domain-instance/shop")).startsWith("No instance is associated with domain");
-        assertThat(details("set-heuristic-domain-instance/shop")).isEqualTo(DB1);
-        assertThat(details("heuristic-domain-instance/db2:3306")).isEqualTo(DB1);
+        assertThat(details("set-heuristic-domain-instance/shop")).isEqualTo(DB1_KEY_JSON);
+        assertThat(details("heuristic-domain-instance/db2:3306")).isEqualTo(DB1_KEY_JSON);
         assertThat(errorMessage("set-heuristic-domain-instance/pay1:3306")).contains("has no known domain");
     }
 
@@ -183,12 +186,12 @@ class RegistrationsTest {
     void listsOscReplicasAsInstanceDocuments() {
         JsonNode replicas = node.get("/api/cluster-osc-replicas/shop").json();
         assertThat(replicas).hasSize(2);
-        assertThat(replicas.get(0).get("Key").toString()).isEqualTo(DB2);
+        assertThat(replicas.get(0).get("Key").toString()).isEqualTo(DB2_KEY_JSON);
         assertThat(node.get("/api/cluster-osc-slaves/shop").json()).isEqualTo(replicas);
     }
 
     @Test
-    void rendersARecordedTopologyByTime() {
+    void rendersTheTopologySnapshotForAGivenTime() {
         long now = TestNode.NOW.getEpochSecond();
         assertThat(errorMessage("topology/shop?at=" + now))
                 .startsWith("No topology of cluster db1:3306 was recorded at or before 2026");
@@ -200,6 +203,7 @@ class RegistrationsTest {
                     .isEqualTo("db1:3306\n- db2:3306\n- db3:3306");
         }
         assertThat(errorMessage("topology/shop?at=" + (now - 1))).startsWith("No topology");
-        assertThat(errorMessage("topology/shop?at=soon")).isEqualTo("Invalid parameter at: 'soon' is not a Unix timestamp");
+        assertThat(errorMessage("topology/shop?at=soon"))
+                .isEqualTo("Invalid parameter at: 'soon' is not a Unix timestamp");
     }
 }

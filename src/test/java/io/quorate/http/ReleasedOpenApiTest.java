@@ -17,16 +17,16 @@ class ReleasedOpenApiTest {
 
     @Test
     void nothingReleasedIsRemovedOrRenamed() throws IOException {
-        Set<String> released = new TreeSet<>();
-        flatten("", new ObjectMapper().readTree(new File("src/test/resources/released/openapi.json")), released);
-        Set<String> current = new TreeSet<>();
+        Set<String> releasedEntries = new TreeSet<>();
+        flatten("", new ObjectMapper().readTree(new File("src/test/resources/released/openapi.json")), releasedEntries);
+        Set<String> currentEntries = new TreeSet<>();
         try (TestNode node = new TestNode()) {
-            flatten("", node.get("/api/v2/openapi.json").json(), current);
+            flatten("", node.get("/api/v2/openapi.json").json(), currentEntries);
         }
 
-        assertThat(released)
+        assertThat(releasedEntries)
                 .isNotEmpty()
-                .filteredOn(leaf -> !current.contains(leaf))
+                .filteredOn(leaf -> !currentEntries.contains(leaf))
                 .isEmpty();
     }
 

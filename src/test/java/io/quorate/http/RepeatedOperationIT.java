@@ -61,7 +61,7 @@ class RepeatedOperationIT {
     @BeforeEach
     void start() {
         nodes = new RaftNodes(folder, 3, this::operations);
-        servers.server("db2").before("changeSource", () -> {
+        servers.server("db2").beforeCall("changeSource", () -> {
             operationStarted.countDown();
             try {
                 operationReleased.await();
@@ -84,7 +84,7 @@ class RepeatedOperationIT {
                 address,
                 log,
                 servers,
-                key -> topology.member(key).map(m -> topology),
+                key -> topology.member(key).map(member -> topology),
                 key -> CompletableFuture.completedFuture(null),
                 () -> OperationPolicy.DEFAULTS,
                 new ThreadTasks(blockingExecutor, InstantSource.fixed(Topologies.NOW)));
@@ -151,22 +151,25 @@ class RepeatedOperationIT {
     @Test
     void requestRetriedAfterADisconnectRunsOnce() throws InterruptedException {
         postAndDisconnect(awaitFollower());
-        CompletableFuture<HttpResponse<String>> retry = post(awaitFollower(), RELOCATE_PATH);
-        CompletableFuture<HttpResponse<String>> retryOnLeader = post(leader().orElseThrow(), RELOCATE_PATH);
+        CompletableFuture<HttpResponse<String>> retryResponse = post(awaitFollower(), RELOCATE_PATH);
+        CompletableFuture<HttpResponse<String>> leaderRetryResponse = post(leader().orElseThrow(), RELOCATE_PATH);
         HttpResponse<String> reusedIdResponse =
                 post(leader().orElseThrow(), "/api/relocate/db3/3306/db2/3306").join();
         assertThat(reusedIdResponse.body()).contains("request id r1 was already used to ");
         assertThat(changeSourceCount()).isLessThanOrEqualTo(1);
         operationReleased.countDown();
-        assertThat(retry.join().statusCode()).as(retry.join().body()).isEqualTo(200);
-        assertThat(retryOnLeader.join().body()).isEqualTo(retry.join().body());
+        assertThat(retryResponse.join().statusCode())
+                .as(retryResponse.join().body())
+                .isEqualTo(200);
+        assertThat(leaderRetryResponse.join().body())
+                .isEqualTo(retryResponse.join().body());
         Member follower = awaitFollower();
         assertThat(get(follower, "/api/raft-yield/" + follower.address()).statusCode())
                 .isEqualTo(200);
         await().atMost(TIMEOUT).until(() -> get(follower, "/api/leader-check").statusCode() == 200);
-        HttpResponse<String> fromNextLeader =
+        HttpResponse<String> responseFromNextLeader =
                 post(awaitFollower(), RELOCATE_PATH).join();
-        assertThat(fromNextLeader.body()).contains("\"Code\":\"OK\"").contains("relocated below");
+        assertThat(responseFromNextLeader.body()).contains("\"Code\":\"OK\"").contains("relocated below");
         assertThat(changeSourceCount()).isEqualTo(1);
     }
 
@@ -176,9 +179,10 @@ class RepeatedOperationIT {
         postAndDisconnect(oldLeader);
         nodes.terminate(oldLeader);
         await().atMost(TIMEOUT).until(() -> leader().isPresent());
-        HttpResponse<String> retry = post(awaitFollower(), RELOCATE_PATH).join();
-        assertThat(retry.statusCode()).isEqualTo(500);
-        assertThat(retry.body())
+        HttpResponse<String> retryResponse =
+                post(awaitFollower(), RELOCATE_PATH).join();
+        assertThat(retryResponse.statusCode()).isEqualTo(500);
+        assertThat(retryResponse.body())
                 .contains("It is not known whether this took effect: " + oldLeader.address()
                         + " started the operation under");
         HttpResponse<String> v2Response = CLIENT.sendAsync(

@@ -31,14 +31,15 @@ class RequestGuardsTest {
     }
 
     @Test
-    void likeAgreesWithTheEquivalentRegularExpression() {
+    void sqlLikeMatchesTheSameTextsAsTheEquivalentRegularExpression() {
         Random random = new Random(5);
         for (int i = 0; i < 5_000; i++) {
-            String like = randomString(random, "aB%_");
+            String likePattern = randomString(random, "aB%_");
             String text = randomString(random, "Ab%");
-            assertThat(SqlLike.matcher(like).test(text))
-                    .as("%s LIKE %s", text, like)
-                    .isEqualTo(text.matches("(?i)" + like.replace("%", ".*").replace('_', '.')));
+            assertThat(SqlLike.matcher(likePattern).test(text))
+                    .as("%s LIKE %s", text, likePattern)
+                    .isEqualTo(
+                            text.matches("(?i)" + likePattern.replace("%", ".*").replace('_', '.')));
         }
     }
 
@@ -49,7 +50,7 @@ class RequestGuardsTest {
     }
 
     @Test
-    void refusesAnAliasThatIsTooLongForItsPublishedKeys() {
+    void refusesAnAliasThatIsTooLongForTheKeyValueStore() {
         for (String alias : List.of("a".repeat(600), "a".repeat(491), "€".repeat(200))) {
             assertThat(node.get("/api/set-cluster-alias/shop?alias=" + URLEncoder.encode(alias, StandardCharsets.UTF_8))
                             .status())
@@ -57,7 +58,7 @@ class RequestGuardsTest {
             assertThat(put("clusters/shop/alias", "{\"alias\":\"" + alias + "\"}"))
                     .isEqualTo(400);
         }
-        assertThat(node.log.proposed()).isEmpty();
+        assertThat(node.log.proposedChanges()).isEmpty();
 
         assertThat(put("clusters/shop/alias", "{\"alias\":\"" + "a".repeat(490) + "\"}"))
                 .isEqualTo(200);
@@ -71,7 +72,7 @@ class RequestGuardsTest {
     }
 
     @Test
-    void everySpellingOfDryRunChangesNothing() {
+    void noSpellingOfTheDryRunParameterCausesAChange() {
         for (String query : List.of(
                 "dryRun=true",
                 "dryRun=1",
@@ -93,7 +94,7 @@ class RequestGuardsTest {
             put("clusters/shop/alias?" + query, "{\"alias\":\"other\"}");
             node.get("/api/graceful-master-takeover/shop?" + query);
         }
-        assertThat(node.log.proposed()).isEmpty();
+        assertThat(node.log.proposedChanges()).isEmpty();
         assertThat(node.recovery.takeoverDryRunFlags).containsOnly(true);
         assertThat(node.send(HttpRequest.DELETE("/hraftd/key/k?dryRun=false")).status())
                 .isEqualTo(200);
@@ -103,7 +104,7 @@ class RequestGuardsTest {
     void refusesAnUnknownOrUsedTokenWithoutWritingToTheRaftLog() {
         String token = node.get("/api/generate-access-token/ann").details().asText();
         assertThat(node.get("/web/access-token?publicToken=" + token).status()).isEqualTo(302);
-        int proposalCountBefore = node.log.proposed().size();
+        int proposalCountBefore = node.log.proposedChanges().size();
         for (String invalidToken : List.of("a".repeat(15_000), "a".repeat(token.length()), "", token)) {
             assertThat(node.get("/web/access-token?publicToken=" + invalidToken)
                             .json()
@@ -111,7 +112,7 @@ class RequestGuardsTest {
                             .asText())
                     .isEqualTo("ERROR");
         }
-        assertThat(node.log.proposed().size()).isEqualTo(proposalCountBefore);
+        assertThat(node.log.proposedChanges().size()).isEqualTo(proposalCountBefore);
     }
 
     @Test

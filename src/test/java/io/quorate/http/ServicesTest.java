@@ -22,9 +22,9 @@ class ServicesTest {
         HttpSettings settings = HttpSettings.onLoopback(0);
         InstanceKey key = new InstanceKey("db2", 3306);
         try (TestNode node = TestNode.audited(settings)) {
-            Services services = new Services(node.ports, settings.forServices());
+            Services services = new Services(node.ports, settings.serviceOptions());
             Downtimes downtimes = services.downtimes();
-            Function<Duration, Downtime> beginDowntime = duration -> TestNode.await(services.audited(
+            Function<Duration, Downtime> beginDowntime = duration -> TestNode.await(services.runAudited(
                     "begin-downtime",
                     Optional.of(key),
                     "ann",

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class SessionEndpointTest {
 
     @Test
-    void aRaftNodeReportsTheRaftResource() {
+    void sessionReportsHasRaftTrueOnARaftNode() {
         try (TestNode node = new TestNode(FakeNodeCluster.ofThree().ledBy("n1"))) {
             assertThat(node.get("/api/v2/raft").status()).isEqualTo(200);
             assertThat(hasRaft(node)).isTrue();
@@ -16,7 +16,7 @@ class SessionEndpointTest {
     }
 
     @Test
-    void aNodeOnASharedBackendDoesNotReportTheRaftResource() {
+    void sessionReportsHasRaftFalseOnASharedBackend() {
         try (TestNode node = new TestNode(FakeNodeCluster.ofThree().ledBy("n1").onSharedBackend())) {
             assertThat(node.get("/api/v2/raft").status()).isEqualTo(404);
             assertThat(hasRaft(node)).isFalse();

@@ -254,7 +254,8 @@ public final class TestNode implements AutoCloseable {
                         Observation.unprobed(key).failed(new ProbeFailure(kind, "failed", false), NOW, NOW));
             }
             onDiscovered.accept(key);
-            return CompletableFuture.completedFuture(SampleServers.seen(SampleServers.primary(key.toString(), "")));
+            return CompletableFuture.completedFuture(
+                    SampleServers.successfulProbe(SampleServers.primary(key.toString(), "")));
         }
 
         @Override
@@ -303,14 +304,15 @@ public final class TestNode implements AutoCloseable {
 
         @Override
         public CompletionStage<Recovered> recover(
-                InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
+                InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
             skippedHooks = skipHooks;
-            if (failed.host().equals("pay1")) {
+            if (failedServer.host().equals("pay1")) {
                 return CompletableFuture.completedFuture(
                         new Recovered(Optional.empty(), "Recovery not attempted: pay1:3306 is healthy"));
             }
-            InstanceKey promoted = candidate.orElse(SampleServers.key("db2"));
-            return CompletableFuture.completedFuture(new Recovered(Optional.of(promoted), "Promoted " + promoted));
+            InstanceKey promotedServer = candidate.orElse(SampleServers.key("db2"));
+            return CompletableFuture.completedFuture(
+                    new Recovered(Optional.of(promotedServer), "Promoted " + promotedServer));
         }
     }
 

@@ -48,7 +48,7 @@ class JmxAgentTest {
                 () -> server,
                 node.ports,
                 settings::thresholds,
-                new JmxOperations(() -> new Services(node.ports, settings.forServices()), isReadOnly::get));
+                new JmxOperations(() -> new Services(node.ports, settings.serviceOptions()), isReadOnly::get));
     }
 
     private RemoteJmx startRemoteJmx(boolean readOnly) throws IOException {
@@ -78,12 +78,12 @@ class JmxAgentTest {
         String alias = "a,b=\"c\":*";
         node.readModel.withdraw(SampleServers.payments().name());
         node.readModel.publish(
-                SampleServers.topology("odd:3306", SampleServers.seen(SampleServers.primary("odd", alias))));
+                SampleServers.topology("odd:3306", SampleServers.successfulProbe(SampleServers.primary("odd", alias))));
         ObjectName quotedBeanName = JmxClient.name("Cluster,name=" + ObjectName.quote(alias));
         await().atMost(Duration.ofSeconds(60)).until(() -> server.isRegistered(quotedBeanName));
         assertThat(server.getAttribute(quotedBeanName, "Primary")).isEqualTo("odd:3306");
 
-        try (JmxAgent second = agent()) {
+        try (JmxAgent secondAgent = agent()) {
             awaitBeans(6);
         }
         awaitBeans(3);
@@ -91,19 +91,19 @@ class JmxAgentTest {
 
     /** The promoted server has left the old primary's topology, and its own topology is not published yet. */
     @Test
-    void keepsAClusterBeanDuringAFailoverAndRemovesItWhenForgotten() throws JMException {
-        InstanceKey promoted = InstanceKey.parse("db2:3306").orElseThrow();
-        TreeSet<InstanceKey> members = new TreeSet<>(List.of(promoted));
+    void keepsAClusterBeanDuringAFailoverAndRemovesItWhenTheClusterIsForgotten() throws JMException {
+        InstanceKey promotedServer = InstanceKey.parse("db2:3306").orElseThrow();
+        TreeSet<InstanceKey> members = new TreeSet<>(List.of(promotedServer));
         apply(new FleetChange.Discover(members));
-        apply(new ClusterChange.Identify(promoted.toString(), "c-1", "shop", members));
-        ObjectName shop = JmxClient.name("Cluster,name=shop");
+        apply(new ClusterChange.RegisterCluster(promotedServer.toString(), "c-1", "shop", members));
+        ObjectName shopBeanName = JmxClient.name("Cluster,name=shop");
 
         node.readModel.withdraw(SampleServers.shop().name());
         awaitRefresh();
-        assertThat(server.isRegistered(shop)).isTrue();
+        assertThat(server.isRegistered(shopBeanName)).isTrue();
 
-        apply(new FleetChange.Forget(List.of(promoted), Instant.EPOCH));
-        await().atMost(Duration.ofSeconds(60)).until(() -> !server.isRegistered(shop));
+        apply(new FleetChange.Forget(List.of(promotedServer), Instant.EPOCH));
+        await().atMost(Duration.ofSeconds(60)).until(() -> !server.isRegistered(shopBeanName));
     }
 
     private void apply(Change change) {
@@ -113,66 +113,69 @@ class JmxAgentTest {
     /** Adds a cluster and waits for its bean. A refresh unregisters old beans first, so it is complete by then. */
     private void awaitRefresh() throws JMException {
         node.readModel.publish(
-                SampleServers.topology("new:3306", SampleServers.seen(SampleServers.primary("new", "new"))));
-        ObjectName added = JmxClient.name("Cluster,name=new");
-        await().atMost(Duration.ofSeconds(60)).until(() -> server.isRegistered(added));
+                SampleServers.topology("new:3306", SampleServers.successfulProbe(SampleServers.primary("new", "new"))));
+        ObjectName newBeanName = JmxClient.name("Cluster,name=new");
+        await().atMost(Duration.ofSeconds(60)).until(() -> server.isRegistered(newBeanName));
     }
 
     @Test
-    void requiresThePasswordAndOffersOnlyQuoratesOperations() throws Exception {
-        ObjectName memory = new ObjectName(ManagementFactory.MEMORY_MXBEAN_NAME);
-        server.registerMBean(ManagementFactory.getMemoryMXBean(), memory);
-        try (RemoteJmx remote = startRemoteJmx(false);
-                JmxClient client = new JmxClient(remote.port(), "dba", "right")) {
+    void requiresThePasswordAndRefusesOperationsOnJvmBeans() throws Exception {
+        ObjectName memoryBeanName = new ObjectName(ManagementFactory.MEMORY_MXBEAN_NAME);
+        server.registerMBean(ManagementFactory.getMemoryMXBean(), memoryBeanName);
+        try (RemoteJmx remoteJmx = startRemoteJmx(false);
+                JmxClient client = new JmxClient(remoteJmx.port(), "dba", "right")) {
             for (String[] wrongCredentials : new String[][] {{}, {"dba", ""}, {"dba", "wrong"}, {"other", "right"}}) {
-                assertThatThrownBy(() -> new JmxClient(remote.port(), wrongCredentials))
+                assertThatThrownBy(() -> new JmxClient(remoteJmx.port(), wrongCredentials))
                         .isInstanceOf(SecurityException.class);
             }
-            assertThat(client.server().getAttribute(memory, "HeapMemoryUsage")).isNotNull();
-            assertThatThrownBy(() -> client.server().invoke(memory, "gc", null, null))
+            assertThat(client.server().getAttribute(memoryBeanName, "HeapMemoryUsage"))
+                    .isNotNull();
+            assertThatThrownBy(() -> client.server().invoke(memoryBeanName, "gc", null, null))
                     .isInstanceOf(SecurityException.class);
-            assertThatThrownBy(() -> client.server().unregisterMBean(memory)).isInstanceOf(SecurityException.class);
+            assertThatThrownBy(() -> client.server().unregisterMBean(memoryBeanName))
+                    .isInstanceOf(SecurityException.class);
         }
     }
 
     @Test
     void requiresTlsWhenGivenACertificate(@TempDir Path folder) throws Exception {
-        HttpsSettings files =
-                CertificateFiles.create(folder).sign("server", "nodes").httpsSettings("server");
+        HttpsSettings httpsSettings = CertificateFiles.create(folder)
+                .issueCertificate("server", "nodes")
+                .httpsSettings("server");
         RemoteJmx.Listener listener = new RemoteJmx.Listener(
                 "127.0.0.1",
                 0,
                 "dba",
                 Secret.of("right"),
                 false,
-                Optional.of(Certificates.of(files).context()));
-        try (RemoteJmx remote = new RemoteJmx(listener, server)) {
-            var sockets = Certificates.forOtherNodes(files).getSocketFactory();
-            assertThat(LocateRegistry.getRegistry("127.0.0.1", remote.port(), sockets::createSocket)
+                Optional.of(Certificates.of(httpsSettings).context()));
+        try (RemoteJmx remoteJmx = new RemoteJmx(listener, server)) {
+            var socketFactory = Certificates.clientContext(httpsSettings).getSocketFactory();
+            assertThat(LocateRegistry.getRegistry("127.0.0.1", remoteJmx.port(), socketFactory::createSocket)
                             .list())
                     .containsExactly("jmxrmi");
-            assertThatThrownBy(() -> new JmxClient(remote.port(), "dba", "right"))
+            assertThatThrownBy(() -> new JmxClient(remoteJmx.port(), "dba", "right"))
                     .isInstanceOf(IOException.class);
         }
     }
 
     @Test
     void changesNothingWhenReadOnly() throws Exception {
-        try (RemoteJmx remote = startRemoteJmx(true);
-                JmxClient client = new JmxClient(remote.port(), "dba", "right")) {
+        try (RemoteJmx remoteJmx = startRemoteJmx(true);
+                JmxClient client = new JmxClient(remoteJmx.port(), "dba", "right")) {
             assertThat(client.get("Node", "ClusterCount")).isEqualTo(2);
             assertThatThrownBy(() -> client.call("Node", "disableRecoveries")).isInstanceOf(SecurityException.class);
         }
         isReadOnly.set(true);
         assertThatThrownBy(() -> server.invoke(JmxClient.name("Node"), "disableRecoveries", null, null))
                 .hasRootCauseInstanceOf(SecurityException.class);
-        assertThat(node.log.proposed()).isEmpty();
+        assertThat(node.log.proposedChanges()).isEmpty();
     }
 
     @Test
     void reportsRefusalsAsJdkExceptions() throws Exception {
-        try (RemoteJmx remote = startRemoteJmx(false);
-                JmxClient client = new JmxClient(remote.port(), "dba", "right")) {
+        try (RemoteJmx remoteJmx = startRemoteJmx(false);
+                JmxClient client = new JmxClient(remoteJmx.port(), "dba", "right")) {
             assertThatThrownBy(() -> client.call("Node", "beginDowntime", "db2:3306", "disk", -1))
                     .hasRootCauseExactlyInstanceOf(IllegalArgumentException.class);
             assertThatThrownBy(() -> client.call("Node", "endDowntime", "db2:port"))

@@ -23,11 +23,11 @@ public final class JmxClient implements AutoCloseable {
         this(RMISocketFactory.getDefaultSocketFactory(), port, credentials);
     }
 
-    public JmxClient(RMIClientSocketFactory sockets, int port, String... credentials)
+    public JmxClient(RMIClientSocketFactory socketFactory, int port, String... credentials)
             throws IOException, NotBoundException {
         connector = new RMIConnector(
-                (RMIServer)
-                        LocateRegistry.getRegistry("127.0.0.1", port, sockets).lookup("jmxrmi"),
+                (RMIServer) LocateRegistry.getRegistry("127.0.0.1", port, socketFactory)
+                        .lookup("jmxrmi"),
                 null);
         connector.connect(credentials.length == 0 ? Map.of() : Map.of(JMXConnector.CREDENTIALS, credentials));
     }

@@ -51,126 +51,127 @@ abstract class ActorRecoveryContract {
         return probe.receiveOne(JournalClient.TIMEOUT);
     }
 
-    private ActorRef startRegister() {
-        ActorRef register = system.actorOf(ClassicRegister.props("register", probe.getRef()));
+    private ActorRef startClassicActor() {
+        ActorRef actor = system.actorOf(ClassicTextCollector.props("register", probe.getRef()));
         assertThat(nextMessage()).isEqualTo("ready");
-        return register;
+        return actor;
     }
 
-    private void add(ActorRef register, boolean async, String... texts) {
-        register.tell(new ClassicRegister.Add(List.of(texts), async), probe.getRef());
+    private void add(ActorRef actor, boolean async, String... texts) {
+        actor.tell(new ClassicTextCollector.Add(List.of(texts), async), probe.getRef());
         for (String text : texts) {
             assertThat(nextMessage()).isEqualTo(text);
         }
     }
 
-    private Object list(ActorRef register) {
-        register.tell("list", probe.getRef());
+    private Object storedTexts(ActorRef actor) {
+        actor.tell("list", probe.getRef());
         return nextMessage();
     }
 
     @Test
     void aClassicActorRecoversItsEvents() {
-        add(startRegister(), false, "a", "b", "c");
+        add(startClassicActor(), false, "a", "b", "c");
         restart();
-        assertThat(list(startRegister())).isEqualTo(List.of("a", "b", "c"));
+        assertThat(storedTexts(startClassicActor())).isEqualTo(List.of("a", "b", "c"));
     }
 
     @Test
     void aClassicActorRecoversItsSnapshotAndLaterEvents() {
-        ActorRef register = startRegister();
-        add(register, false, "a", "b");
-        register.tell("snapshot", probe.getRef());
+        ActorRef actor = startClassicActor();
+        add(actor, false, "a", "b");
+        actor.tell("snapshot", probe.getRef());
         assertThat(nextMessage()).isEqualTo("done");
-        register.tell("forget", probe.getRef());
+        actor.tell("forget", probe.getRef());
         assertThat(nextMessage()).isEqualTo("done");
-        add(register, false, "c");
+        add(actor, false, "c");
         restart();
-        ActorRef recovered = startRegister();
-        assertThat(list(recovered)).isEqualTo(List.of("a", "b", "c"));
-        add(recovered, false, "d");
+        ActorRef recoveredActor = startClassicActor();
+        assertThat(storedTexts(recoveredActor)).isEqualTo(List.of("a", "b", "c"));
+        add(recoveredActor, false, "d");
         restart();
-        assertThat(list(startRegister())).isEqualTo(List.of("a", "b", "c", "d"));
+        assertThat(storedTexts(startClassicActor())).isEqualTo(List.of("a", "b", "c", "d"));
     }
 
     @Test
     void aClassicActorRecoversManyAsynchronousEventsInOrder() {
-        ActorRef register = startRegister();
+        ActorRef actor = startClassicActor();
         List<String> texts = IntStream.range(0, 5000).mapToObj(i -> "t" + i).toList();
-        texts.forEach(text -> register.tell(new ClassicRegister.Add(List.of(text), true), probe.getRef()));
+        texts.forEach(text -> actor.tell(new ClassicTextCollector.Add(List.of(text), true), probe.getRef()));
         texts.forEach(text -> assertThat(nextMessage()).isEqualTo(text));
         restart();
-        assertThat(list(startRegister())).isEqualTo(texts);
+        assertThat(storedTexts(startClassicActor())).isEqualTo(texts);
     }
 
     @Test
     void aClassicActorContinuesAfterARejectedEvent() {
-        ActorRef register = startRegister();
-        add(register, false, "a");
-        register.tell(new ClassicRegister.Reject(new JournalContract.Unserializable(1)), probe.getRef());
+        ActorRef actor = startClassicActor();
+        add(actor, false, "a");
+        actor.tell(
+                new ClassicTextCollector.PersistUnserializable(new JournalContract.Unserializable(1)), probe.getRef());
         assertThat((String) nextMessage()).startsWith("rejected: ");
-        add(register, false, "b");
+        add(actor, false, "b");
         restart();
-        ActorRef recovered = startRegister();
-        assertThat(list(recovered)).isEqualTo(List.of("a", "b"));
-        add(recovered, false, "c");
+        ActorRef recoveredActor = startClassicActor();
+        assertThat(storedTexts(recoveredActor)).isEqualTo(List.of("a", "b"));
+        add(recoveredActor, false, "c");
     }
 
     @Test
     void anActorDoesNotStartOnADamagedJournal() {
-        add(startRegister(), false, "a", "b", "c");
+        add(startClassicActor(), false, "a", "b", "c");
         stop();
-        store.sql("UPDATE journal_event SET payload = 'x' WHERE sequence_nr = 2");
+        store.executeUpdate("UPDATE journal_event SET payload = 'x' WHERE sequence_nr = 2");
         startActorSystem();
-        system.actorOf(ClassicRegister.props("register", probe.getRef()));
+        system.actorOf(ClassicTextCollector.props("register", probe.getRef()));
         assertThat((String) nextMessage()).startsWith("not recovered: ").contains("'register', sequence number 2");
     }
 
     @Test
     void aSecondWriterOfAPersistenceIdFails() {
-        ActorRef first = startRegister();
-        ActorRef second = startRegister();
-        add(first, false, "a");
-        second.tell(new ClassicRegister.Add(List.of("b"), false), probe.getRef());
+        ActorRef firstWriter = startClassicActor();
+        ActorRef secondWriter = startClassicActor();
+        add(firstWriter, false, "a");
+        secondWriter.tell(new ClassicTextCollector.Add(List.of("b"), false), probe.getRef());
         assertThat((String) nextMessage())
                 .startsWith("failed: ")
                 .contains("refuses sequence number 1 of persistence id 'register'");
-        add(first, false, "c");
+        add(firstWriter, false, "c");
     }
 
     @Test
     void anEventSourcedBehaviorRecoversItsState() throws Exception {
-        var register = Adapter.spawn(system, TypedRegister.create("typed"), "typed");
+        var actor = Adapter.spawn(system, TypedTextCollector.create("typed"), "typed");
         for (int i = 0; i < 12; i++) {
-            append(register, Integer.toString(i % 10), 3);
+            append(actor, Integer.toString(i % 10), 3);
         }
-        String before = read(register);
-        assertThat(before).startsWith("000111").hasSize(36);
+        String stateBeforeRestart = read(actor);
+        assertThat(stateBeforeRestart).startsWith("000111").hasSize(36);
         restart();
-        var recovered = Adapter.spawn(system, TypedRegister.create("typed"), "typed");
-        assertThat(read(recovered)).isEqualTo(before);
-        append(recovered, "x", 1);
+        var recoveredActor = Adapter.spawn(system, TypedTextCollector.create("typed"), "typed");
+        assertThat(read(recoveredActor)).isEqualTo(stateBeforeRestart);
+        append(recoveredActor, "x", 1);
         restart();
-        assertThat(read(Adapter.spawn(system, TypedRegister.create("typed"), "typed")))
-                .isEqualTo(before + "x");
+        assertThat(read(Adapter.spawn(system, TypedTextCollector.create("typed"), "typed")))
+                .isEqualTo(stateBeforeRestart + "x");
     }
 
-    private void append(akka.actor.typed.ActorRef<TypedRegister.Command> register, String text, int times)
+    private void append(akka.actor.typed.ActorRef<TypedTextCollector.Command> actor, String text, int times)
             throws Exception {
         var scheduler = Adapter.toTyped(system).scheduler();
-        AskPattern.<TypedRegister.Command, StatusReply<Done>>ask(
-                        register,
-                        replyTo -> new TypedRegister.Append(text, times, replyTo),
+        AskPattern.<TypedTextCollector.Command, StatusReply<Done>>ask(
+                        actor,
+                        replyTo -> new TypedTextCollector.Append(text, times, replyTo),
                         JournalClient.TIMEOUT,
                         scheduler)
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS);
     }
 
-    private String read(akka.actor.typed.ActorRef<TypedRegister.Command> register) throws Exception {
+    private String read(akka.actor.typed.ActorRef<TypedTextCollector.Command> actor) throws Exception {
         var scheduler = Adapter.toTyped(system).scheduler();
-        return AskPattern.<TypedRegister.Command, String>ask(
-                        register, TypedRegister.Read::new, JournalClient.TIMEOUT, scheduler)
+        return AskPattern.<TypedTextCollector.Command, String>ask(
+                        actor, TypedTextCollector.Read::new, JournalClient.TIMEOUT, scheduler)
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS);
     }

@@ -29,19 +29,19 @@ final class CrashingWriter {
     }
 
     private static void writeForever(JournalClient journal, String id) {
-        long last = journal.replay(id).highest();
+        long lastSequenceNr = journal.replay(id).highestSequenceNr();
         while (true) {
-            long first = last + 1;
+            long firstSequenceNr = lastSequenceNr + 1;
             var events = IntStream.range(0, EVENTS_PER_WRITE)
-                    .mapToObj(i -> JournalClient.event(id, first + i, id + " " + (first + i)))
+                    .mapToObj(i -> JournalClient.event(id, firstSequenceNr + i, id + " " + (firstSequenceNr + i)))
                     .toArray(akka.persistence.PersistentRepr[]::new);
-            for (String answer : journal.write(List.of(JournalClient.atomic(events)))) {
-                if (!answer.startsWith("ok ")) {
-                    throw new IllegalStateException(answer);
+            for (String reply : journal.write(List.of(JournalClient.atomicWrite(events)))) {
+                if (!reply.startsWith("ok ")) {
+                    throw new IllegalStateException(reply);
                 }
             }
-            last += EVENTS_PER_WRITE;
-            System.out.println(id + " " + last);
+            lastSequenceNr += EVENTS_PER_WRITE;
+            System.out.println(id + " " + lastSequenceNr);
         }
     }
 }

@@ -46,7 +46,7 @@ abstract class DamagedRowsContract {
     @Test
     void reportsACorruptEventWithItsSequenceNumber() {
         String id = writeFiveEvents();
-        store.sql(
+        store.executeUpdate(
                 "UPDATE journal_event SET payload = 'X-3' WHERE sequence_nr = 3 AND " + TestStore.streamCondition(id));
         JournalClient.Replay replay = journal.replay(id);
         assertThat(replay.failure()).contains("damaged", id, "sequence number 3", "checksum", "backup", "peers");
@@ -55,37 +55,37 @@ abstract class DamagedRowsContract {
     @Test
     void reportsAnEventWithAChangedSequenceNumber() {
         String id = writeFiveEvents();
-        store.sql(
+        store.executeUpdate(
                 "UPDATE journal_event SET sequence_nr = 6 WHERE sequence_nr = 2 AND " + TestStore.streamCondition(id));
-        store.sql("UPDATE journal_stream SET highest_nr = 6 WHERE persistence_id = '" + id + "'");
+        store.executeUpdate("UPDATE journal_stream SET highest_nr = 6 WHERE persistence_id = '" + id + "'");
         assertThat(journal.replay(id).failure()).contains("damaged", id);
     }
 
     @Test
     void reportsAMissingEventInTheMiddle() {
         String id = writeFiveEvents();
-        store.sql("DELETE FROM journal_event WHERE sequence_nr = 3 AND " + TestStore.streamCondition(id));
+        store.executeUpdate("DELETE FROM journal_event WHERE sequence_nr = 3 AND " + TestStore.streamCondition(id));
         assertThat(journal.replay(id).failure()).contains("damaged", id, "sequence number 4", "number 3, is missing");
     }
 
     @Test
     void reportsAMissingEventAtTheStart() {
         String id = writeFiveEvents();
-        store.sql("DELETE FROM journal_event WHERE sequence_nr = 1 AND " + TestStore.streamCondition(id));
+        store.executeUpdate("DELETE FROM journal_event WHERE sequence_nr = 1 AND " + TestStore.streamCondition(id));
         assertThat(journal.replay(id).failure()).contains("damaged", id, "number 1, is missing");
     }
 
     @Test
     void reportsAMissingEventAtTheEnd() {
         String id = writeFiveEvents();
-        store.sql("DELETE FROM journal_event WHERE sequence_nr = 5 AND " + TestStore.streamCondition(id));
+        store.executeUpdate("DELETE FROM journal_event WHERE sequence_nr = 5 AND " + TestStore.streamCondition(id));
         assertThat(journal.replay(id).failure()).contains("damaged", id, "sequence number 5", "is missing");
     }
 
     @Test
-    void reportsAHighestNumberThatWasSetBack() {
+    void reportsAHighestSequenceNumberThatWasLowered() {
         String id = writeFiveEvents();
-        store.sql("UPDATE journal_stream SET highest_nr = 4 WHERE persistence_id = '" + id + "'");
+        store.executeUpdate("UPDATE journal_stream SET highest_nr = 4 WHERE persistence_id = '" + id + "'");
         assertThat(journal.replay(id).failure()).contains("damaged", id);
     }
 
@@ -94,11 +94,11 @@ abstract class DamagedRowsContract {
         String id = writeFiveEvents();
         EventRow row = new EventRow(
                 id, 6, 1, "w", "", new Encoded(987_654, "gone", new byte[] {1}), java.util.Optional.empty());
-        store.sql(
+        store.executeUpdate(
                 "INSERT INTO journal_event (stream_id, sequence_nr, previous_nr, written_at, writer, manifest, ser_id,"
                         + " ser_manifest, payload, crc32c) SELECT id, 6, 5, 1, 'w', '', 987654, 'gone', x'01', "
                         + row.checksum(5) + " FROM journal_stream WHERE persistence_id = '" + id + "'");
-        store.sql("UPDATE journal_stream SET highest_nr = 6 WHERE persistence_id = '" + id + "'");
+        store.executeUpdate("UPDATE journal_stream SET highest_nr = 6 WHERE persistence_id = '" + id + "'");
         assertThat(journal.replay(id).failure()).contains("serializer 987654", "'gone'", id, "sequence number 6");
     }
 }

@@ -41,7 +41,7 @@ class JournalCheckTest {
     }
 
     @Test
-    void aWritableJournalPassesAndKeepsItsEvents() throws Exception {
+    void aWritableJournalPassesTheCheckAndKeepsItsEvents() throws Exception {
         JournalClient journal = new JournalClient(system);
         assertThat(journal.write("p", 1, "a")).containsExactly("ok 1");
         check();
@@ -53,13 +53,13 @@ class JournalCheckTest {
     void everyCheckWritesToTheDisk() throws Exception {
         Path writeAheadLog = Path.of(file() + "-wal");
         check();
-        long before = Files.size(writeAheadLog);
+        long sizeBefore = Files.size(writeAheadLog);
         check();
-        assertThat(Files.size(writeAheadLog)).isGreaterThan(before);
+        assertThat(Files.size(writeAheadLog)).isGreaterThan(sizeBefore);
     }
 
     @Test
-    void aDeletedFileIsNoticedThoughItCouldStillBeWritten() throws Exception {
+    void theCheckFailsIfTheOpenFileWasDeleted() throws Exception {
         check();
         Files.delete(file());
         assertThatThrownBy(this::check).hasMessageContaining("log.db was deleted or moved while in use");

@@ -22,10 +22,10 @@ import scala.jdk.javaapi.CollectionConverters;
 final class JournalClient {
 
     static final Duration TIMEOUT = Duration.ofSeconds(30);
-    static final String WRITER = "11111111-2222-3333-4444-555555555555";
+    static final String WRITER_UUID = "11111111-2222-3333-4444-555555555555";
 
     /** The result of a replay: the events in order, and either the highest sequence number or the failure message. */
-    record Replay(List<PersistentRepr> events, long highest, String failure) {
+    record Replay(List<PersistentRepr> events, long highestSequenceNr, String failure) {
         List<Object> payloads() {
             return events.stream().map(PersistentRepr::payload).toList();
         }
@@ -43,12 +43,12 @@ final class JournalClient {
         this.journal = Persistence.get(system).journalFor(plugin, ConfigFactory.empty());
     }
 
-    static PersistentRepr event(String persistenceId, long nr, Object payload) {
-        return PersistentRepr.apply(payload, nr, persistenceId, "", false, ActorRef.noSender(), WRITER)
-                .withTimestamp(1000 + nr);
+    static PersistentRepr event(String persistenceId, long sequenceNr, Object payload) {
+        return PersistentRepr.apply(payload, sequenceNr, persistenceId, "", false, ActorRef.noSender(), WRITER_UUID)
+                .withTimestamp(1000 + sequenceNr);
     }
 
-    static AtomicWrite atomic(PersistentRepr... events) {
+    static AtomicWrite atomicWrite(PersistentRepr... events) {
         return AtomicWrite.apply(
                 CollectionConverters.asScala(Stream.of(events).toList()).toSeq());
     }
@@ -57,15 +57,15 @@ final class JournalClient {
      * Sends one atomic write per event. Returns the replies as text: {@code ok 7}, {@code rejected 7: …} or
      * {@code failed 7: …}.
      */
-    List<String> write(String persistenceId, long firstNr, Object... payloads) {
+    List<String> write(String persistenceId, long firstSequenceNr, Object... payloads) {
         return write(IntStream.range(0, payloads.length)
-                .mapToObj(i -> atomic(event(persistenceId, firstNr + i, payloads[i])))
+                .mapToObj(i -> atomicWrite(event(persistenceId, firstSequenceNr + i, payloads[i])))
                 .toList());
     }
 
     List<String> write(List<AtomicWrite> writes) {
         TestKit probe = send(writes);
-        return answers(probe, writes.stream().mapToInt(AtomicWrite::size).sum());
+        return receiveReplies(probe, writes.stream().mapToInt(AtomicWrite::size).sum());
     }
 
     /** Sends the writes without waiting, and returns the probe that receives the replies. */
@@ -79,43 +79,44 @@ final class JournalClient {
         return probe;
     }
 
-    List<String> answers(TestKit probe, int count) {
+    List<String> receiveReplies(TestKit probe, int count) {
         // The first reply only says whether the whole batch succeeded.
         probe.receiveOne(TIMEOUT);
         return IntStream.range(0, count)
-                .mapToObj(i -> text(probe.receiveOne(TIMEOUT)))
+                .mapToObj(i -> describeReply(probe.receiveOne(TIMEOUT)))
                 .toList();
     }
 
-    private static String text(Object answer) {
-        if (answer instanceof JournalProtocol.WriteMessageSuccess ok) {
-            return "ok " + ok.persistent().sequenceNr();
+    private static String describeReply(Object reply) {
+        if (reply instanceof JournalProtocol.WriteMessageSuccess success) {
+            return "ok " + success.persistent().sequenceNr();
         }
-        if (answer instanceof JournalProtocol.WriteMessageRejected rejected) {
+        if (reply instanceof JournalProtocol.WriteMessageRejected rejected) {
             return "rejected " + rejected.message().sequenceNr() + ": "
                     + rejected.cause().getMessage();
         }
-        if (answer instanceof JournalProtocol.WriteMessageFailure failed) {
+        if (reply instanceof JournalProtocol.WriteMessageFailure failed) {
             return "failed " + failed.message().sequenceNr() + ": "
                     + failed.cause().getMessage();
         }
-        return String.valueOf(answer);
+        return String.valueOf(reply);
     }
 
     Replay replay(String persistenceId) {
         return replay(persistenceId, 1, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    Replay replay(String persistenceId, long from, long to, long max) {
+    Replay replay(String persistenceId, long from, long to, long maxEvents) {
         TestKit probe = new TestKit(system);
-        journal.tell(new JournalProtocol.ReplayMessages(from, to, max, persistenceId, probe.getRef()), probe.getRef());
+        journal.tell(
+                new JournalProtocol.ReplayMessages(from, to, maxEvents, persistenceId, probe.getRef()), probe.getRef());
         List<PersistentRepr> events = new ArrayList<>();
         while (true) {
             Object message = probe.receiveOne(TIMEOUT);
             if (message instanceof JournalProtocol.ReplayedMessage replayed) {
                 events.add(replayed.persistent());
-            } else if (message instanceof JournalProtocol.RecoverySuccess done) {
-                return new Replay(events, done.highestSequenceNr(), "");
+            } else if (message instanceof JournalProtocol.RecoverySuccess success) {
+                return new Replay(events, success.highestSequenceNr(), "");
             } else if (message instanceof JournalProtocol.ReplayMessagesFailure failure) {
                 return new Replay(events, 0, String.valueOf(failure.cause().getMessage()));
             } else {
@@ -124,15 +125,15 @@ final class JournalClient {
         }
     }
 
-    void deleteTo(String persistenceId, long nr) {
+    void deleteTo(String persistenceId, long sequenceNr) {
         TestKit probe = new TestKit(system);
-        journal.tell(new JournalProtocol.DeleteMessagesTo(persistenceId, nr, probe.getRef()), probe.getRef());
-        Object answer = probe.receiveOne(TIMEOUT);
-        if (answer instanceof DeleteMessagesFailure failure) {
+        journal.tell(new JournalProtocol.DeleteMessagesTo(persistenceId, sequenceNr, probe.getRef()), probe.getRef());
+        Object reply = probe.receiveOne(TIMEOUT);
+        if (reply instanceof DeleteMessagesFailure failure) {
             throw new AssertionError(failure.cause());
         }
-        if (!(answer instanceof DeleteMessagesSuccess)) {
-            throw new AssertionError("Unexpected reply to a deletion: " + answer);
+        if (!(reply instanceof DeleteMessagesSuccess)) {
+            throw new AssertionError("Unexpected reply to a deletion: " + reply);
         }
     }
 }

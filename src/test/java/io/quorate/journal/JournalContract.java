@@ -1,6 +1,6 @@
 package io.quorate.journal;
 
-import static io.quorate.journal.JournalClient.atomic;
+import static io.quorate.journal.JournalClient.atomicWrite;
 import static io.quorate.journal.JournalClient.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 abstract class JournalContract {
 
     /** An event type for which no serializer is configured. */
-    record Unserializable(int nr) {}
+    record Unserializable(int sequenceNr) {}
 
     private TestStore store;
     private ActorSystem system;
@@ -60,12 +60,12 @@ abstract class JournalContract {
         String id = writeFiveEvents();
         JournalClient.Replay replay = journal.replay(id);
         assertThat(replay.payloads()).containsExactly("a-1", "a-2", "a-3", "a-4", "a-5");
-        assertThat(replay.highest()).isEqualTo(5);
-        PersistentRepr third = replay.events().get(2);
-        assertThat(third.sequenceNr()).isEqualTo(3);
-        assertThat(third.persistenceId()).isEqualTo(id);
-        assertThat(third.writerUuid()).isEqualTo(JournalClient.WRITER);
-        assertThat(third.timestamp()).isEqualTo(1003);
+        assertThat(replay.highestSequenceNr()).isEqualTo(5);
+        PersistentRepr thirdEvent = replay.events().get(2);
+        assertThat(thirdEvent.sequenceNr()).isEqualTo(3);
+        assertThat(thirdEvent.persistenceId()).isEqualTo(id);
+        assertThat(thirdEvent.writerUuid()).isEqualTo(JournalClient.WRITER_UUID);
+        assertThat(thirdEvent.timestamp()).isEqualTo(1003);
     }
 
     @Test
@@ -82,7 +82,7 @@ abstract class JournalContract {
     }
 
     @Test
-    void replaysACountOfEvents() {
+    void replaysAtMostTheRequestedNumberOfEvents() {
         assertThat(journal.replay(writeFiveEvents(), 1, Long.MAX_VALUE, 3).payloads())
                 .containsExactly("a-1", "a-2", "a-3");
     }
@@ -94,23 +94,23 @@ abstract class JournalContract {
     }
 
     @Test
-    void replaysACountBetweenBounds() {
+    void appliesTheEventLimitWithinTheBounds() {
         assertThat(journal.replay(writeFiveEvents(), 2, 5, 2).payloads()).containsExactly("a-2", "a-3");
     }
 
     @Test
-    void replaysASingleEventGivenByBounds() {
+    void replaysOneEventWhenTheBoundsAreEqual() {
         assertThat(journal.replay(writeFiveEvents(), 2, 2, Long.MAX_VALUE).payloads())
                 .containsExactly("a-2");
     }
 
     @Test
-    void replaysASingleEventGivenByCount() {
+    void replaysOneEventWhenTheLimitIsOne() {
         assertThat(journal.replay(writeFiveEvents(), 2, 4, 1).payloads()).containsExactly("a-2");
     }
 
     @Test
-    void replaysNothingForACountOfZero() {
+    void replaysNothingWhenTheLimitIsZero() {
         JournalClient.Replay replay = journal.replay(writeFiveEvents(), 2, 4, 0);
         assertThat(replay.payloads()).isEmpty();
         assertThat(replay.failure()).isEmpty();
@@ -127,39 +127,39 @@ abstract class JournalContract {
     void replaysNothingForAnUnknownPersistenceId() {
         JournalClient.Replay replay = journal.replay("nobody-" + UUID.randomUUID());
         assertThat(replay.payloads()).isEmpty();
-        assertThat(replay.highest()).isZero();
+        assertThat(replay.highestSequenceNr()).isZero();
     }
 
     @Test
-    void leavesDeletedEventsOutAndKeepsTheHighestNumber() {
+    void omitsDeletedEventsAndKeepsTheHighestSequenceNumber() {
         String id = writeFiveEvents();
         journal.deleteTo(id, 3);
         assertThat(journal.replay(id).payloads()).containsExactly("a-4", "a-5");
-        assertThat(journal.replay(id).highest()).isEqualTo(5);
+        assertThat(journal.replay(id).highestSequenceNr()).isEqualTo(5);
         assertThat(store.query("SELECT COUNT(*) FROM journal_event WHERE " + TestStore.streamCondition(id)))
                 .isEqualTo("2");
     }
 
     @Test
-    void keepsTheHighestNumberAfterEverythingIsDeletedAndAfterARestart() throws Exception {
+    void keepsTheHighestSequenceNumberAfterDeletingAllEventsAndRestarting() throws Exception {
         TestStore separateStore = newStore();
-        ActorSystem first = separateStore.start();
-        JournalClient before = new JournalClient(first);
-        before.write("all", 1, "a", "b", "c");
-        before.deleteTo("all", Long.MAX_VALUE);
-        assertThat(before.replay("all").highest()).isEqualTo(3);
-        TestKit.shutdownActorSystem(first);
-        ActorSystem second = separateStore.start();
-        JournalClient after = new JournalClient(second);
-        assertThat(after.replay("all").payloads()).isEmpty();
-        assertThat(after.replay("all").highest()).isEqualTo(3);
-        assertThat(after.write("all", 4, "d")).containsExactly("ok 4");
-        assertThat(after.replay("all").payloads()).containsExactly("d");
-        TestKit.shutdownActorSystem(second);
+        ActorSystem firstSystem = separateStore.start();
+        JournalClient journalBeforeRestart = new JournalClient(firstSystem);
+        journalBeforeRestart.write("all", 1, "a", "b", "c");
+        journalBeforeRestart.deleteTo("all", Long.MAX_VALUE);
+        assertThat(journalBeforeRestart.replay("all").highestSequenceNr()).isEqualTo(3);
+        TestKit.shutdownActorSystem(firstSystem);
+        ActorSystem secondSystem = separateStore.start();
+        JournalClient journalAfterRestart = new JournalClient(secondSystem);
+        assertThat(journalAfterRestart.replay("all").payloads()).isEmpty();
+        assertThat(journalAfterRestart.replay("all").highestSequenceNr()).isEqualTo(3);
+        assertThat(journalAfterRestart.write("all", 4, "d")).containsExactly("ok 4");
+        assertThat(journalAfterRestart.replay("all").payloads()).containsExactly("d");
+        TestKit.shutdownActorSystem(secondSystem);
     }
 
     @Test
-    void doesNotBringDeletedEventsBackWhenDeletingFewerLater() {
+    void aLaterDeletionWithALowerBoundDoesNotRestoreEvents() {
         String id = writeFiveEvents();
         journal.deleteTo(id, 4);
         journal.deleteTo(id, 2);
@@ -167,7 +167,7 @@ abstract class JournalContract {
     }
 
     @Test
-    void deletesManyEventsInSteps() {
+    void deletesThousandsOfEventsInOneRequest() {
         String id = "many-" + UUID.randomUUID();
         write(id, 1, 3500);
         journal.deleteTo(id, 3400);
@@ -180,7 +180,7 @@ abstract class JournalContract {
     void deletingForAnUnknownPersistenceIdSucceeds() {
         String id = "unknown-" + UUID.randomUUID();
         journal.deleteTo(id, 10);
-        assertThat(journal.replay(id).highest()).isZero();
+        assertThat(journal.replay(id).highestSequenceNr()).isZero();
         assertThat(journal.write(id, 1, "first")).containsExactly("ok 1");
         assertThat(journal.replay(id).payloads()).containsExactly("first");
     }
@@ -204,45 +204,45 @@ abstract class JournalContract {
     @Test
     void writesSeveralEventsAtomicallyInOrder() {
         String id = "atomic-" + UUID.randomUUID();
-        List<String> answers = journal.write(
-                List.of(atomic(event(id, 1, "a"), event(id, 2, "b"), event(id, 3, "c")), atomic(event(id, 4, "d"))));
-        assertThat(answers).containsExactly("ok 1", "ok 2", "ok 3", "ok 4");
+        List<String> replies = journal.write(List.of(
+                atomicWrite(event(id, 1, "a"), event(id, 2, "b"), event(id, 3, "c")), atomicWrite(event(id, 4, "d"))));
+        assertThat(replies).containsExactly("ok 1", "ok 2", "ok 3", "ok 4");
         assertThat(journal.replay(id).payloads()).containsExactly("a", "b", "c", "d");
     }
 
     @Test
     void rejectsAnUnserializableEventAndStoresTheRestOfTheBatch() {
         String id = "rejected-" + UUID.randomUUID();
-        List<String> answers = journal.write(id, 1, "a", new Unserializable(2), "c");
-        assertThat(answers.get(0)).isEqualTo("ok 1");
-        assertThat(answers.get(1)).startsWith("rejected 2: ");
-        assertThat(answers.get(2)).isEqualTo("ok 3");
+        List<String> replies = journal.write(id, 1, "a", new Unserializable(2), "c");
+        assertThat(replies.get(0)).isEqualTo("ok 1");
+        assertThat(replies.get(1)).startsWith("rejected 2: ");
+        assertThat(replies.get(2)).isEqualTo("ok 3");
         assertThat(journal.replay(id).payloads()).containsExactly("a", "c");
-        assertThat(journal.replay(id).highest()).isEqualTo(3);
+        assertThat(journal.replay(id).highestSequenceNr()).isEqualTo(3);
     }
 
     @Test
-    void storesNothingOfAnAtomicWriteWithOneEventThatCannotBeSerialized() {
+    void rejectsAWholeAtomicWriteIfOneEventIsUnserializable() {
         String id = "rejected-" + UUID.randomUUID();
-        List<String> answers = journal.write(List.of(
-                atomic(event(id, 1, "a")),
-                atomic(event(id, 2, "b"), event(id, 3, new Unserializable(3)), event(id, 4, "d")),
-                atomic(event(id, 5, "e"))));
-        assertThat(answers).hasSize(5);
-        assertThat(answers.subList(1, 4)).allMatch(answer -> answer.startsWith("rejected "));
+        List<String> replies = journal.write(List.of(
+                atomicWrite(event(id, 1, "a")),
+                atomicWrite(event(id, 2, "b"), event(id, 3, new Unserializable(3)), event(id, 4, "d")),
+                atomicWrite(event(id, 5, "e"))));
+        assertThat(replies).hasSize(5);
+        assertThat(replies.subList(1, 4)).allMatch(reply -> reply.startsWith("rejected "));
         assertThat(journal.replay(id).payloads()).containsExactly("a", "e");
     }
 
     @Test
-    void continuesAfterARejectionWithOrWithoutTheRejectedNumber() {
-        String classic = "classic-" + UUID.randomUUID();
-        journal.write(classic, 1, "a", new Unserializable(2));
-        assertThat(journal.write(classic, 3, "c")).containsExactly("ok 3");
-        String restarted = "restarted-" + UUID.randomUUID();
-        journal.write(restarted, 1, "a", new Unserializable(2));
-        assertThat(journal.write(restarted, 2, "b")).containsExactly("ok 2");
-        assertThat(journal.replay(classic).payloads()).containsExactly("a", "c");
-        assertThat(journal.replay(restarted).payloads()).containsExactly("a", "b");
+    void theNextWriteMaySkipOrReuseARejectedSequenceNumber() {
+        String skippingId = "classic-" + UUID.randomUUID();
+        journal.write(skippingId, 1, "a", new Unserializable(2));
+        assertThat(journal.write(skippingId, 3, "c")).containsExactly("ok 3");
+        String reusingId = "restarted-" + UUID.randomUUID();
+        journal.write(reusingId, 1, "a", new Unserializable(2));
+        assertThat(journal.write(reusingId, 2, "b")).containsExactly("ok 2");
+        assertThat(journal.replay(skippingId).payloads()).containsExactly("a", "c");
+        assertThat(journal.replay(reusingId).payloads()).containsExactly("a", "b");
     }
 
     @Test
@@ -260,41 +260,42 @@ abstract class JournalContract {
         assertThat(journal.write(id, 7, "too far").get(0))
                 .startsWith("failed 7: ")
                 .contains("refuses sequence number 7", id, "highest number known is 5");
-        assertThat(journal.replay(id).highest()).isEqualTo(5);
+        assertThat(journal.replay(id).highestSequenceNr()).isEqualTo(5);
     }
 
     @Test
     void aRefusedWriterDoesNotAffectOthersInTheSameTransaction() {
-        String good = "good-" + UUID.randomUUID();
-        String bad = writeFiveEvents();
+        String acceptedId = "good-" + UUID.randomUUID();
+        String refusedId = writeFiveEvents();
         List<TestKit> probes = new ArrayList<>();
-        for (int nr = 1; nr <= 50; nr++) {
-            probes.add(journal.send(List.of(atomic(event(good, nr, "g-" + nr)))));
-            probes.add(journal.send(List.of(atomic(event(bad, 3, "wrong")))));
+        for (int sequenceNr = 1; sequenceNr <= 50; sequenceNr++) {
+            probes.add(journal.send(List.of(atomicWrite(event(acceptedId, sequenceNr, "g-" + sequenceNr)))));
+            probes.add(journal.send(List.of(atomicWrite(event(refusedId, 3, "wrong")))));
         }
         for (int i = 0; i < probes.size(); i++) {
-            String answer = journal.answers(probes.get(i), 1).get(0);
-            assertThat(answer).startsWith(i % 2 == 0 ? "ok " : "failed ");
+            String reply = journal.receiveReplies(probes.get(i), 1).get(0);
+            assertThat(reply).startsWith(i % 2 == 0 ? "ok " : "failed ");
         }
-        assertThat(journal.replay(good).events()).hasSize(50);
-        assertThat(journal.replay(bad).events()).hasSize(5);
+        assertThat(journal.replay(acceptedId).events()).hasSize(50);
+        assertThat(journal.replay(refusedId).events()).hasSize(5);
     }
 
     @Test
     void storesLargeEventsUnchanged() {
         Random random = new Random(4711);
         String id = "large-" + UUID.randomUUID();
-        List<byte[]> written = new ArrayList<>();
+        List<byte[]> writtenPayloads = new ArrayList<>();
         for (int megabytes : new int[] {1, 4, 8}) {
             byte[] payload = new byte[megabytes << 20];
             random.nextBytes(payload);
-            written.add(payload);
-            assertThat(journal.write(id, written.size(), (Object) payload)).containsExactly("ok " + written.size());
+            writtenPayloads.add(payload);
+            assertThat(journal.write(id, writtenPayloads.size(), (Object) payload))
+                    .containsExactly("ok " + writtenPayloads.size());
         }
-        List<Object> read = journal.replay(id).payloads();
-        assertThat(read).hasSize(3);
+        List<Object> replayedPayloads = journal.replay(id).payloads();
+        assertThat(replayedPayloads).hasSize(3);
         IntStream.range(0, 3)
-                .forEach(i -> assertThat(Arrays.equals((byte[]) read.get(i), written.get(i)))
+                .forEach(i -> assertThat(Arrays.equals((byte[]) replayedPayloads.get(i), writtenPayloads.get(i)))
                         .isTrue());
     }
 
@@ -311,23 +312,24 @@ abstract class JournalContract {
         String id = "many-" + UUID.randomUUID();
         write(id, 1, 10_000);
         JournalClient.Replay replay = journal.replay(id);
-        assertThat(replay.highest()).isEqualTo(10_000);
+        assertThat(replay.highestSequenceNr()).isEqualTo(10_000);
         assertThat(replay.events().stream().map(PersistentRepr::sequenceNr))
                 .containsExactlyElementsOf(
                         LongStream.rangeClosed(1, 10_000).boxed().toList());
     }
 
-    private void write(String id, long firstNr, int count) {
-        List<AtomicWrite> writes = LongStream.range(firstNr, firstNr + count)
-                .mapToObj(nr -> atomic(event(id, nr, "event " + nr)))
+    private void write(String id, long firstSequenceNr, int count) {
+        List<AtomicWrite> writes = LongStream.range(firstSequenceNr, firstSequenceNr + count)
+                .mapToObj(sequenceNr -> atomicWrite(event(id, sequenceNr, "event " + sequenceNr)))
                 .toList();
-        assertThat(journal.write(writes)).hasSize(count).allMatch(answer -> answer.startsWith("ok "));
+        assertThat(journal.write(writes)).hasSize(count).allMatch(reply -> reply.startsWith("ok "));
     }
 
     @Test
     void storesMetadata() {
         String id = "metadata-" + UUID.randomUUID();
-        journal.write(List.of(atomic(event(id, 1, "a").withMetadata("its metadata")), atomic(event(id, 2, "b"))));
+        journal.write(
+                List.of(atomicWrite(event(id, 1, "a").withMetadata("its metadata")), atomicWrite(event(id, 2, "b"))));
         List<PersistentRepr> events = journal.replay(id).events();
         assertThat(events.get(0).metadata().get()).isEqualTo("its metadata");
         assertThat(events.get(1).metadata().isEmpty()).isTrue();
@@ -335,11 +337,11 @@ abstract class JournalContract {
 
     @Test
     void refusesASecondWriterAndNamesTheFirst() {
-        ActorSystem second = store.start();
-        JournalClient refused = new JournalClient(second);
-        assertThat(refused.replay("any").failure())
+        ActorSystem secondSystem = store.start();
+        JournalClient secondWriter = new JournalClient(secondSystem);
+        assertThat(secondWriter.replay("any").failure())
                 .contains("in use by", "process " + ProcessHandle.current().pid());
-        TestKit.shutdownActorSystem(second);
+        TestKit.shutdownActorSystem(secondSystem);
         assertThat(journal.write("still-" + UUID.randomUUID(), 1, "a")).containsExactly("ok 1");
     }
 
@@ -347,7 +349,7 @@ abstract class JournalContract {
     void refusesANewerSchemaVersion() throws Exception {
         TestStore separateStore = newStore();
         TestKit.shutdownActorSystem(startAndWriteOneEvent(separateStore));
-        separateStore.sql("INSERT INTO journal_schema_version (version, created_at) VALUES (99, 0)");
+        separateStore.executeUpdate("INSERT INTO journal_schema_version (version, created_at) VALUES (99, 0)");
         ActorSystem restartedSystem = separateStore.start();
         assertThat(new JournalClient(restartedSystem).replay("any").failure())
                 .contains("table version 99", "newer program");
@@ -361,16 +363,16 @@ abstract class JournalContract {
     }
 
     @Test
-    void severalJournalsInOneActorSystemDoNotMix() throws Exception {
-        TestStore other = newStore();
-        ActorSystem sharedSystem = other.start(
+    void severalJournalsInOneActorSystemAreIndependent() throws Exception {
+        TestStore otherStore = newStore();
+        ActorSystem sharedSystem = otherStore.start(
                 "second = ${quorate.journal}\nsecond.store {\n" + newStore().settings() + "\n}");
-        JournalClient one = new JournalClient(sharedSystem, "quorate.journal");
-        JournalClient two = new JournalClient(sharedSystem, "second");
-        assertThat(one.write("same", 1, "in the first")).containsExactly("ok 1");
-        assertThat(two.write("same", 1, "in the second")).containsExactly("ok 1");
-        assertThat(one.replay("same").payloads()).containsExactly("in the first");
-        assertThat(two.replay("same").payloads()).containsExactly("in the second");
+        JournalClient firstJournal = new JournalClient(sharedSystem, "quorate.journal");
+        JournalClient secondJournal = new JournalClient(sharedSystem, "second");
+        assertThat(firstJournal.write("same", 1, "in the first")).containsExactly("ok 1");
+        assertThat(secondJournal.write("same", 1, "in the second")).containsExactly("ok 1");
+        assertThat(firstJournal.replay("same").payloads()).containsExactly("in the first");
+        assertThat(secondJournal.replay("same").payloads()).containsExactly("in the second");
         TestKit.shutdownActorSystem(sharedSystem);
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 abstract class MysqlContract {
 
     private static final String PASSWORD = "s3cret'\"pass";
-    private static final AtomicInteger SCHEMAS = new AtomicInteger();
+    private static final AtomicInteger SCHEMA_COUNTER = new AtomicInteger();
 
     private final ServerDistribution distribution;
     private Sandbox sandbox;
@@ -40,7 +40,7 @@ abstract class MysqlContract {
     @BeforeAll
     void startServer() {
         sandbox = Sandbox.open(message -> {});
-        sandbox.whyUnavailable(distribution).ifPresent(Assumptions::abort);
+        sandbox.unavailabilityReason(distribution).ifPresent(Assumptions::abort);
         server = sandbox.start(ServerSpec.of(distribution)
                 .behindLink()
                 .with("innodb-flush-log-at-trx-commit=1", "sync-binlog=1", "max-allowed-packet=64M"));
@@ -54,7 +54,7 @@ abstract class MysqlContract {
 
     /** The schema defaults to latin1, which would corrupt text unless the tables set their own character set. */
     private TestStore newSchema() {
-        String schema = "journal_" + SCHEMAS.incrementAndGet();
+        String schema = "journal_" + SCHEMA_COUNTER.incrementAndGet();
         server.execute(
                 "CREATE DATABASE " + schema + " CHARACTER SET latin1", "GRANT ALL ON " + schema + ".* TO journal@'%'");
         return new TestStore(settings(schema, PASSWORD), () -> {
@@ -112,12 +112,12 @@ abstract class MysqlContract {
 
     /** Kills the journal's connections on the server. The client notices on their next use. */
     private void killConnections() {
-        for (String id : connections()) {
+        for (String id : journalConnectionIds()) {
             server.execute("KILL " + id);
         }
     }
 
-    private List<String> connections() {
+    private List<String> journalConnectionIds() {
         List<String> ids = new ArrayList<>();
         try (Connection connection = server.connect();
                 var statement = connection.createStatement();
@@ -155,7 +155,7 @@ abstract class MysqlContract {
     }
 
     @Test
-    void aWriteReplacesAConnectionThatWasLostWhileIdle() {
+    void aWriteReconnectsIfTheIdleConnectionWasLost() {
         ActorSystem system = newSchema().start("quorate.journal.store.mysql.renew-interval = 1h");
         JournalClient journal = new JournalClient(system);
         assertThat(journal.write("p", 1, "a")).containsExactly("ok 1");
@@ -168,13 +168,13 @@ abstract class MysqlContract {
     }
 
     @Test
-    void aWriteFailsIfTheNewConnectionLacksAcknowledgedEvents() {
+    void aWriteFailsIfAcknowledgedEventsAreMissingAfterAReconnect() {
         ActorSystem system = newSchema().start("quorate.journal.store.mysql.renew-interval = 1h");
         JournalClient journal = new JournalClient(system);
         assertThat(journal.write("p", 1, "a", "b")).containsExactly("ok 1", "ok 2");
 
         killConnections();
-        String schema = "journal_" + SCHEMAS.get();
+        String schema = "journal_" + SCHEMA_COUNTER.get();
         server.execute(
                 "DELETE FROM " + schema + ".journal_event WHERE sequence_nr = 2",
                 "UPDATE " + schema + ".journal_stream SET highest_nr = 1");
@@ -190,43 +190,43 @@ abstract class MysqlContract {
         ActorSystem system = store.start("quorate.journal.store.mysql.renew-interval = 100ms");
         JournalClient journal = new JournalClient(system);
         assertThat(journal.write("p", 1, "a")).containsExactly("ok 1");
-        List<String> before = connections();
+        List<String> oldConnectionIds = journalConnectionIds();
         killConnections();
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> connections().size() == 1
-                        && !before.contains(connections().get(0)));
+                .until(() -> journalConnectionIds().size() == 1
+                        && !oldConnectionIds.contains(journalConnectionIds().get(0)));
         assertThat(journal.write("p", 2, "b")).containsExactly("ok 2");
-        ActorSystem second = store.start();
-        assertThat(new JournalClient(second).replay("p").failure()).contains("in use by");
-        TestKit.shutdownActorSystem(second);
+        ActorSystem secondSystem = store.start();
+        assertThat(new JournalClient(secondSystem).replay("p").failure()).contains("in use by");
+        TestKit.shutdownActorSystem(secondSystem);
         TestKit.shutdownActorSystem(system);
     }
 
     @Test
-    void aHungServerTimesOutTheWriteWithoutDuplicatingIt() {
+    void aWriteToAHungServerTimesOutAndIsNotDuplicated() {
         ActorSystem system = newSchema().start();
         JournalClient journal = new JournalClient(system);
         assertThat(journal.write("p", 1, "a")).containsExactly("ok 1");
         server.link().orElseThrow().stall();
-        long start = System.nanoTime();
+        long startNanos = System.nanoTime();
         assertThat(journal.write("p", 2, "b").get(0)).startsWith("failed 2: ");
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isLessThan(Duration.ofSeconds(10));
         server.link().orElseThrow().resume();
-        long highest = await().atMost(Duration.ofSeconds(60))
+        long highestSequenceNr = await().atMost(Duration.ofSeconds(60))
                 .until(() -> journal.replay("p"), replay -> replay.failure().isEmpty())
-                .highest();
-        assertThat(highest).isBetween(1L, 2L);
-        assertThat(journal.write("p", highest + 1, "c")).containsExactly("ok " + (highest + 1));
+                .highestSequenceNr();
+        assertThat(highestSequenceNr).isBetween(1L, 2L);
+        assertThat(journal.write("p", highestSequenceNr + 1, "c")).containsExactly("ok " + (highestSequenceNr + 1));
         TestKit.shutdownActorSystem(system);
     }
 
     @Test
-    void theHighestNumberIsNotReadWhileAWriteTransactionIsOpen() throws Exception {
+    void theHighestSequenceNumberIsNotReadWhileAWriteTransactionIsOpen() throws Exception {
         TestStore store = newSchema();
         ActorSystem system = store.start();
         JournalClient journal = new JournalClient(system);
         journal.write("p", 1, "a");
-        try (Connection openTransaction = store.connect().open();
+        try (Connection openTransaction = store.connector().open();
                 var statement = openTransaction.createStatement()) {
             openTransaction.setAutoCommit(false);
             statement.executeUpdate("UPDATE journal_stream SET highest_nr = highest_nr");
@@ -242,27 +242,27 @@ abstract class MysqlContract {
         TestStore store = newSchema();
         server.execute("SET GLOBAL innodb_flush_log_at_trx_commit = 2");
         try {
-            ActorSystem refused = store.start();
-            assertThat(new JournalClient(refused).replay("p").failure())
+            ActorSystem strictSystem = store.start();
+            assertThat(new JournalClient(strictSystem).replay("p").failure())
                     .contains("innodb_flush_log_at_trx_commit is 2", "BackendAllowUnsafeDurability");
-            TestKit.shutdownActorSystem(refused);
-            ActorSystem accepted = store.start("quorate.journal.store.mysql.allow-unsafe-durability = on");
-            assertThat(new JournalClient(accepted).write("p", 1, "a")).containsExactly("ok 1");
-            TestKit.shutdownActorSystem(accepted);
+            TestKit.shutdownActorSystem(strictSystem);
+            ActorSystem lenientSystem = store.start("quorate.journal.store.mysql.allow-unsafe-durability = on");
+            assertThat(new JournalClient(lenientSystem).write("p", 1, "a")).containsExactly("ok 1");
+            TestKit.shutdownActorSystem(lenientSystem);
         } finally {
             server.execute("SET GLOBAL innodb_flush_log_at_trx_commit = 1");
         }
     }
 
     @Test
-    void anEventLargerThanAPacketIsRejectedAndTheRestStored() {
+    void onlyTheEventThatExceedsMaxAllowedPacketIsRejected() {
         server.execute("SET GLOBAL max_allowed_packet = 4194304");
         try {
             ActorSystem system = newSchema().start();
             JournalClient journal = new JournalClient(system);
-            List<String> answers = journal.write("p", 1, "a", new byte[5 << 20], new byte[3 << 20], "d");
-            assertThat(answers.get(1)).startsWith("rejected 2: ").contains("5242880 bytes", "accepts at most");
-            assertThat(List.of(answers.get(0), answers.get(2), answers.get(3))).containsExactly("ok 1", "ok 3", "ok 4");
+            List<String> replies = journal.write("p", 1, "a", new byte[5 << 20], new byte[3 << 20], "d");
+            assertThat(replies.get(1)).startsWith("rejected 2: ").contains("5242880 bytes", "accepts at most");
+            assertThat(List.of(replies.get(0), replies.get(2), replies.get(3))).containsExactly("ok 1", "ok 3", "ok 4");
             assertThat(journal.replay("p").events()).hasSize(3);
             new SnapshotClient(system).save(akka.persistence.SnapshotMetadata.apply("p", 1), new byte[20 << 20]);
             TestKit.shutdownActorSystem(system);
@@ -274,7 +274,7 @@ abstract class MysqlContract {
     @Test
     void aWrongPasswordIsReportedWithoutPrintingIt() {
         newSchema();
-        String schema = "journal_" + SCHEMAS.get();
+        String schema = "journal_" + SCHEMA_COUNTER.get();
         ActorSystem system = new TestStore(settings(schema, "wrong-one"), server::connect).start();
         assertThat(new JournalClient(system).replay("p").failure())
                 .contains("MySQL schema " + schema, "Access denied")

@@ -29,15 +29,15 @@ final class SnapshotClient {
      * one.
      */
     long save(SnapshotMetadata metadata, Object snapshot) {
-        Object answer = ask(new SnapshotProtocol.SaveSnapshot(metadata, snapshot));
-        if (answer instanceof SaveSnapshotSuccess saved) {
-            long time = saved.metadata().timestamp();
-            while (System.currentTimeMillis() <= time) {
+        Object reply = ask(new SnapshotProtocol.SaveSnapshot(metadata, snapshot));
+        if (reply instanceof SaveSnapshotSuccess success) {
+            long timestamp = success.metadata().timestamp();
+            while (System.currentTimeMillis() <= timestamp) {
                 Thread.onSpinWait();
             }
-            return time;
+            return timestamp;
         }
-        throw new AssertionError("Unexpected reply to a save request: " + answer);
+        throw new AssertionError("Unexpected reply to a save request: " + reply);
     }
 
     Object ask(Object message) {
@@ -51,19 +51,19 @@ final class SnapshotClient {
     }
 
     void delete(SnapshotMetadata metadata) {
-        expect(new SnapshotProtocol.DeleteSnapshot(metadata), akka.persistence.DeleteSnapshotSuccess.class);
+        sendAndExpect(new SnapshotProtocol.DeleteSnapshot(metadata), akka.persistence.DeleteSnapshotSuccess.class);
     }
 
     void delete(String persistenceId, SnapshotSelectionCriteria criteria) {
-        expect(
+        sendAndExpect(
                 new SnapshotProtocol.DeleteSnapshots(persistenceId, criteria),
                 akka.persistence.DeleteSnapshotsSuccess.class);
     }
 
-    private void expect(Object message, Class<?> answerType) {
-        Object answer = ask(message);
-        if (!answerType.isInstance(answer)) {
-            throw new AssertionError("Unexpected reply to " + message + ": " + answer);
+    private void sendAndExpect(Object message, Class<?> replyType) {
+        Object reply = ask(message);
+        if (!replyType.isInstance(reply)) {
+            throw new AssertionError("Unexpected reply to " + message + ": " + reply);
         }
     }
 
@@ -71,20 +71,20 @@ final class SnapshotClient {
      * Loads the newest matching snapshot. Throws an {@code AssertionError} with the store's message if the load fails.
      */
     Optional<SelectedSnapshot> load(String persistenceId, SnapshotSelectionCriteria criteria) {
-        Object answer = ask(new SnapshotProtocol.LoadSnapshot(persistenceId, criteria, Long.MAX_VALUE));
-        if (answer instanceof SnapshotProtocol.LoadSnapshotResult result) {
+        Object reply = ask(new SnapshotProtocol.LoadSnapshot(persistenceId, criteria, Long.MAX_VALUE));
+        if (reply instanceof SnapshotProtocol.LoadSnapshotResult result) {
             return OptionConverters.toJava(result.snapshot());
         }
-        if (answer instanceof SnapshotProtocol.LoadSnapshotFailed failed) {
+        if (reply instanceof SnapshotProtocol.LoadSnapshotFailed failed) {
             throw new AssertionError(failed.cause().getMessage(), failed.cause());
         }
-        throw new AssertionError("Unexpected reply to a load request: " + answer);
+        throw new AssertionError("Unexpected reply to a load request: " + reply);
     }
 
     /** The sequence number of the newest matching snapshot; 0 if there is none. */
-    long newest(String persistenceId, SnapshotSelectionCriteria criteria) {
+    long newestSequenceNr(String persistenceId, SnapshotSelectionCriteria criteria) {
         return load(persistenceId, criteria)
-                .map(found -> found.metadata().sequenceNr())
+                .map(snapshot -> snapshot.metadata().sequenceNr())
                 .orElse(0L);
     }
 }

@@ -49,130 +49,139 @@ abstract class SnapshotStoreContract {
     }
 
     /** Five snapshots with sequence numbers 11 to 15 and states s-1 to s-5, and their timestamps. */
-    private record FiveSnapshots(String id, Map<Long, Long> times) {
-        long time(long nr) {
-            return times.getOrDefault(nr, 0L);
+    private record FiveSnapshots(String id, Map<Long, Long> timestamps) {
+        long timestampOf(long sequenceNr) {
+            return timestamps.getOrDefault(sequenceNr, 0L);
         }
     }
 
-    private FiveSnapshots saveFiveWithTimes() {
+    private FiveSnapshots saveFiveSnapshotsWithTimestamps() {
         String id = "five-" + UUID.randomUUID();
-        Map<Long, Long> times = new HashMap<>();
-        for (long nr = 11; nr <= 15; nr++) {
-            times.put(nr, snapshots.save(SnapshotMetadata.apply(id, nr), "s-" + (nr - 10)));
+        Map<Long, Long> timestamps = new HashMap<>();
+        for (long sequenceNr = 11; sequenceNr <= 15; sequenceNr++) {
+            timestamps.put(
+                    sequenceNr, snapshots.save(SnapshotMetadata.apply(id, sequenceNr), "s-" + (sequenceNr - 10)));
         }
-        return new FiveSnapshots(id, times);
+        return new FiveSnapshots(id, timestamps);
     }
 
-    private String saveFive() {
-        return saveFiveWithTimes().id();
+    private String saveFiveSnapshots() {
+        return saveFiveSnapshotsWithTimestamps().id();
     }
 
-    private static SnapshotSelectionCriteria criteria(long maxNr, long maxTime) {
-        return SnapshotSelectionCriteria.create(maxNr, maxTime);
+    private static SnapshotSelectionCriteria criteria(long maxSequenceNr, long maxTimestamp) {
+        return SnapshotSelectionCriteria.create(maxSequenceNr, maxTimestamp);
     }
 
     @Test
     void findsNothingForAnUnknownPersistenceId() {
-        saveFive();
-        assertThat(snapshots.newest("nobody", LATEST)).isZero();
-        assertThat(snapshots.newest("nobody", criteria(100, Long.MAX_VALUE))).isZero();
-    }
-
-    @Test
-    void findsNothingWhenNoNumberMatches() {
-        assertThat(snapshots.newest(saveFive(), criteria(7, Long.MAX_VALUE))).isZero();
-    }
-
-    @Test
-    void findsNothingWhenNoTimeMatches() {
-        FiveSnapshots fiveSnapshots = saveFiveWithTimes();
-        long early = fiveSnapshots.time(11) - 1;
-        assertThat(snapshots.newest(fiveSnapshots.id(), criteria(Long.MAX_VALUE, early)))
+        saveFiveSnapshots();
+        assertThat(snapshots.newestSequenceNr("nobody", LATEST)).isZero();
+        assertThat(snapshots.newestSequenceNr("nobody", criteria(100, Long.MAX_VALUE)))
                 .isZero();
-        assertThat(snapshots.newest(fiveSnapshots.id(), criteria(13, early))).isZero();
+    }
+
+    @Test
+    void findsNothingWhenNoSequenceNumberMatches() {
+        assertThat(snapshots.newestSequenceNr(saveFiveSnapshots(), criteria(7, Long.MAX_VALUE)))
+                .isZero();
+    }
+
+    @Test
+    void findsNothingWhenNoTimestampMatches() {
+        FiveSnapshots fiveSnapshots = saveFiveSnapshotsWithTimestamps();
+        long timeBeforeFirstSnapshot = fiveSnapshots.timestampOf(11) - 1;
+        assertThat(snapshots.newestSequenceNr(fiveSnapshots.id(), criteria(Long.MAX_VALUE, timeBeforeFirstSnapshot)))
+                .isZero();
+        assertThat(snapshots.newestSequenceNr(fiveSnapshots.id(), criteria(13, timeBeforeFirstSnapshot)))
+                .isZero();
     }
 
     @Test
     void findsTheNewestSnapshotWithItsStateAndTimestamp() {
-        FiveSnapshots fiveSnapshots = saveFiveWithTimes();
-        SelectedSnapshot found = snapshots.load(fiveSnapshots.id(), LATEST).orElseThrow();
-        assertThat(found.snapshot()).isEqualTo("s-5");
-        assertThat(found.metadata().persistenceId()).isEqualTo(fiveSnapshots.id());
-        assertThat(found.metadata().sequenceNr()).isEqualTo(15);
-        assertThat(found.metadata().timestamp()).isEqualTo(fiveSnapshots.time(15));
+        FiveSnapshots fiveSnapshots = saveFiveSnapshotsWithTimestamps();
+        SelectedSnapshot newestSnapshot =
+                snapshots.load(fiveSnapshots.id(), LATEST).orElseThrow();
+        assertThat(newestSnapshot.snapshot()).isEqualTo("s-5");
+        assertThat(newestSnapshot.metadata().persistenceId()).isEqualTo(fiveSnapshots.id());
+        assertThat(newestSnapshot.metadata().sequenceNr()).isEqualTo(15);
+        assertThat(newestSnapshot.metadata().timestamp()).isEqualTo(fiveSnapshots.timestampOf(15));
     }
 
     @Test
     void findsTheNewestSnapshotUpToASequenceNumber() {
-        assertThat(snapshots.newest(saveFive(), criteria(13, Long.MAX_VALUE))).isEqualTo(13);
+        assertThat(snapshots.newestSequenceNr(saveFiveSnapshots(), criteria(13, Long.MAX_VALUE)))
+                .isEqualTo(13);
     }
 
     @Test
     void findsTheNewestSnapshotUpToASequenceNumberAndATimestamp() {
-        FiveSnapshots fiveSnapshots = saveFiveWithTimes();
-        assertThat(snapshots.newest(fiveSnapshots.id(), criteria(13, fiveSnapshots.time(12))))
+        FiveSnapshots fiveSnapshots = saveFiveSnapshotsWithTimestamps();
+        assertThat(snapshots.newestSequenceNr(fiveSnapshots.id(), criteria(13, fiveSnapshots.timestampOf(12))))
                 .isEqualTo(12);
-        assertThat(snapshots.newest(fiveSnapshots.id(), criteria(Long.MAX_VALUE, fiveSnapshots.time(14))))
+        assertThat(snapshots.newestSequenceNr(
+                        fiveSnapshots.id(), criteria(Long.MAX_VALUE, fiveSnapshots.timestampOf(14))))
                 .isEqualTo(14);
     }
 
     @Test
     void honoursLowerBounds() {
-        FiveSnapshots fiveSnapshots = saveFiveWithTimes();
-        assertThat(snapshots.newest(fiveSnapshots.id(), SnapshotSelectionCriteria.create(14, Long.MAX_VALUE, 14, 0)))
+        FiveSnapshots fiveSnapshots = saveFiveSnapshotsWithTimestamps();
+        assertThat(snapshots.newestSequenceNr(
+                        fiveSnapshots.id(), SnapshotSelectionCriteria.create(14, Long.MAX_VALUE, 14, 0)))
                 .isEqualTo(14);
-        assertThat(snapshots.newest(
+        assertThat(snapshots.newestSequenceNr(
                         fiveSnapshots.id(),
-                        SnapshotSelectionCriteria.create(14, Long.MAX_VALUE, 14, fiveSnapshots.time(15))))
+                        SnapshotSelectionCriteria.create(14, Long.MAX_VALUE, 14, fiveSnapshots.timestampOf(15))))
                 .isZero();
     }
 
     @Test
     void deletesASnapshotBySequenceNumber() {
-        String id = saveFive();
+        String id = saveFiveSnapshots();
         snapshots.delete(SnapshotMetadata.apply(id, 15, 0));
-        assertThat(snapshots.newest(id, LATEST)).isEqualTo(14);
+        assertThat(snapshots.newestSequenceNr(id, LATEST)).isEqualTo(14);
     }
 
     @Test
     void deletesASnapshotOnlyIfItsTimestampMatches() {
-        FiveSnapshots fiveSnapshots = saveFiveWithTimes();
+        FiveSnapshots fiveSnapshots = saveFiveSnapshotsWithTimestamps();
         snapshots.delete(SnapshotMetadata.apply(fiveSnapshots.id(), 15, 999));
-        assertThat(snapshots.newest(fiveSnapshots.id(), LATEST)).isEqualTo(15);
-        snapshots.delete(SnapshotMetadata.apply(fiveSnapshots.id(), 15, fiveSnapshots.time(15)));
-        assertThat(snapshots.newest(fiveSnapshots.id(), LATEST)).isEqualTo(14);
+        assertThat(snapshots.newestSequenceNr(fiveSnapshots.id(), LATEST)).isEqualTo(15);
+        snapshots.delete(SnapshotMetadata.apply(fiveSnapshots.id(), 15, fiveSnapshots.timestampOf(15)));
+        assertThat(snapshots.newestSequenceNr(fiveSnapshots.id(), LATEST)).isEqualTo(14);
     }
 
     @Test
-    void deletesAllUpToBoundsAndKeepsTheRest() {
-        FiveSnapshots fiveSnapshots = saveFiveWithTimes();
+    void deletesOnlyTheSnapshotsWithinTheBounds() {
+        FiveSnapshots fiveSnapshots = saveFiveSnapshotsWithTimestamps();
         String id = fiveSnapshots.id();
-        String other = saveFive();
-        snapshots.delete(id, criteria(13, fiveSnapshots.time(13)));
-        assertThat(snapshots.newest(id, criteria(13, Long.MAX_VALUE))).isZero();
-        assertThat(snapshots.newest(id, LATEST)).isEqualTo(15);
-        assertThat(snapshots.newest(other, criteria(13, Long.MAX_VALUE))).isEqualTo(13);
+        String otherId = saveFiveSnapshots();
+        snapshots.delete(id, criteria(13, fiveSnapshots.timestampOf(13)));
+        assertThat(snapshots.newestSequenceNr(id, criteria(13, Long.MAX_VALUE))).isZero();
+        assertThat(snapshots.newestSequenceNr(id, LATEST)).isEqualTo(15);
+        assertThat(snapshots.newestSequenceNr(otherId, criteria(13, Long.MAX_VALUE)))
+                .isEqualTo(13);
     }
 
     @Test
     void deletingASnapshotDeletesItsChunks() {
         String id = "bytes-" + UUID.randomUUID();
-        String count = "SELECT COUNT(*) FROM journal_snapshot_chunk";
-        int before = Integer.parseInt(store.query(count));
+        String countQuery = "SELECT COUNT(*) FROM journal_snapshot_chunk";
+        int initialChunkCount = Integer.parseInt(store.query(countQuery));
         snapshots.save(SnapshotMetadata.apply(id, 1, 1), new byte[20 << 20]);
-        assertThat(Integer.parseInt(store.query(count))).isGreaterThan(before + 10);
+        assertThat(Integer.parseInt(store.query(countQuery))).isGreaterThan(initialChunkCount + 10);
         snapshots.delete(id, LATEST);
-        assertThat(Integer.parseInt(store.query(count))).isEqualTo(before);
+        assertThat(Integer.parseInt(store.query(countQuery))).isEqualTo(initialChunkCount);
     }
 
     @Test
     void overwritesASnapshotWithTheSameSequenceNumber() {
-        String id = saveFive();
+        String id = saveFiveSnapshots();
         snapshots.save(SnapshotMetadata.apply(id, 15, 200), "s-5 again");
         assertThat(snapshots.load(id, LATEST).orElseThrow().snapshot()).isEqualTo("s-5 again");
         snapshots.delete(SnapshotMetadata.apply(id, 15, 0));
-        assertThat(snapshots.newest(id, LATEST)).isEqualTo(14);
+        assertThat(snapshots.newestSequenceNr(id, LATEST)).isEqualTo(14);
     }
 
     @Test
@@ -204,28 +213,28 @@ abstract class SnapshotStoreContract {
     }
 
     @Test
-    void anUnserializableSnapshotFailsAndKeepsEarlierSnapshots() {
-        String id = saveFive();
-        Object answer = snapshots.ask(new SnapshotProtocol.SaveSnapshot(
+    void savingAnUnserializableSnapshotFailsAndKeepsEarlierSnapshots() {
+        String id = saveFiveSnapshots();
+        Object reply = snapshots.ask(new SnapshotProtocol.SaveSnapshot(
                 SnapshotMetadata.apply(id, 16, 106), new JournalContract.Unserializable(1)));
-        assertThat(answer).isInstanceOf(SaveSnapshotFailure.class);
-        assertThat(snapshots.newest(id, LATEST)).isEqualTo(15);
+        assertThat(reply).isInstanceOf(SaveSnapshotFailure.class);
+        assertThat(snapshots.newestSequenceNr(id, LATEST)).isEqualTo(15);
     }
 
     @Test
     void failsTheLoadWhenTheNewestSnapshotIsDamaged() {
-        String id = saveFive();
-        store.sql("UPDATE journal_snapshot_chunk SET bytes = 'X-5' WHERE snapshot_id = (SELECT MAX(id) FROM"
+        String id = saveFiveSnapshots();
+        store.executeUpdate("UPDATE journal_snapshot_chunk SET bytes = 'X-5' WHERE snapshot_id = (SELECT MAX(id) FROM"
                 + " journal_snapshot WHERE " + TestStore.streamCondition(id) + ")");
         assertThatThrownBy(() -> snapshots.load(id, LATEST))
                 .hasMessageContainingAll("damaged", id, "sequence number 15", "checksum");
-        assertThat(snapshots.newest(id, criteria(14, Long.MAX_VALUE))).isEqualTo(14);
+        assertThat(snapshots.newestSequenceNr(id, criteria(14, Long.MAX_VALUE))).isEqualTo(14);
     }
 
     @Test
     void failsTheLoadWhenBytesAreMissing() {
-        String id = saveFive();
-        store.sql("DELETE FROM journal_snapshot_chunk WHERE snapshot_id = (SELECT MAX(id) FROM"
+        String id = saveFiveSnapshots();
+        store.executeUpdate("DELETE FROM journal_snapshot_chunk WHERE snapshot_id = (SELECT MAX(id) FROM"
                 + " journal_snapshot WHERE " + TestStore.streamCondition(id) + ")");
         assertThatThrownBy(() -> snapshots.load(id, LATEST))
                 .hasMessageContainingAll("damaged", id, "sequence number 15", "0 bytes, but 3 were written");
@@ -234,16 +243,20 @@ abstract class SnapshotStoreContract {
     @Test
     void deletesAnUnfinishedSnapshotAtTheNextStart() throws Exception {
         TestStore separateStore = newStore();
-        ActorSystem first = separateStore.start();
-        new SnapshotClient(first).save(SnapshotMetadata.apply("p", 1, 1), "whole");
-        TestKit.shutdownActorSystem(first);
-        separateStore.sql("INSERT INTO journal_snapshot_chunk (snapshot_id, no, bytes) VALUES (77, 0, 'half')");
-        ActorSystem second = separateStore.start();
-        assertThat(new SnapshotClient(second).load("p", LATEST).orElseThrow().snapshot())
+        ActorSystem firstSystem = separateStore.start();
+        new SnapshotClient(firstSystem).save(SnapshotMetadata.apply("p", 1, 1), "whole");
+        TestKit.shutdownActorSystem(firstSystem);
+        separateStore.executeUpdate(
+                "INSERT INTO journal_snapshot_chunk (snapshot_id, no, bytes) VALUES (77, 0, 'half')");
+        ActorSystem secondSystem = separateStore.start();
+        assertThat(new SnapshotClient(secondSystem)
+                        .load("p", LATEST)
+                        .orElseThrow()
+                        .snapshot())
                 .isEqualTo("whole");
         assertThat(separateStore.query("SELECT COUNT(*) FROM journal_snapshot_chunk WHERE snapshot_id = 77"))
                 .isEqualTo("0");
-        TestKit.shutdownActorSystem(second);
+        TestKit.shutdownActorSystem(secondSystem);
     }
 
     @Test
@@ -255,13 +268,13 @@ abstract class SnapshotStoreContract {
         snapshots.tell(
                 new SnapshotProtocol.SaveSnapshot(SnapshotMetadata.apply(id, 1, 1), new byte[64 << 20]),
                 probe.getRef());
-        int events = 1;
+        int eventCount = 1;
         while (!probe.msgAvailable()) {
-            events++;
-            assertThat(journal.write(id, events, "e")).containsExactly("ok " + events);
+            eventCount++;
+            assertThat(journal.write(id, eventCount, "e")).containsExactly("ok " + eventCount);
         }
         assertThat(probe.receiveOne(JournalClient.TIMEOUT)).isInstanceOf(akka.persistence.SaveSnapshotSuccess.class);
-        assertThat(events).isGreaterThan(2);
+        assertThat(eventCount).isGreaterThan(2);
         snapshots.delete(id, LATEST);
     }
 }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /** Damages the SQLite file in various ways, and checks the error messages. */
 class SqliteDamageTest {
 
-    private static final int EVENTS = 300;
+    private static final int EVENT_COUNT = 300;
 
     @TempDir
     Path folder;
@@ -49,9 +49,9 @@ class SqliteDamageTest {
     /** Writes about 150 pages and closes the database cleanly, so that no data is left in the write-ahead log. */
     private void writeEvents() {
         ActorSystem system = store.start();
-        byte[][] payloads = new byte[EVENTS][1500];
-        for (int nr = 1; nr <= EVENTS; nr++) {
-            Arrays.fill(payloads[nr - 1], (byte) nr);
+        byte[][] payloads = new byte[EVENT_COUNT][1500];
+        for (int sequenceNr = 1; sequenceNr <= EVENT_COUNT; sequenceNr++) {
+            Arrays.fill(payloads[sequenceNr - 1], (byte) sequenceNr);
         }
         // One batch, because each transaction waits for the disk.
         new JournalClient(system).write("p", 1, (Object[]) payloads);
@@ -70,7 +70,7 @@ class SqliteDamageTest {
     }
 
     @Test
-    void aFileThatIsNotADatabaseIsRefusedByName() throws IOException {
+    void aFileThatIsNotADatabaseIsRefusedAndNamedInTheError() throws IOException {
         Files.writeString(file, "Dear diary, today I was mistaken for a database.");
         assertThat(replay().failure()).contains("damaged", file.toString(), "not an SQLite database", "backup");
         assertThat(Files.readString(file)).startsWith("Dear diary");
@@ -86,17 +86,17 @@ class SqliteDamageTest {
     @Test
     void aDeletedFileIsRecreatedAndLoggedAsMissing() throws IOException {
         Logger logger = (Logger) LoggerFactory.getLogger(SqliteFile.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
+        ListAppender<ILoggingEvent> logAppender = new ListAppender<>();
+        logAppender.start();
+        logger.addAppender(logAppender);
         writeEvents();
-        assertThat(log.list).isEmpty();
+        assertThat(logAppender.list).isEmpty();
         Files.delete(file);
         JournalClient.Replay replay = replay();
         assertThat(replay.failure()).isEmpty();
-        assertThat(replay.highest()).isZero();
-        assertThat(log.list).singleElement().asString().contains(file.toString(), "is missing");
-        logger.detachAppender(log);
+        assertThat(replay.highestSequenceNr()).isZero();
+        assertThat(logAppender.list).singleElement().asString().contains(file.toString(), "is missing");
+        logger.detachAppender(logAppender);
     }
 
     @Test
@@ -111,7 +111,7 @@ class SqliteDamageTest {
                     .contains("damaged", file.toString());
             Files.write(file, originalBytes);
         }
-        assertThat(replay().events()).hasSize(EVENTS);
+        assertThat(replay().events()).hasSize(EVENT_COUNT);
     }
 
     @Test
@@ -129,18 +129,18 @@ class SqliteDamageTest {
         byte[] originalBytes = Files.readAllBytes(file);
         long seed = TestSeed.get();
         Random random = new Random(seed);
-        int reported = 0;
+        int reportedFailures = 0;
         for (int round = 0; round < 40; round++) {
             int position = random.nextInt(originalBytes.length);
-            flip(position);
+            corruptByteAt(position);
             String description = "seed " + seed + ", byte " + position;
             List<EventRow> rows = new ArrayList<>();
             String failure = replayWithoutActors(rows);
             if (failure.isEmpty()) {
-                assertThat(rows).as(description).hasSize(EVENTS);
+                assertThat(rows).as(description).hasSize(EVENT_COUNT);
             } else {
                 assertThat(failure).as(description).contains(file.toString());
-                reported++;
+                reportedFailures++;
             }
             rows.forEach(row -> assertThat(row.event().bytes())
                     .as(description)
@@ -150,43 +150,45 @@ class SqliteDamageTest {
             Files.deleteIfExists(folder.resolve("node.db-wal"));
             Files.deleteIfExists(folder.resolve("node.db-shm"));
         }
-        assertThat(reported).as("seed " + seed).isGreaterThan(5);
+        assertThat(reportedFailures).as("seed " + seed).isGreaterThan(5);
     }
 
     /** Returns the failure message, or an empty string on success. */
     private String replayWithoutActors(List<EventRow> rows) {
         StoreSettings settings = StoreSettings.from(store.config("quorate.journal.store.sqlite.quick-check-up-to = 0")
                 .getConfig("quorate.journal.store"));
-        AsyncStore events = new AsyncStore(new SqliteStore(settings), settings, Runnable::run, Runnable::run);
+        AsyncStore asyncStore = new AsyncStore(new SqliteStore(settings), settings, Runnable::run, Runnable::run);
         try {
-            long highest = events.highestNr("p").toCompletableFuture().join();
-            events.replay("p", 1, highest, Long.MAX_VALUE, rows::add)
+            long highestSequenceNr =
+                    asyncStore.highestNr("p").toCompletableFuture().join();
+            asyncStore
+                    .replay("p", 1, highestSequenceNr, Long.MAX_VALUE, rows::add)
                     .toCompletableFuture()
                     .join();
             return "";
         } catch (CompletionException e) {
             return String.valueOf(e.getMessage());
         } finally {
-            events.close().toCompletableFuture().join();
+            asyncStore.close().toCompletableFuture().join();
         }
     }
 
-    private void flip(int position) throws IOException {
+    private void corruptByteAt(int position) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            ByteBuffer one = ByteBuffer.allocate(1);
-            channel.read(one, position);
-            one.put(0, (byte) (one.get(0) ^ 0x55)).rewind();
-            channel.write(one, position);
+            ByteBuffer byteBuffer = ByteBuffer.allocate(1);
+            channel.read(byteBuffer, position);
+            byteBuffer.put(0, (byte) (byteBuffer.get(0) ^ 0x55)).rewind();
+            channel.write(byteBuffer, position);
         }
     }
 
     @Test
-    void aDirectoryThatCannotBeMadeIsReportedByName() throws IOException {
-        Path blocked = folder.resolve("file");
-        Files.writeString(blocked, "in the way");
-        store = SqliteJournalTest.storeAt(blocked.resolve("node.db"));
+    void theErrorNamesTheFileIfItsDirectoryCannotBeCreated() throws IOException {
+        Path regularFile = folder.resolve("file");
+        Files.writeString(regularFile, "in the way");
+        store = SqliteJournalTest.storeAt(regularFile.resolve("node.db"));
         assertThat(replay().failure())
-                .contains("Cannot open", blocked.resolve("node.db").toString());
+                .contains("Cannot open", regularFile.resolve("node.db").toString());
     }
 
     @Test
@@ -199,25 +201,25 @@ class SqliteDamageTest {
     @Test
     void theFileKeepsItsSizeAfterAModerateDeletion() throws IOException {
         writeEvents();
-        long before = Files.size(file);
+        long sizeBefore = Files.size(file);
         ActorSystem system = store.start();
         JournalClient journal = new JournalClient(system);
-        journal.deleteTo("p", EVENTS * 2 / 3);
-        long log = Files.size(folder.resolve("node.db-wal"));
-        journal.write("p", EVENTS + 1, "one more");
-        assertThat(Files.size(folder.resolve("node.db-wal"))).isGreaterThanOrEqualTo(log);
+        journal.deleteTo("p", EVENT_COUNT * 2 / 3);
+        long walSize = Files.size(folder.resolve("node.db-wal"));
+        journal.write("p", EVENT_COUNT + 1, "one more");
+        assertThat(Files.size(folder.resolve("node.db-wal"))).isGreaterThanOrEqualTo(walSize);
         TestKit.shutdownActorSystem(system);
-        assertThat(Files.size(file)).isEqualTo(before);
-        assertThat(replay().events()).hasSize(EVENTS / 3 + 1);
+        assertThat(Files.size(file)).isEqualTo(sizeBefore);
+        assertThat(replay().events()).hasSize(EVENT_COUNT / 3 + 1);
     }
 
     @Test
     void theFileShrinksAfterALargeDeletion() throws IOException {
         writeEvents();
-        long before = Files.size(file);
+        long sizeBefore = Files.size(file);
         ActorSystem system = store.start();
-        new JournalClient(system).deleteTo("p", EVENTS - 10);
+        new JournalClient(system).deleteTo("p", EVENT_COUNT - 10);
         TestKit.shutdownActorSystem(system);
-        assertThat(Files.size(file)).isLessThan(before / 4);
+        assertThat(Files.size(file)).isLessThan(sizeBefore / 4);
     }
 }

@@ -11,15 +11,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  * An empty test database, with direct SQL access for corrupting its contents.
  *
  * @param settings configuration lines for the {@code store} section
- * @param connect opens a plain connection to the database
+ * @param connector opens a plain connection to the database
  */
-record TestStore(String settings, Connector connect) {
+record TestStore(String settings, Connector connector) {
 
     interface Connector {
         Connection open() throws SQLException;
     }
 
-    private static final AtomicInteger NUMBER = new AtomicInteger();
+    private static final AtomicInteger SYSTEM_COUNTER = new AtomicInteger();
 
     /** An actor system whose default journal and snapshot store live in this database. */
     ActorSystem start() {
@@ -27,7 +27,7 @@ record TestStore(String settings, Connector connect) {
     }
 
     ActorSystem start(String extraConfig) {
-        return ActorSystem.create("journal-test-" + NUMBER.incrementAndGet(), config(extraConfig));
+        return ActorSystem.create("journal-test-" + SYSTEM_COUNTER.incrementAndGet(), config(extraConfig));
     }
 
     Config config(String extraConfig) {
@@ -43,19 +43,19 @@ record TestStore(String settings, Connector connect) {
     }
 
     /** Returns the number of rows changed. */
-    int sql(String statement) {
-    try (Connection connection = connect.open();
-    var jdbcStatement = connection.createStatement()) {
-    return jdbcStatement.executeUpdate(statement);
+    int executeUpdate(String statement) {
+        try (Connection connection = connector.open();
+                var jdbcStatement = connection.createStatement()) {
+            return jdbcStatement.executeUpdate(statement);
         } catch (SQLException e) {
             throw new IllegalStateException(statement, e);
         }
     }
 
     String query(String select) {
-        try (Connection connection = connect.open();
-                var sql = connection.createStatement();
-                var rows = sql.executeQuery(select)) {
+        try (Connection connection = connector.open();
+                var jdbcStatement = connection.createStatement();
+                var rows = jdbcStatement.executeQuery(select)) {
             return rows.next() ? String.valueOf(rows.getString(1)) : "";
         } catch (SQLException e) {
             throw new IllegalStateException(select, e);

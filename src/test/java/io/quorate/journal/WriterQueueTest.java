@@ -28,21 +28,21 @@ class WriterQueueTest {
 
     /** Counts the transactions that reach the real store, and can be set to fail them. */
     private static final class CountingStore implements JournalStore {
-        private final SqliteStore real;
-        private int transactions;
+        private final SqliteStore delegate;
+        private int transactionCount;
         private boolean failing;
 
-        private CountingStore(SqliteStore real) {
-            this.real = real;
+        private CountingStore(SqliteStore delegate) {
+            this.delegate = delegate;
         }
 
         @Override
         public <T> T write(Work<T> work) {
-            transactions++;
+            transactionCount++;
             if (failing) {
                 throw new JournalException("injected failure");
             }
-            return real.write(work);
+            return delegate.write(work);
         }
 
         @Override
@@ -52,16 +52,16 @@ class WriterQueueTest {
 
         @Override
         public void open() {
-            real.open();
+            delegate.open();
         }
 
         @Override
         public <T> T read(Work<T> work) {
-            return real.read(work);
+            return delegate.read(work);
         }
 
         @Override
-        public String lockSuffix() {
+        public String lockingClause() {
             return "";
         }
 
@@ -77,7 +77,7 @@ class WriterQueueTest {
 
         @Override
         public void close() {
-            real.close();
+            delegate.close();
         }
     }
 
@@ -113,46 +113,46 @@ class WriterQueueTest {
         }
     }
 
-    private CompletableFuture<List<Optional<Exception>>> append(String id, long nr, int size) {
-        EventRow row = new EventRow(id, nr, 0, "w", "", new Encoded(4, "", new byte[size]), Optional.empty());
-        return queue.append(List.of(new AtomicEvents(id, nr, nr, List.of(row), Optional.empty())));
+    private CompletableFuture<List<Optional<Exception>>> append(String id, long sequenceNr, int size) {
+        EventRow row = new EventRow(id, sequenceNr, 0, "w", "", new Encoded(4, "", new byte[size]), Optional.empty());
+        return queue.append(List.of(new AtomicEvents(id, sequenceNr, sequenceNr, List.of(row), Optional.empty())));
     }
 
     @Test
     void queuedAppendsShareOneTransaction() {
-        List<CompletableFuture<?>> answers = new ArrayList<>();
-        for (int nr = 1; nr <= 10; nr++) {
-            answers.add(append("a", nr, 10));
-            answers.add(append("b", nr, 10));
+        List<CompletableFuture<?>> results = new ArrayList<>();
+        for (int sequenceNr = 1; sequenceNr <= 10; sequenceNr++) {
+            results.add(append("a", sequenceNr, 10));
+            results.add(append("b", sequenceNr, 10));
         }
-        assertThat(answers).noneMatch(CompletableFuture::isDone);
+        assertThat(results).noneMatch(CompletableFuture::isDone);
         runQueuedTasks();
-        assertThat(answers).allMatch(answer -> answer.isDone() && !answer.isCompletedExceptionally());
-        assertThat(store.transactions).isEqualTo(1);
+        assertThat(results).allMatch(result -> result.isDone() && !result.isCompletedExceptionally());
+        assertThat(store.transactionCount).isEqualTo(1);
     }
 
     @Test
     void aTransactionEndsAtTheByteLimit() {
         queue = newQueue(100, 1500);
-        List<CompletableFuture<?>> answers = new ArrayList<>();
-        for (int nr = 1; nr <= 6; nr++) {
-            answers.add(append("a", nr, 800));
+        List<CompletableFuture<?>> results = new ArrayList<>();
+        for (int sequenceNr = 1; sequenceNr <= 6; sequenceNr++) {
+            results.add(append("a", sequenceNr, 800));
         }
         runQueuedTasks();
-        assertThat(answers).allMatch(CompletableFuture::isDone);
-        assertThat(store.transactions).isEqualTo(3);
+        assertThat(results).allMatch(CompletableFuture::isDone);
+        assertThat(store.transactionCount).isEqualTo(3);
     }
 
     @Test
     void otherWorkRunsInSubmissionOrderBetweenAppends() {
         List<String> order = new ArrayList<>();
         var first = append("a", 1, 1).thenRun(() -> order.add("first"));
-        var between = queue.submit(() -> order.add("between"));
+        var jobBetweenAppends = queue.submit(() -> order.add("between"));
         var second = append("a", 2, 1).thenRun(() -> order.add("second"));
         runQueuedTasks();
-        assertThat(List.of(first, between, second)).allMatch(CompletableFuture::isDone);
+        assertThat(List.of(first, jobBetweenAppends, second)).allMatch(CompletableFuture::isDone);
         assertThat(order).containsExactly("first", "between", "second");
-        assertThat(store.transactions).isEqualTo(2);
+        assertThat(store.transactionCount).isEqualTo(2);
     }
 
     @Test
@@ -171,11 +171,11 @@ class WriterQueueTest {
 
     @Test
     void onlyTheOversizedEventOfABatchIsRejected() {
-        var large = append("a", 1, 1001);
-        var small = append("b", 1, 1000);
+        var oversizedAppend = append("a", 1, 1001);
+        var acceptedAppend = append("b", 1, 1000);
         runQueuedTasks();
-        assertThat(large.join().get(0).orElseThrow()).hasMessageContainingAll("1001 bytes", "at most 1000");
-        assertThat(small).isCompletedWithValue(List.of(Optional.empty()));
+        assertThat(oversizedAppend.join().get(0).orElseThrow()).hasMessageContainingAll("1001 bytes", "at most 1000");
+        assertThat(acceptedAppend).isCompletedWithValue(List.of(Optional.empty()));
     }
 
     @Test
@@ -204,14 +204,14 @@ class WriterQueueTest {
 
     @Test
     void closingCompletesQueuedAppendsAndRefusesNewAppends() {
-        var before = append("a", 1, 1);
-        var closed = queue.close(() -> {});
-        var after = append("a", 2, 1);
-        assertThat(after).isCompletedExceptionally();
-        assertThat(closed).isNotDone();
+        var appendBeforeClose = append("a", 1, 1);
+        var closeResult = queue.close(() -> {});
+        var appendAfterClose = append("a", 2, 1);
+        assertThat(appendAfterClose).isCompletedExceptionally();
+        assertThat(closeResult).isNotDone();
         runQueuedTasks();
-        assertThat(before).isCompletedWithValue(List.of(Optional.empty()));
-        assertThat(closed).isCompleted();
+        assertThat(appendBeforeClose).isCompletedWithValue(List.of(Optional.empty()));
+        assertThat(closeResult).isCompleted();
     }
 
     @Test

@@ -54,7 +54,7 @@ class ConsulStoreTest extends StoreContract {
     }
 
     @Test
-    void staleWriterLosesToAWriteBetweenItsReadAndItsTransaction() throws Exception {
+    void staleWriteIsSupersededIfTheKeyChangesAfterItWasRead() throws Exception {
         try (KeyValueStore oldLeader = connect();
                 KeyValueStore newLeader = connect()) {
             oldLeader.write(publication("mysql/master/orders", "db1", 5));
@@ -68,7 +68,7 @@ class ConsulStoreTest extends StoreContract {
     }
 
     @Test
-    void staleWriterLosesARaceToCreateTheKey() throws Exception {
+    void staleWriteIsSupersededIfANewerLeaderCreatesTheKeyFirst() throws Exception {
         try (KeyValueStore oldLeader = connect();
                 KeyValueStore newLeader = connect()) {
             consul.beforeNextTransaction(() -> writeUnchecked(newLeader, publication("mysql/master/orders", "db2", 8)));
@@ -93,11 +93,11 @@ class ConsulStoreTest extends StoreContract {
     @Test
     void aFailingDataCenterHasItsOwnBacklog() throws Exception {
         consul.failDataCenter("dc2");
-        List<Publication> clusters = IntStream.rangeClosed(1, 20)
+        List<Publication> publications = IntStream.rangeClosed(1, 20)
                 .mapToObj(i -> publication("mysql/master/c" + i, "db1", i))
                 .toList();
         try (Publisher publisher = crossDataCenterPublisher()) {
-            publisher.publish(clusters);
+            publisher.publish(publications);
 
             Awaitility.await()
                     .atMost(Duration.ofSeconds(30))
@@ -108,26 +108,27 @@ class ConsulStoreTest extends StoreContract {
                                     StoreHealth::pending,
                                     health -> health.error().isPresent())
                             .containsExactly(tuple("Consul dc2", 20, true)));
-            for (Publication cluster : clusters) {
-                assertThat(consul.value("dc1", cluster.base())).contains("db1:3306");
-                assertThat(consul.value("dc3", cluster.base())).contains("db1:3306");
+            for (Publication publication : publications) {
+                assertThat(consul.value("dc1", publication.base())).contains("db1:3306");
+                assertThat(consul.value("dc3", publication.base())).contains("db1:3306");
             }
 
             consul.failDataCenter("");
             assertThat(publisher.awaitWritten(Duration.ofSeconds(60))).isTrue();
         }
-        assertThat(clusters)
-                .allSatisfy(cluster ->
-                        assertThat(consul.value("dc2", cluster.base())).contains("db1:3306"));
+        assertThat(publications)
+                .allSatisfy(publication ->
+                        assertThat(consul.value("dc2", publication.base())).contains("db1:3306"));
     }
 
     private Publisher crossDataCenterPublisher() {
         Publisher.Listener noOpListener = new Publisher.Listener() {
             @Override
-            public void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration took) {}
+            public void onWritten(
+                    String store, Publication publication, WriteOutcome writeOutcome, Duration duration) {}
 
             @Override
-            public void onFailed(String store, Publication publication, String reason, boolean isFirst) {}
+            public void onFailed(String store, Publication publication, String reason, boolean isFirstFailure) {}
         };
         return Publisher.start(List.of(connect("geheim", true)), noOpListener, InstantSource.system());
     }

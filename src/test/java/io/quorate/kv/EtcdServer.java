@@ -61,18 +61,18 @@ public final class EtcdServer implements AutoCloseable {
         if (!Files.isExecutable(PROGRAM)) {
             Assumptions.abort("etcd is not installed (Debian: apt-get install etcd-server)");
         }
-        int port = FreePort.take();
+        int port = FreePort.allocate();
         String url = scheme + "://127.0.0.1:" + port;
-        String peer = "http://127.0.0.1:" + FreePort.take();
+        String peerUrl = "http://127.0.0.1:" + FreePort.allocate();
         List<String> command = new ArrayList<>(List.of(
                 PROGRAM.toString(),
                 "--name=n",
                 "--data-dir=" + folder.resolve("etcd"),
                 "--listen-client-urls=" + url,
                 "--advertise-client-urls=" + url,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=n=" + peer,
+                "--listen-peer-urls=" + peerUrl,
+                "--initial-advertise-peer-urls=" + peerUrl,
+                "--initial-cluster=n=" + peerUrl,
                 "--unsafe-no-fsync",
                 "--log-level=error"));
         command.addAll(List.of(extraArguments));

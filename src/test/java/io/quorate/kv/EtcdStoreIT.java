@@ -50,24 +50,24 @@ class EtcdStoreIT extends StoreContract {
 
     @Override
     Optional<String> read(String key) throws Exception {
-        JsonNode found = server.call("/v3/kv/range", "{\"key\":\"" + encoded(key) + "\"}", Optional.empty())
+        JsonNode entries = server.call("/v3/kv/range", "{\"key\":\"" + base64(key) + "\"}", Optional.empty())
                 .path("kvs");
-        return found.isEmpty()
+        return entries.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new String(
-                        Base64.getDecoder().decode(found.get(0).path("value").asText("")), StandardCharsets.UTF_8));
+                        Base64.getDecoder().decode(entries.get(0).path("value").asText("")), StandardCharsets.UTF_8));
     }
 
     @Override
     void write(String key, String value) throws Exception {
         server.call(
                 "/v3/kv/put",
-                "{\"key\":\"" + encoded(key) + "\",\"value\":\"" + encoded(value) + "\"}",
+                "{\"key\":\"" + base64(key) + "\",\"value\":\"" + base64(value) + "\"}",
                 Optional.empty());
     }
 
     @Test
-    void staleWriterLosesToAWriteBetweenItsReadAndItsTransaction() throws Exception {
+    void staleWriteIsSupersededIfTheKeyChangesAfterItWasRead() throws Exception {
         KeyValueStore newLeader = connect();
         try (InterceptingProxy proxy = new InterceptingProxy(server.uri());
                 KeyValueStore oldLeader = connect(proxy.uri())) {
@@ -100,7 +100,7 @@ class EtcdStoreIT extends StoreContract {
         }
     }
 
-    private static String encoded(String text) {
+    private static String base64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -49,28 +49,28 @@ public final class FakeConsul implements AutoCloseable {
     private volatile String failingDataCenter = "";
 
     /** @param token the ACL token that every request must carry; empty to allow all requests */
-    public FakeConsul(String token, String... names) throws IOException {
-        this(token, Optional.empty(), names);
+    public FakeConsul(String token, String... dataCenterNames) throws IOException {
+        this(token, Optional.empty(), dataCenterNames);
     }
 
     /** @param tls enables HTTPS if present */
-    FakeConsul(String token, Optional<SSLContext> tls, String... names) throws IOException {
+    FakeConsul(String token, Optional<SSLContext> tls, String... dataCenterNames) throws IOException {
         this.token = token;
         this.scheme = tls.isPresent() ? "https" : "http";
-        for (String name : names) {
+        for (String name : dataCenterNames) {
             dataCenters.put(name, new TreeMap<>());
         }
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         if (tls.isPresent()) {
-            HttpsServer encrypted = HttpsServer.create(anyPort, 0);
-            encrypted.setHttpsConfigurator(new HttpsConfigurator(tls.get()));
-            server = encrypted;
+            HttpsServer httpsServer = HttpsServer.create(anyPort, 0);
+            httpsServer.setHttpsConfigurator(new HttpsConfigurator(tls.get()));
+            server = httpsServer;
         } else {
             server = HttpServer.create(anyPort, 0);
         }
         server.setExecutor(threads);
         server.createContext("/v1/kv/", exchange -> handleIfAllowed(exchange, this::listKeys));
-        server.createContext("/v1/txn", exchange -> handleIfAllowed(exchange, this::transaction));
+        server.createContext("/v1/txn", exchange -> handleIfAllowed(exchange, this::handleTransaction));
         server.createContext("/v1/catalog/datacenters", exchange -> handleIfAllowed(exchange, this::listDataCenters));
         server.start();
     }
@@ -111,16 +111,16 @@ public final class FakeConsul implements AutoCloseable {
                 query.getOrDefault("dc", dataCenters.keySet().iterator().next());
         String requestToken = exchange.getRequestHeaders().getFirst("X-Consul-Token");
         if (!token.isEmpty() && !token.equals(requestToken)) {
-            answer(exchange, 403, "Permission denied");
+            sendResponse(exchange, 403, "Permission denied");
         } else if (dataCenter.equals(failingDataCenter)) {
-            answer(exchange, 500, "No path to datacenter");
+            sendResponse(exchange, 500, "No path to datacenter");
         } else {
             handler.handle(exchange, dataCenter);
         }
     }
 
     private void listDataCenters(HttpExchange exchange, String dataCenter) throws IOException {
-        answer(exchange, 200, JSON.writeValueAsString(dataCenters.keySet()));
+        sendResponse(exchange, 200, JSON.writeValueAsString(dataCenters.keySet()));
     }
 
     private void listKeys(HttpExchange exchange, String dataCenter) throws IOException {
@@ -132,14 +132,14 @@ public final class FakeConsul implements AutoCloseable {
                     ObjectNode node = entries.addObject().put("Key", key).put("ModifyIndex", entry.index());
                     node.put("Flags", 0).put("LockIndex", 0).put("CreateIndex", entry.index());
                     // Consul returns an empty value as null.
-                    node.put("Value", entry.value().isEmpty() ? null : encoded(entry.value()));
+                    node.put("Value", entry.value().isEmpty() ? null : base64(entry.value()));
                 }
             });
         }
-        answer(exchange, entries.isEmpty() ? 404 : 200, entries.isEmpty() ? "" : entries.toString());
+        sendResponse(exchange, entries.isEmpty() ? 404 : 200, entries.isEmpty() ? "" : entries.toString());
     }
 
-    private void transaction(HttpExchange exchange, String dataCenter) throws IOException {
+    private void handleTransaction(HttpExchange exchange, String dataCenter) throws IOException {
         JsonNode operations = JSON.readTree(exchange.getRequestBody());
         Runnable action = beforeTransaction.getAndSet(null);
         if (action != null) {
@@ -149,10 +149,10 @@ public final class FakeConsul implements AutoCloseable {
         synchronized (this) {
             error = applyTransaction(operations, dataCenter);
         }
-        answer(
+        sendResponse(
                 exchange,
                 error.isPresent() ? 409 : 200,
-                error.map(what -> "{\"Results\":null,\"Errors\":[{\"OpIndex\":0,\"What\":\"" + what + "\"}]}")
+                error.map(message -> "{\"Results\":null,\"Errors\":[{\"OpIndex\":0,\"What\":\"" + message + "\"}]}")
                         .orElse("{\"Results\":[],\"Errors\":null}"));
     }
 
@@ -160,59 +160,60 @@ public final class FakeConsul implements AutoCloseable {
         if (operations.size() > 64) {
             return Optional.of("Transaction contains too many operations (" + operations.size() + " > 64)");
         }
-        TreeMap<String, Entry> copy = new TreeMap<>(entriesOf(dataCenter));
-        long next = index + 1;
+        TreeMap<String, Entry> updatedEntries = new TreeMap<>(entriesOf(dataCenter));
+        long nextIndex = index + 1;
         for (JsonNode operation : operations) {
             JsonNode kv = operation.path("KV");
             String key = kv.path("Key").asText();
             String value =
                     new String(Base64.getDecoder().decode(kv.path("Value").asText("")), StandardCharsets.UTF_8);
-            Entry existing = copy.get(key);
+            Entry existingEntry = updatedEntries.get(key);
             if (key.startsWith("/") || key.isEmpty()) {
                 return Optional.of("Invalid key");
             }
             switch (kv.path("Verb").asText()) {
                 case "cas" -> {
-                    if (kv.path("Index").asLong() != (existing == null ? 0 : existing.index())) {
+                    if (kv.path("Index").asLong() != (existingEntry == null ? 0 : existingEntry.index())) {
                         return Optional.of("failed to set key \\\"" + key + "\\\", index is stale");
                     }
-                    copy.put(key, new Entry(value, next));
+                    updatedEntries.put(key, new Entry(value, nextIndex));
                 }
                 case "set" -> {
-                    if (existing == null || !existing.value().equals(value)) {
-                        copy.put(key, new Entry(value, next));
+                    if (existingEntry == null || !existingEntry.value().equals(value)) {
+                        updatedEntries.put(key, new Entry(value, nextIndex));
                     }
                 }
-                case "delete" -> copy.remove(key);
+                case "delete" -> updatedEntries.remove(key);
                 default -> {
                     return Optional.of("unknown verb " + kv.path("Verb"));
                 }
             }
         }
-        index = next;
-        dataCenters.put(dataCenter, copy);
+        index = nextIndex;
+        dataCenters.put(dataCenter, updatedEntries);
         return Optional.empty();
     }
 
     private static Map<String, String> query(HttpExchange exchange) {
         Map<String, String> query = new HashMap<>();
-        String raw = Optional.ofNullable(exchange.getRequestURI().getRawQuery()).orElse("");
-        for (String part : List.of(raw.split("&", -1))) {
-            int equals = part.indexOf('=');
-            if (equals > 0) {
+        String rawQuery =
+                Optional.ofNullable(exchange.getRequestURI().getRawQuery()).orElse("");
+        for (String part : List.of(rawQuery.split("&", -1))) {
+            int equalsIndex = part.indexOf('=');
+            if (equalsIndex > 0) {
                 query.put(
-                        part.substring(0, equals),
-                        URLDecoder.decode(part.substring(equals + 1), StandardCharsets.UTF_8));
+                        part.substring(0, equalsIndex),
+                        URLDecoder.decode(part.substring(equalsIndex + 1), StandardCharsets.UTF_8));
             }
         }
         return query;
     }
 
-    private static String encoded(String text) {
+    private static String base64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+    private static void sendResponse(HttpExchange exchange, int status, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
         exchange.getResponseBody().write(bytes);

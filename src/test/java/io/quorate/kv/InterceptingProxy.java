@@ -51,19 +51,20 @@ final class InterceptingProxy implements AutoCloseable {
     private void forward(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
         try {
-            Interception pending = nextInterception;
-            if (pending != null && pending.bodyMatcher().test(new String(body, StandardCharsets.UTF_8))) {
+            Interception interception = nextInterception;
+            if (interception != null && interception.bodyMatcher().test(new String(body, StandardCharsets.UTF_8))) {
                 nextInterception = null;
-                pending.action().run();
+                interception.action().run();
             }
-            HttpResponse<byte[]> answer = client.send(
+            HttpResponse<byte[]> response = client.send(
                     HttpRequest.newBuilder(
                                     upstream.resolve(exchange.getRequestURI().getPath()))
                             .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(body))
                             .build(),
                     HttpResponse.BodyHandlers.ofByteArray());
-            exchange.sendResponseHeaders(answer.statusCode(), answer.body().length == 0 ? -1 : answer.body().length);
-            exchange.getResponseBody().write(answer.body());
+            exchange.sendResponseHeaders(
+                    response.statusCode(), response.body().length == 0 ? -1 : response.body().length);
+            exchange.getResponseBody().write(response.body());
         } catch (Exception e) { // reported to the client as a server error
             exchange.sendResponseHeaders(500, -1);
         } finally {

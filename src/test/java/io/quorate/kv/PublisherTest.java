@@ -24,14 +24,14 @@ class PublisherTest {
     /** An in-memory store whose writes can be made to fail or block. */
     private static final class FakeStore implements KeyValueStore {
         private final String name;
-        private final Map<String, Publication> written = new ConcurrentHashMap<>();
-        private final AtomicInteger failures = new AtomicInteger();
+        private final Map<String, Publication> writtenByBaseKey = new ConcurrentHashMap<>();
+        private final AtomicInteger remainingFailures = new AtomicInteger();
         private final CountDownLatch writesAllowed;
         private final BlockingQueue<Publication> startedWrites = new LinkedBlockingQueue<>();
 
-        FakeStore(String name, int failures, boolean allowsWrites) {
+        FakeStore(String name, int remainingFailures, boolean allowsWrites) {
             this.name = name;
-            this.failures.set(failures);
+            this.remainingFailures.set(remainingFailures);
             this.writesAllowed = new CountDownLatch(allowsWrites ? 0 : 1);
         }
 
@@ -48,10 +48,10 @@ class PublisherTest {
             } catch (InterruptedException e) {
                 throw new StoreException("interrupted", e);
             }
-            if (failures.getAndDecrement() > 0) {
+            if (remainingFailures.getAndDecrement() > 0) {
                 throw new StoreException(name + " is down");
             }
-            written.put(publication.base(), publication);
+            writtenByBaseKey.put(publication.base(), publication);
             return new WriteOutcome.Done();
         }
 
@@ -63,14 +63,14 @@ class PublisherTest {
 
     private final Publisher.Listener listener = new Publisher.Listener() {
         @Override
-        public void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration took) {
+        public void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration duration) {
             recordEvent(store + " has " + publication.primary() + " of "
                     + publication.stamp().revision());
         }
 
         @Override
-        public void onFailed(String store, Publication publication, String reason, boolean isFirst) {
-            recordEvent((isFirst ? "first: " : "again: ") + reason);
+        public void onFailed(String store, Publication publication, String reason, boolean isFirstFailure) {
+            recordEvent((isFirstFailure ? "first: " : "again: ") + reason);
         }
     };
 
@@ -82,27 +82,27 @@ class PublisherTest {
 
     @Test
     void aNewPrimaryIsWrittenBeforeABacklogOfOlderKeys() throws InterruptedException {
-        FakeStore slow = new FakeStore("slow", 0, false);
-        try (Publisher publisher = start(slow)) {
+        FakeStore slowStore = new FakeStore("slow", 0, false);
+        try (Publisher publisher = start(slowStore)) {
             publisher.publish(List.of(publication("a", 1), publication("b", 2), publication("c", 3)));
-            slow.startedWrites.take();
+            slowStore.startedWrites.take();
             publisher.publish(List.of(publication("failed-over", 4)));
-            slow.writesAllowed.countDown();
+            slowStore.writesAllowed.countDown();
 
-            assertThat(slow.startedWrites.take().base()).isEqualTo("failed-over");
+            assertThat(slowStore.startedWrites.take().base()).isEqualTo("failed-over");
         }
     }
 
     @Test
     void writesIntoEveryStore() throws InterruptedException {
-        FakeStore one = new FakeStore("one", 0, true);
-        FakeStore two = new FakeStore("two", 0, true);
-        try (Publisher publisher = start(one, two)) {
+        FakeStore firstStore = new FakeStore("one", 0, true);
+        FakeStore secondStore = new FakeStore("two", 0, true);
+        try (Publisher publisher = start(firstStore, secondStore)) {
             publisher.publish(List.of(publication("a", 1), publication("b", 2)));
 
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
-            assertThat(one.written).containsOnlyKeys("a", "b");
-            assertThat(two.written).containsOnlyKeys("a", "b");
+            assertThat(firstStore.writtenByBaseKey).containsOnlyKeys("a", "b");
+            assertThat(secondStore.writtenByBaseKey).containsOnlyKeys("a", "b");
             assertThat(publisher.health())
                     .allSatisfy(health -> assertThat(health.lastWritten()).isPresent())
                     .allSatisfy(health -> assertThat(health.failingSince()).isEmpty());
@@ -111,14 +111,14 @@ class PublisherTest {
 
     @Test
     void failingStoreIsRetriedAndDoesNotBlockOthers() throws InterruptedException {
-        FakeStore down = new FakeStore("down", 2, true);
-        FakeStore up = new FakeStore("up", 0, true);
-        try (Publisher publisher = start(down, up)) {
+        FakeStore failingStore = new FakeStore("down", 2, true);
+        FakeStore healthyStore = new FakeStore("up", 0, true);
+        try (Publisher publisher = start(failingStore, healthyStore)) {
             publisher.publish(List.of(publication("a", 1)));
 
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
         }
-        assertThat(down.written).containsOnlyKeys("a");
+        assertThat(failingStore.writtenByBaseKey).containsOnlyKeys("a");
         synchronized (events) {
             assertThat(events).contains("first: down is down", "again: down is down", "up has host:3306 of 1");
         }
@@ -126,54 +126,56 @@ class PublisherTest {
 
     @Test
     void writesOnlyTheNewestRevision() throws InterruptedException {
-        FakeStore slow = new FakeStore("slow", 0, false);
-        try (Publisher publisher = start(slow)) {
+        FakeStore slowStore = new FakeStore("slow", 0, false);
+        try (Publisher publisher = start(slowStore)) {
             publisher.publish(List.of(publication("a", 1)));
-            assertThat(slow.startedWrites.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(slowStore.startedWrites.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isNotNull();
             publisher.publish(List.of(publication("a", 4)));
             publisher.publish(List.of(publication("a", 3)));
-            slow.writesAllowed.countDown();
+            slowStore.writesAllowed.countDown();
 
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
         }
-        assertThat(slow.startedWrites).extracting(p -> p.stamp().revision()).containsExactly(4L);
+        assertThat(slowStore.startedWrites)
+                .extracting(p -> p.stamp().revision())
+                .containsExactly(4L);
     }
 
     @Test
     void waitsForAHungStoreOnlyOnce() throws InterruptedException {
-        FakeStore slow = new FakeStore("slow", 0, false);
-        try (Publisher publisher = start(slow)) {
+        FakeStore slowStore = new FakeStore("slow", 0, false);
+        try (Publisher publisher = start(slowStore)) {
             publisher.publish(List.of(publication("a", 1)));
             assertThat(publisher.awaitHealthyStores(Duration.ofMillis(10))).isFalse();
             assertThat(assertTimeoutPreemptively(TIMEOUT, () -> publisher.awaitHealthyStores(Duration.ofDays(1))))
                     .as("a second wait returns immediately")
                     .isFalse();
-            slow.writesAllowed.countDown();
+            slowStore.writesAllowed.countDown();
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
         }
     }
 
     @Test
     void droppedPublicationsAreNotWritten() throws InterruptedException {
-        FakeStore slow = new FakeStore("slow", 0, false);
-        try (Publisher publisher = start(slow)) {
+        FakeStore slowStore = new FakeStore("slow", 0, false);
+        try (Publisher publisher = start(slowStore)) {
             publisher.publish(List.of(publication("a", 1)));
-            assertThat(slow.startedWrites.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(slowStore.startedWrites.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .isNotNull();
             publisher.publish(List.of(publication("b", 2)));
-            publisher.drop();
-            slow.writesAllowed.countDown();
+            publisher.discardPending();
+            slowStore.writesAllowed.countDown();
 
             assertThat(publisher.awaitWritten(TIMEOUT)).isTrue();
         }
-        assertThat(slow.written).containsOnlyKeys("a");
+        assertThat(slowStore.writtenByBaseKey).containsOnlyKeys("a");
     }
 
     @Test
-    void waitForAFailingStoreTimesOut() throws InterruptedException {
-        FakeStore down = new FakeStore("down", 1_000, true);
-        try (Publisher publisher = start(down)) {
+    void waitingForAFailingStoreTimesOut() throws InterruptedException {
+        FakeStore failingStore = new FakeStore("down", 1_000, true);
+        try (Publisher publisher = start(failingStore)) {
             publisher.publish(List.of(publication("a", 1)));
 
             assertThat(publisher.awaitWritten(Duration.ofMillis(100))).isFalse();
@@ -189,7 +191,7 @@ class PublisherTest {
         return Publisher.start(List.of(stores), listener, InstantSource.system());
     }
 
-    private static Publication publication(String base, long revision) {
-        return new Publication(base, new TreeMap<>(Map.of(base, "host:3306")), new Stamp("s", revision));
+    private static Publication publication(String baseKey, long revision) {
+        return new Publication(baseKey, new TreeMap<>(Map.of(baseKey, "host:3306")), new Stamp("s", revision));
     }
 }

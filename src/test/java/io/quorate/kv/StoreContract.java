@@ -22,7 +22,8 @@ abstract class StoreContract {
 
     /** Identifies a sequence of revision numbers. Revisions are comparable only within one series. */
     private static final String SERIES = "a1b2c3d4";
-    private static final int WRITERS = 8;
+
+    private static final int WRITER_COUNT = 8;
 
     /** Opens a separate connection, as another node would. */
     abstract KeyValueStore connect() throws Exception;
@@ -127,10 +128,10 @@ abstract class StoreContract {
     void newSeriesOverwritesAHigherRevisionOfTheOldSeries() throws Exception {
         try (KeyValueStore store = connect()) {
             store.write(publication("mysql/master/series", "db1", 500));
-            Publication newSeries = new Publication(
-                    "mysql/master/series", pairs("mysql/master/series", "db2"), new Stamp("ffff0000", 1));
+            Publication publicationOfNewSeries = new Publication(
+                    "mysql/master/series", keyValuePairs("mysql/master/series", "db2"), new Stamp("ffff0000", 1));
 
-            assertThat(store.write(newSeries)).isEqualTo(new WriteOutcome.Done());
+            assertThat(store.write(publicationOfNewSeries)).isEqualTo(new WriteOutcome.Done());
         }
         assertThat(read("mysql/master/series")).contains("db2:3306");
     }
@@ -159,28 +160,28 @@ abstract class StoreContract {
     void newestRevisionWinsAmongConcurrentWriters() throws Exception {
         long seed = TestSeed.get();
         Random random = new Random(seed);
-        ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
+        ExecutorService threads = Executors.newFixedThreadPool(WRITER_COUNT);
         List<KeyValueStore> stores = new ArrayList<>();
         try {
-            for (int i = 0; i < WRITERS; i++) {
+            for (int i = 0; i < WRITER_COUNT; i++) {
                 stores.add(connect());
             }
             for (int round = 0; round < 10; round++) {
-                String base = "mysql/master/race" + round;
+                String baseKey = "mysql/master/race" + round;
                 List<Callable<WriteOutcome>> writes = new ArrayList<>();
-                for (int i = 0; i < WRITERS; i++) {
+                for (int i = 0; i < WRITER_COUNT; i++) {
                     KeyValueStore store = stores.get(i);
                     // Only two primaries, so that values recur and comparing values alone would not detect a conflict.
-                    Publication publication = publication(base, i % 2 == 0 ? "db1" : "db2", i + 1);
+                    Publication publication = publication(baseKey, i % 2 == 0 ? "db1" : "db2", i + 1);
                     writes.add(() -> store.write(publication));
                 }
                 Collections.shuffle(writes, random);
                 for (Future<WriteOutcome> write : threads.invokeAll(writes)) {
                     write.get();
                 }
-                assertThat(read(base)).as("seed %d round %d", seed, round).contains("db2:3306");
-                assertThat(read(base + "/hostname")).contains("db2");
-                assertThat(read(base + "/revision")).contains(SERIES + ":" + WRITERS);
+                assertThat(read(baseKey)).as("seed %d round %d", seed, round).contains("db2:3306");
+                assertThat(read(baseKey + "/hostname")).contains("db2");
+                assertThat(read(baseKey + "/revision")).contains(SERIES + ":" + WRITER_COUNT);
             }
         } finally {
             threads.shutdownNow();
@@ -188,21 +189,21 @@ abstract class StoreContract {
         }
     }
 
-    static Publication publication(String base, String host, long revision) {
-        return new Publication(base, pairs(base, host), new Stamp(SERIES, revision));
+    static Publication publication(String baseKey, String host, long revision) {
+        return new Publication(baseKey, keyValuePairs(baseKey, host), new Stamp(SERIES, revision));
     }
 
-    private static SortedMap<String, String> pairs(String base, String host) {
+    private static SortedMap<String, String> keyValuePairs(String baseKey, String host) {
         return new TreeMap<>(Map.of(
-                base,
+                baseKey,
                 host + ":3306",
-                base + "/hostname",
+                baseKey + "/hostname",
                 host,
-                base + "/port",
+                baseKey + "/port",
                 "3306",
-                base + "/ipv4",
+                baseKey + "/ipv4",
                 "10.0.0.1",
-                base + "/ipv6",
+                baseKey + "/ipv6",
                 ""));
     }
 }

@@ -30,19 +30,19 @@ class StoresWithTlsIT {
     private Path folder;
 
     @SuppressWarnings("NullAway.Init") // set before each test
-    private IssuedCertificate server;
+    private IssuedCertificate serverCertificate;
 
     @BeforeEach
     void makeCertificates() throws IOException, InterruptedException {
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("ours");
         certificates.createAuthority("theirs");
-        server = certificates.issue("ours", "server", "IP:127.0.0.1");
+        serverCertificate = certificates.issue("ours", "server", "IP:127.0.0.1");
     }
 
     @Test
     void verifiesTheConsulCertificateUnlessSkipVerifyIsSet() throws Exception {
-        try (FakeConsul consul = new FakeConsul("", Optional.of(sslContext(server)), "dc1")) {
+        try (FakeConsul consul = new FakeConsul("", Optional.of(sslContext(serverCertificate)), "dc1")) {
             Map<String, Object> settings =
                     Map.of("ConsulAddress", consul.uri().getAuthority(), "ConsulScheme", "https");
 
@@ -61,35 +61,36 @@ class StoresWithTlsIT {
 
     @Test
     void presentsAClientCertificateToEtcd() throws Exception {
-        IssuedCertificate client = new Certificates(folder).issue("ours", "client", "IP:127.0.0.1");
-        try (EtcdServer etcd = EtcdServer.start(folder, server, sslContext(client))) {
+        IssuedCertificate clientCertificate = new Certificates(folder).issue("ours", "client", "IP:127.0.0.1");
+        try (EtcdServer etcd = EtcdServer.start(folder, serverCertificate, sslContext(clientCertificate))) {
             Map<String, Object> settings = Map.of(
                     "EtcdAddress",
                     etcd.uri().toString(),
                     "EtcdCAFile",
-                    client.authority().toString());
+                    clientCertificate.authority().toString());
 
             WriteOutcome writeOutcome = write(
                     settings,
                     Map.of(
-                            "EtcdCertFile", client.chain().toString(),
-                            "EtcdKeyFile", client.key().toString()),
+                            "EtcdCertFile", clientCertificate.chain().toString(),
+                            "EtcdKeyFile", clientCertificate.key().toString()),
                     1);
 
             assertThat(writeOutcome).isEqualTo(new WriteOutcome.Done());
             assertThatThrownBy(() -> write(settings, Map.of(), 2)).isInstanceOf(StoreException.class);
 
             EtcdUsersIT.enableAuthentication(etcd);
-            Map<String, Object> withCommonName = Map.of(
+            Map<String, Object> certificateAndPasswordSettings = Map.of(
                     "EtcdCertFile",
-                    client.chain().toString(),
+                    clientCertificate.chain().toString(),
                     "EtcdKeyFile",
-                    client.key().toString(),
+                    clientCertificate.key().toString(),
                     "EtcdUser",
                     "root",
                     "EtcdPassword",
                     "geheim");
-            assertThatThrownBy(() -> write(settings, withCommonName, 3)).hasMessageContaining("EtcdCertFile");
+            assertThatThrownBy(() -> write(settings, certificateAndPasswordSettings, 3))
+                    .hasMessageContaining("EtcdCertFile");
             assertThat(new ConfigurationLoader(new ConfigEnvironment(folder, folder, Map.of()))
                             .load(folder.resolve("q.conf.json"))
                             .findings())
@@ -107,12 +108,12 @@ class StoresWithTlsIT {
 
     private WriteOutcome write(Map<String, Object> settings, Map<String, Object> extraSettings, long revision)
             throws Exception {
-        Map<String, Object> all = new HashMap<>(settings);
-        all.putAll(extraSettings);
-        all.put("BackendDB", "sqlite");
-        all.put("SQLite3DataFile", folder.resolve("q.db").toString());
+        Map<String, Object> allSettings = new HashMap<>(settings);
+        allSettings.putAll(extraSettings);
+        allSettings.put("BackendDB", "sqlite");
+        allSettings.put("SQLite3DataFile", folder.resolve("q.db").toString());
         Path file = folder.resolve("q.conf.json");
-        Files.writeString(file, new ObjectMapper().writeValueAsString(all));
+        Files.writeString(file, new ObjectMapper().writeValueAsString(allSettings));
         Configuration configuration = new ConfigurationLoader(new ConfigEnvironment(folder, folder, Map.of()))
                 .load(file)
                 .configuration()

@@ -27,18 +27,18 @@ class ZooKeeperStoreIT extends StoreContract {
     private static TestingServer server;
 
     @SuppressWarnings("NullAway.Init") // set before all tests
-    private static CuratorFramework reader;
+    private static CuratorFramework directClient;
 
     @BeforeAll
     static void start() throws Exception {
         server = new TestingServer(true);
-        reader = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
-        reader.start();
+        directClient = CuratorFrameworkFactory.newClient(server.getConnectString(), new RetryOneTime(100));
+        directClient.start();
     }
 
     @AfterAll
     static void stop() throws Exception {
-        reader.close();
+        directClient.close();
         server.close();
     }
 
@@ -51,15 +51,16 @@ class ZooKeeperStoreIT extends StoreContract {
     Optional<String> read(String key) throws Exception {
         try {
             // A single server is never stale, so the read needs no sync.
-            return Optional.of(new String(reader.getData().forPath("/" + key), StandardCharsets.UTF_8));
-        } catch (KeeperException.NoNodeException isAbsent) {
+            return Optional.of(new String(directClient.getData().forPath("/" + key), StandardCharsets.UTF_8));
+        } catch (KeeperException.NoNodeException e) {
             return Optional.empty();
         }
     }
 
     @Override
     void write(String key, String value) throws Exception {
-        reader.create()
+        directClient
+                .create()
                 .orSetData()
                 .creatingParentsIfNeeded()
                 .forPath("/" + key, value.getBytes(StandardCharsets.UTF_8));
@@ -79,17 +80,17 @@ class ZooKeeperStoreIT extends StoreContract {
     void connectsOnlyToTheConfiguredAddress() throws Exception {
         try (TestingCluster ensemble = new TestingCluster(3)) {
             ensemble.start();
-            try (StallableLink balancer = StallableLink.to(
+            try (StallableLink loadBalancer = StallableLink.to(
                             ensemble.getInstances().iterator().next().getPort());
-                    KeyValueStore store = new ZooKeeperStore("127.0.0.1:" + balancer.port())) {
+                    KeyValueStore store = new ZooKeeperStore("127.0.0.1:" + loadBalancer.port())) {
                 awaitWrite(store, 1);
                 awaitWrite(store, 2);
-                balancer.cut();
+                loadBalancer.cut();
                 for (int attempt = 0; attempt < 2; attempt++) {
                     assertThatThrownBy(() -> store.write(publication("mysql/master/balanced", "db1", 3)))
                             .isInstanceOf(StoreException.class);
                 }
-                balancer.restore();
+                loadBalancer.restore();
                 awaitWrite(store, 4);
             }
         }
@@ -98,10 +99,10 @@ class ZooKeeperStoreIT extends StoreContract {
     /** A ZooKeeper server refuses a client that has seen a newer transaction ID than the server has. */
     @Test
     void writesToAnEnsembleThatWasRebuilt() throws Exception {
-        int port = FreePort.take();
+        int port = FreePort.allocate();
         try (KeyValueStore store = new ZooKeeperStore("127.0.0.1:" + port)) {
             for (int generation = 0; generation < 2; generation++) {
-                try (TestingServer empty = new TestingServer(port, true)) {
+                try (TestingServer emptyServer = new TestingServer(port, true)) {
                     assertThat(awaitWrite(store, 1)).isEqualTo(new WriteOutcome.Done());
                 }
             }

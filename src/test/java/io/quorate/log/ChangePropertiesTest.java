@@ -27,43 +27,48 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Every change that passes validation can be applied on every node and restored from a snapshot. */
 class ChangePropertiesTest {
 
-    private final ReplicatedStateMachine machine = new ReplicatedStateMachine();
+    private final ReplicatedStateMachine stateMachine = new ReplicatedStateMachine();
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void restoringFromSnapshotsGivesTheSameStateAsRunningWithoutARestart(long seed) throws IOException {
         RandomChanges changes = new RandomChanges(seed);
-        Set<Class<?>> accepted = new HashSet<>();
-        ReplicatedState running = ReplicatedState.EMPTY;
-        ReplicatedState restarted = ReplicatedState.EMPTY;
+        Set<Class<?>> acceptedChangeTypes = new HashSet<>();
+        ReplicatedState stateWithoutRestarts = ReplicatedState.EMPTY;
+        ReplicatedState stateWithRestarts = ReplicatedState.EMPTY;
         for (int round = 0; round < 25; round++) {
             for (Change change : changes.oneOfEachKind()) {
-                Optional<ValidatedChange> valid = validated(change, running);
-                if (valid.isPresent()) {
-                    accepted.add(change.getClass());
-                    running = valid.get().change().applyTo(running).state();
-                    restarted = machine.apply(restarted, valid.get().encoded(), 1, 0)
+                Optional<ValidatedChange> validatedChange = tryValidate(change, stateWithoutRestarts);
+                if (validatedChange.isPresent()) {
+                    acceptedChangeTypes.add(change.getClass());
+                    stateWithoutRestarts = validatedChange
+                            .get()
+                            .change()
+                            .applyTo(stateWithoutRestarts)
+                            .state();
+                    stateWithRestarts = stateMachine
+                            .apply(stateWithRestarts, validatedChange.get().encoded(), 1, 0)
                             .state();
                 }
             }
             ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
-            machine.snapshot(restarted, snapshot);
-            restarted = machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+            stateMachine.snapshot(stateWithRestarts, snapshot);
+            stateWithRestarts = stateMachine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
 
-            assertThat(restarted.equals(running))
+            assertThat(stateWithRestarts.equals(stateWithoutRestarts))
                     .as("equal states in round %d", round)
                     .isTrue();
-            assertThat(restarted.keyValues().bytes())
-                    .isEqualTo(running.keyValues().bytes());
-            assertThat(StateCodec.longestName(snapshot.toByteArray())).isLessThanOrEqualTo(StateCodec.MAX_NAME_BYTES);
+            assertThat(stateWithRestarts.keyValues().bytes())
+                    .isEqualTo(stateWithoutRestarts.keyValues().bytes());
+            assertThat(StateCodec.maxNameLength(snapshot.toByteArray())).isLessThanOrEqualTo(StateCodec.MAX_NAME_BYTES);
         }
-        assertThat(accepted).containsAll(StateCodec.NAMES.values());
+        assertThat(acceptedChangeTypes).containsAll(StateCodec.NAMES.values());
     }
 
-    private static Optional<ValidatedChange> validated(Change change, ReplicatedState state) {
+    private static Optional<ValidatedChange> tryValidate(Change change, ReplicatedState state) {
         try {
             return Optional.of(ValidatedChange.of(change, state));
-        } catch (ChangeRejected rejected) {
+        } catch (ChangeRejected e) {
             return Optional.empty();
         }
     }
@@ -74,7 +79,7 @@ class ChangePropertiesTest {
         for (Change change : List.of(
                 new ClusterChange.SetPolicy("c", false, new TreeMap<>(Map.of(name, ""))),
                 new MetadataChange.PutTag(new InstanceKey("db1", 3306), name, ""))) {
-            assertThat(validated(change, ReplicatedState.EMPTY)).isEmpty();
+            assertThat(tryValidate(change, ReplicatedState.EMPTY)).isEmpty();
             ReplicatedState state = StateCodec.decodeChange(StateCodec.encode(change))
                     .applyTo(ReplicatedState.EMPTY)
                     .state();
@@ -84,9 +89,10 @@ class ChangePropertiesTest {
 
     @Test
     void anUnknownFieldIsAnError() throws IOException {
-        byte[] newer = new CBORMapper().writeValueAsBytes(Map.of("op", "retire-cluster", "name", "a", "unless", "b"));
+        byte[] changeWithUnknownField =
+                new CBORMapper().writeValueAsBytes(Map.of("op", "retire-cluster", "name", "a", "unless", "b"));
 
-        assertThatThrownBy(() -> StateCodec.decodeChange(newer))
+        assertThatThrownBy(() -> StateCodec.decodeChange(changeWithUnknownField))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("unless");
     }

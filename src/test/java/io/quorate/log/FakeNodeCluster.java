@@ -16,7 +16,7 @@ public final class FakeNodeCluster implements NodeCluster {
     /** A description of each call, in order. */
     public final List<String> calls = new ArrayList<>();
 
-    private final String self;
+    private final String selfId;
     private final Map<String, MemberStatus> members = new TreeMap<>();
     private Optional<String> leader = Optional.empty();
     private boolean leadsNow;
@@ -28,18 +28,18 @@ public final class FakeNodeCluster implements NodeCluster {
     /** Node n1 at 10.0.0.1:10008, with peers n2 and n3. Node n3 is unreachable, and there is no leader yet. */
     public static FakeNodeCluster ofThree() {
         FakeNodeCluster cluster = new FakeNodeCluster("n1");
-        cluster.put("n1", "10.0.0.1:10008", "http://10.0.0.1:3000", true);
-        cluster.put("n2", "10.0.0.2:10008", "http://10.0.0.2:3000", true);
-        cluster.put("n3", "10.0.0.3:10008", "http://10.0.0.3:3000", false);
+        cluster.putMember("n1", "10.0.0.1:10008", "http://10.0.0.1:3000", true);
+        cluster.putMember("n2", "10.0.0.2:10008", "http://10.0.0.2:3000", true);
+        cluster.putMember("n3", "10.0.0.3:10008", "http://10.0.0.3:3000", false);
         return cluster;
     }
 
-    private FakeNodeCluster(String self) {
-        this.self = self;
+    private FakeNodeCluster(String selfId) {
+        this.selfId = selfId;
     }
 
     /** Adds or replaces a member. */
-    public synchronized void put(String id, String address, String httpUri, boolean active) {
+    public synchronized void putMember(String id, String address, String httpUri, boolean active) {
         members.put(
                 id,
                 new MemberStatus(
@@ -68,7 +68,7 @@ public final class FakeNodeCluster implements NodeCluster {
 
     public synchronized FakeNodeCluster ledBy(String id) {
         leader = Optional.of(id);
-        leadsNow = id.equals(self);
+        leadsNow = id.equals(selfId);
         return this;
     }
 
@@ -95,10 +95,11 @@ public final class FakeNodeCluster implements NodeCluster {
 
     @Override
     public synchronized NodeClusterStatus status() {
-        String role = leader.map(id -> id.equals(self) ? "Leader" : "Follower").orElse("Candidate");
+        String role =
+                leader.map(id -> id.equals(selfId) ? "Leader" : "Follower").orElse("Candidate");
         return new NodeClusterStatus(
                 Optional.of("g1"),
-                self,
+                selfId,
                 role,
                 7,
                 leader,
@@ -115,13 +116,13 @@ public final class FakeNodeCluster implements NodeCluster {
                 6,
                 Optional.of(Duration.ofMillis(36)),
                 1,
-                Optional.of(new NodeClusterStatus.Disk(
+                Optional.of(new NodeClusterStatus.AppendLatency(
                         Optional.of(Duration.ofMillis(2)), 3, Optional.of(Duration.ofMillis(730)))),
                 removalMessage);
     }
 
     @Override
-    public synchronized boolean leadsNow() {
+    public synchronized boolean holdsLeaderLease() {
         return leadsNow;
     }
 
@@ -146,27 +147,27 @@ public final class FakeNodeCluster implements NodeCluster {
     }
 
     @Override
-    public CompletionStage<Void> prefer(String id, int priority) {
+    public CompletionStage<Void> setPriority(String id, int priority) {
         return recordVoidCall("prefer " + id + " by " + priority);
     }
 
     @Override
-    public CompletionStage<String> transfer(Optional<String> to) {
-        return recordCall("transfer to " + to.orElse("anybody"), to.orElse("n2"));
+    public CompletionStage<String> transferLeadership(Optional<String> targetId) {
+        return recordCall("transfer to " + targetId.orElse("anybody"), targetId.orElse("n2"));
     }
 
     @Override
-    public CompletionStage<Long> snapshot() {
+    public CompletionStage<Long> takeSnapshot() {
         return recordCall("snapshot", 41L);
     }
 
     private CompletionStage<Void> recordVoidCall(String description) {
-        return recordCall(description, "").thenCompose(done -> CompletableFuture.completedFuture(null));
+        return recordCall(description, "").thenCompose(ignored -> CompletableFuture.completedFuture(null));
     }
 
-    private synchronized <T> CompletionStage<T> recordCall(String description, T answer) {
+    private synchronized <T> CompletionStage<T> recordCall(String description, T result) {
         calls.add(description);
         return failure.<CompletionStage<T>>map(CompletableFuture::failedFuture)
-                .orElseGet(() -> CompletableFuture.completedFuture(answer));
+                .orElseGet(() -> CompletableFuture.completedFuture(result));
     }
 }

@@ -51,8 +51,8 @@ class MixedVersionsTest {
 
     @BeforeEach
     void start() throws IOException {
-        int port = FreePort.take();
-        RaftNodeSettings settings = RaftNodeSettings.at("127.0.0.1", port, List.of("127.0.0.1:" + port))
+        int port = FreePort.allocate();
+        RaftNodeSettings settings = RaftNodeSettings.defaults("127.0.0.1", port, List.of("127.0.0.1:" + port))
                 .withVersion("0.1.0");
         log = new RaftLog(settings, StoreQuota.configured(1));
         String file = folder.resolve("log.db").toString();
@@ -90,10 +90,10 @@ class MixedVersionsTest {
     }
 
     @Test
-    void aMemberThatAdvertisesNoFormatHoldsTheClusterAtFormat1() {
+    void aMemberThatAdvertisesNoFormatKeepsTheClusterAtFormat1() {
         assertThat(log.supports(Formats.V2)).isTrue();
 
-        await(log.add("old", "127.0.0.1:" + FreePort.take(), Map.of()));
+        await(log.add("old", "127.0.0.1:" + FreePort.allocate(), Map.of()));
 
         assertThat(log.supports(Formats.V2)).isFalse();
         assertThat(await(log.propose(FORMAT_1_CHANGE))).matches(Outcome::isDone);
@@ -106,23 +106,23 @@ class MixedVersionsTest {
     }
 
     @Test
-    void anActivatedFormatStaysWhenAMemberIsAddedAndTheSmallestQuotaApplies() {
+    void addingAMemberKeepsTheActiveFormatButAppliesItsSmallerQuota() {
         await(log.propose(FORMAT_1_CHANGE));
-        await(log.add("new", "127.0.0.1:" + FreePort.take(), Map.of(Capabilities.QUOTA, "100")));
-        Change put = new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of("k", "v")));
+        await(log.add("new", "127.0.0.1:" + FreePort.allocate(), Map.of(Capabilities.QUOTA_LABEL, "100")));
+        Change keyWrite = new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of("k", "v")));
 
         assertThat(await(log.propose(FORMAT_2_CHANGE))).matches(Outcome::isDone);
-        assertThatThrownBy(() -> await(log.proposeForClient(put, Optional.empty())))
+        assertThatThrownBy(() -> await(log.proposeForClient(keyWrite, Optional.empty())))
                 .hasCauseInstanceOf(ChangeRejected.class);
-        assertThat(await(log.propose(put))).matches(Outcome::isDone);
+        assertThat(await(log.propose(keyWrite))).matches(Outcome::isDone);
     }
 
     @Test
-    void format2BoundsHistoriesInBytes() {
-        CompletableFuture<ReplicatedState> trimmed = new CompletableFuture<>();
+    void format2TrimsAHistoryThatExceedsItsByteLimit() {
+        CompletableFuture<ReplicatedState> trimmedState = new CompletableFuture<>();
         log.onApplied(state -> {
             if (state.recoveries().nextId() > 20 && state.recoveries().steps().size() <= 16) {
-                trimmed.complete(state);
+                trimmedState.complete(state);
             }
         });
 
@@ -131,7 +131,7 @@ class MixedVersionsTest {
                     "u", List.of(new RecoveryChange.RecordSteps.Step(Instant.ofEpochSecond(i), "x".repeat(500_000))))));
         }
 
-        assertThat(await(trimmed).recoveries().steps())
+        assertThat(await(trimmedState).recoveries().steps())
                 .extracting(RecoveryStep::id)
                 .startsWith(5L)
                 .endsWith(20L);

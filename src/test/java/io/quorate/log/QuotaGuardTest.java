@@ -42,7 +42,7 @@ class QuotaGuardTest {
         guard.release(reservation);
     }
 
-    private void assertFull(Change change) {
+    private void assertRejectedAsStoreFull(Change change) {
         assertThatThrownBy(() -> reserve(change))
                 .isInstanceOfSatisfying(
                         ChangeRejected.class, e -> assertThat(e.reason()).isEqualTo(ChangeRejected.Reason.STORE_FULL));
@@ -52,8 +52,8 @@ class QuotaGuardTest {
     void aStoreAboveItsQuotaRejectsKeyWritesThatGrowIt() {
         state = put("a", 50_000).applyTo(state).state();
 
-        assertFull(put("b", 0));
-        assertFull(put("a", 50_001));
+        assertRejectedAsStoreFull(put("b", 0));
+        assertRejectedAsStoreFull(put("a", 50_001));
         write(put("a", 50_000));
         write(new MetadataChange.PutTag(DB1, "role", "backup"));
         write(new KeyValueChange.WriteKeyValues(List.of(), new TreeMap<>(), new TreeSet<>(Set.of("a"))));
@@ -64,15 +64,15 @@ class QuotaGuardTest {
 
     @Test
     void pendingWritesReserveQuotaUntilReleased() {
-        QuotaGuard.Reservation first = reserve(put("a", 6_000));
-        assertFull(put("b", 6_000));
+        QuotaGuard.Reservation firstReservation = reserve(put("a", 6_000));
+        assertRejectedAsStoreFull(put("b", 6_000));
 
-        guard.release(first);
+        guard.release(firstReservation);
         write(put("b", 6_000));
     }
 
     @Test
-    void pendingOverwritesAreBoundedAndLeaveRoomForOperators() {
+    void tooManyPendingOverwritesAreRefusedButOperatorChangesStillSucceed() {
         state = put("a", 500_000).applyTo(state).state();
         for (int i = 0; i < 9; i++) {
             reserve(put("a", 500_000));
@@ -86,14 +86,15 @@ class QuotaGuardTest {
     void metadataCanBeDeletedWhenItsQuotaIsExceeded() {
         write(new FleetChange.Discover(new TreeSet<>(Set.of(DB1))));
         write(new MetadataChange.PutTag(DB1, "a", "x".repeat(3_000)));
-        assertFull(new MetadataChange.PutTag(DB1, "b", "x".repeat(3_000)));
-        assertFull(new RegistrationChange.PutHostAttribute("db1", "b", "x".repeat(3_000), Instant.EPOCH));
+        assertRejectedAsStoreFull(new MetadataChange.PutTag(DB1, "b", "x".repeat(3_000)));
+        assertRejectedAsStoreFull(
+                new RegistrationChange.PutHostAttribute("db1", "b", "x".repeat(3_000), Instant.EPOCH));
 
         quota = new StoreQuota(2);
         write(new FleetChange.Forget(List.of(DB1), Instant.EPOCH));
         write(new MetadataChange.DeleteTag(DB1, "a"));
         write(new RecoveryChange.SetRecoveriesDisabled(false));
 
-        assertThat(state.notes().tags()).isEmpty();
+        assertThat(state.metadata().tags()).isEmpty();
     }
 }

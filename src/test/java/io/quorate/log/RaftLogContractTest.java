@@ -18,7 +18,7 @@ class RaftLogContractTest extends ReplicatedLogContract {
     @TempDir
     private Path folder;
 
-    private final int port = FreePort.take();
+    private final int port = FreePort.allocate();
 
     @SuppressWarnings("NullAway.Init") // set by start(), before each test
     private RaftLog log;
@@ -28,7 +28,7 @@ class RaftLogContractTest extends ReplicatedLogContract {
 
     @Override
     protected ReplicatedLog start() {
-        RaftNodeSettings settings = RaftNodeSettings.at("127.0.0.1", port, List.of("127.0.0.1:" + port));
+        RaftNodeSettings settings = RaftNodeSettings.defaults("127.0.0.1", port, List.of("127.0.0.1:" + port));
         log = new RaftLog(settings);
         Config akkaSettings = AkkaSettings.of(settings);
         String file = folder.resolve("log.db").toString();

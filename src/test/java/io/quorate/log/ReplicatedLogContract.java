@@ -79,35 +79,35 @@ public abstract class ReplicatedLogContract {
         }
         waitUntil(() -> revisions.contains(2200L));
         assertThat(revisions).isSorted();
-        ReplicatedState before = log.state();
+        ReplicatedState stateBeforeRestart = log.state();
         long epoch = log.leadership().epoch();
         stop();
         open();
-        assertThat(log.state()).isEqualTo(before);
+        assertThat(log.state()).isEqualTo(stateBeforeRestart);
         assertThat(log.leadership().epoch()).isGreaterThan(epoch);
     }
 
     @Test
-    void reportsAnEarlierElectionToAListenerThatFollowsLeadership() {
-        FakeNodeCluster withoutLease = FakeNodeCluster.ofThree().ledBy("n1");
-        withoutLease.loseLease();
-        ReplicatedLog leased = new ClientLog(new LeasedLog(log, withoutLease));
-        List<Leadership> reported = new CopyOnWriteArrayList<>();
+    void followLeadershipReportsAnElectionThatHappenedBeforeTheCall() {
+        FakeNodeCluster clusterWithoutLease = FakeNodeCluster.ofThree().ledBy("n1");
+        clusterWithoutLease.loseLease();
+        ReplicatedLog leasedLog = new ClientLog(new LeasedLog(log, clusterWithoutLease));
+        List<Leadership> reportedLeaderships = new CopyOnWriteArrayList<>();
 
-        leased.followLeadership(reported::add).close();
+        leasedLog.followLeadership(reportedLeaderships::add).close();
 
-        assertThat(leased.leadership().isLeader()).isFalse();
-        assertThat(reported).contains(log.leadership());
+        assertThat(leasedLog.leadership().isLeader()).isFalse();
+        assertThat(reportedLeaderships).contains(log.leadership());
     }
 
     @Test
-    void appliesARequestIdOnceEvenAfterARestart() {
-        Outcome first = join(log.propose(put("k", "1"), "r1"));
+    void appliesARepeatedRequestOnlyOnceEvenAfterARestart() {
+        Outcome firstOutcome = join(log.propose(put("k", "1"), "r1"));
         join(log.propose(put("k", "2")));
-        assertThat(join(log.propose(put("k", "1"), "r1"))).isEqualTo(first);
+        assertThat(join(log.propose(put("k", "1"), "r1"))).isEqualTo(firstOutcome);
         stop();
         open();
-        assertThat(join(log.propose(put("k", "1"), "r1"))).isEqualTo(first);
+        assertThat(join(log.propose(put("k", "1"), "r1"))).isEqualTo(firstOutcome);
         assertThat(log.state().keyValues().get("k")).contains("2");
     }
 
@@ -124,7 +124,7 @@ public abstract class ReplicatedLogContract {
         assertThat(join(log.propose(put("k", "1"))).isDone()).isTrue();
         assertThat(log.state().keyValues().revision()).isEqualTo(1);
         stop();
-        assertThat(nodeCluster().leadsNow()).isFalse();
+        assertThat(nodeCluster().holdsLeaderLease()).isFalse();
         assertThatThrownBy(() -> join(log.propose(put("k", "2")))).hasCauseInstanceOf(LogUnavailable.class);
     }
 }

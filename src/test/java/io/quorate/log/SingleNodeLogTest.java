@@ -40,7 +40,7 @@ class SingleNodeLogTest {
     private Path folder;
 
     @Test
-    void leadsOnceItsJournalWasReplayed() {
+    void becomesLeaderAfterReplayingItsJournal() {
         withStartedLog(log -> {
             assertThat(log.leadership().isLeader()).isTrue();
             assertThat(log.leadership().leader()).contains("n1");
@@ -69,7 +69,7 @@ class SingleNodeLogTest {
             CompletionStage<Outcome> enableRecoveries = log.propose(new RecoveryChange.SetRecoveriesDisabled(false));
             await(disableRecoveries);
             await(enableRecoveries);
-            assertThat(log.state().recoveries().areDisabled()).isFalse();
+            assertThat(log.state().recoveries().areRecoveriesDisabled()).isFalse();
         });
     }
 
@@ -81,17 +81,17 @@ class SingleNodeLogTest {
         withStartedLog(log -> {
             await(log.propose(new RecoveryChange.SetRecoveriesDisabled(false)));
             assertThat(await(log.propose(disableRecoveries, "r1"))).isEqualTo(Outcome.done());
-            assertThat(log.state().recoveries().areDisabled()).isFalse();
+            assertThat(log.state().recoveries().areRecoveriesDisabled()).isFalse();
         });
     }
 
     @Test
     void aRefusedRequestGetsTheSameOutcomeAfterARestart() {
-        Outcome refused = Outcome.refused("no maintenance with id 7 is active");
+        Outcome refusedOutcome = Outcome.refused("no maintenance with id 7 is active");
         withStartedLog(log -> assertThat(await(log.propose(new MetadataChange.EndMaintenance(7), "r1")))
-                .isEqualTo(refused));
+                .isEqualTo(refusedOutcome));
         withStartedLog(log -> assertThat(await(log.propose(new MetadataChange.EndMaintenance(7), "r1")))
-                .isEqualTo(refused));
+                .isEqualTo(refusedOutcome));
     }
 
     /** The changes are written in batches, but each must see the effects of the earlier changes. */
@@ -113,15 +113,15 @@ class SingleNodeLogTest {
             }
         });
         withStartedLog(log -> {
-            assertThat(log.state().notes().maintenances()).hasSize(250);
-            assertThat(log.state().notes().tags().get(DB1)).containsEntry("last", "498");
+            assertThat(log.state().metadata().maintenances()).hasSize(250);
+            assertThat(log.state().metadata().tags().get(DB1)).containsEntry("last", "498");
         });
     }
 
     @Test
     void actsAsASingleNodeCluster() {
         withStartedLog(log -> {
-            assertThat(log.nodeCluster().leadsNow()).isTrue();
+            assertThat(log.nodeCluster().holdsLeaderLease()).isTrue();
             assertThat(log.nodeCluster().status().role()).isEqualTo("Leader");
             assertThat(log.nodeCluster().readBarrier()).isCompleted();
             assertThat(log.nodeCluster().remove("n1")).isCompletedExceptionally();
@@ -130,10 +130,10 @@ class SingleNodeLogTest {
 
     @Test
     void aStoppedLogRefusesProposals() {
-        SingleNodeLog stopped =
+        SingleNodeLog stoppedLog =
                 withStartedLog(log -> assertThat(log.leadership().isLeader()).isTrue());
-        assertThat(stopped.leadership()).isEqualTo(Leadership.NONE);
-        assertThatThrownBy(() -> await(stopped.propose(new MetadataChange.EndDowntime(DB1))))
+        assertThat(stoppedLog.leadership()).isEqualTo(Leadership.NONE);
+        assertThatThrownBy(() -> await(stoppedLog.propose(new MetadataChange.EndDowntime(DB1))))
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(LogUnavailable.class);
     }
@@ -147,7 +147,7 @@ class SingleNodeLogTest {
             await(log.propose(new MetadataChange.PutTag(DB1, "whole", "1")));
         });
         withStartedLog(log -> {
-            assertThat(log.state().notes().tags().get(DB1)).containsEntry("whole", "1");
+            assertThat(log.state().metadata().tags().get(DB1)).containsEntry("whole", "1");
             StateCodec.decodeState(StateCodec.encode(log.state()));
         });
     }
@@ -155,15 +155,15 @@ class SingleNodeLogTest {
     @Test
     void aFailingListenerStopsNeitherTheLogNorOtherListeners() {
         withStartedLog(log -> {
-            List<ReplicatedState> notified = new CopyOnWriteArrayList<>();
+            List<ReplicatedState> notifiedStates = new CopyOnWriteArrayList<>();
             log.onApplied(state -> {
                 throw new IllegalStateException("injected failure");
             });
-            log.onApplied(notified::add);
+            log.onApplied(notifiedStates::add);
             for (int i = 0; i < 3; i++) {
                 await(log.propose(new MetadataChange.PutTag(DB1, "n", Integer.toString(i))));
             }
-            assertThat(notified).hasSizeGreaterThanOrEqualTo(2);
+            assertThat(notifiedStates).hasSizeGreaterThanOrEqualTo(2);
         });
     }
 
@@ -172,14 +172,14 @@ class SingleNodeLogTest {
     }
 
     private SingleNodeLog withStartedLog(LogAction action) {
-        ActorTestKit kit = ActorTestKit.create("log", config());
+        ActorTestKit testKit = ActorTestKit.create("log", config());
         SingleNodeLog log = new SingleNodeLog("n1", CLOCK);
         try {
-            log.attach(kit.spawn(log.behavior()));
+            log.attach(testKit.spawn(log.behavior()));
             await(log.ready());
             action.accept(log);
         } finally {
-            kit.shutdownTestKit();
+            testKit.shutdownTestKit();
         }
         return log;
     }

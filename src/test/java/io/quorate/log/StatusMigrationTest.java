@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ServerStatus;
-import io.quorate.model.ServerStatus.Mark;
+import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
@@ -36,15 +36,15 @@ class StatusMigrationTest {
     private static final InstanceKey C = new InstanceKey("127.0.0.1", 12756);
     private static final InstanceKey D = new InstanceKey("127.0.0.1", 23527);
 
-    private static List<Change> journal() throws IOException {
+    private static List<Change> journalChanges() throws IOException {
         return Files.readAllLines(Path.of("src/test/resources/golden/journal-of-two-failovers.txt")).stream()
                 .map(line -> line.split(" "))
                 .map(row -> new StateSerializer().fromBinary(Base64.getDecoder().decode(row[1]), row[0]))
-                .map(stored -> stored instanceof Requested requested ? requested.change() : (Change) stored)
+                .map(stored -> stored instanceof RequestedChange requested ? requested.change() : (Change) stored)
                 .toList();
     }
 
-    private static ServerStatuses migrated(ReplicatedState state) {
+    private static ServerStatuses migratedStatuses(ReplicatedState state) {
         return new RecoveryChange.MigrateServerStatuses(NOW)
                 .applyTo(state)
                 .state()
@@ -56,14 +56,14 @@ class StatusMigrationTest {
     @Test
     void aJournalOfTheFirstReleaseIsMigrated() throws IOException {
         FakeLog log = new FakeLog();
-        journal().forEach(log::propose);
+        journalChanges().forEach(log::propose);
 
-        ServerStatuses statuses = migrated(log.state());
+        ServerStatuses statuses = migratedStatuses(log.state());
 
         assertThat(statuses.byKey()).containsOnlyKeys(A, B, D);
         assertThat(statuses.all()).extracting(ServerStatus::primary).containsOnly(C);
         assertThat(statuses.of(A)).map(ServerStatus::state).contains(State.UNVERIFIED);
-        assertThat(statuses.of(A).orElseThrow().marks()).contains(Mark.REJOIN_REFUSED);
+        assertThat(statuses.of(A).orElseThrow().flags()).contains(Flag.REJOIN_REFUSED);
         assertThat(statuses.of(B)).map(ServerStatus::state).contains(State.FENCE_PENDING);
         assertThat(statuses.of(D)).map(ServerStatus::state).contains(State.REJOINED);
     }
@@ -71,23 +71,23 @@ class StatusMigrationTest {
     @Test
     void replayAndSnapshotGiveTheSameStatusesAfterEveryEntry() throws IOException {
         ReplicatedState state = ReplicatedState.EMPTY;
-        for (Change change : journal()) {
+        for (Change change : journalChanges()) {
             state = change.applyTo(state).state();
             assertThat(state.recoveries().statuses())
                     .as("no statuses are stored, because a format 1 snapshot cannot hold them")
                     .isEmpty();
-            assertThat(migrated(StateCodec.decodeState(StateCodec.encode(state))))
-                    .isEqualTo(migrated(state));
+            assertThat(migratedStatuses(StateCodec.decodeState(StateCodec.encode(state))))
+                    .isEqualTo(migratedStatuses(state));
         }
     }
 
     @Test
-    void offlineModeInFormatOneCarriesTheMessageThatTheFirstReleaseReads() {
+    void format1RecordsOfflineModeWithTheMessageThatTheFirstReleaseParses() {
         // The step messages in this class are the first release's exact wording, which the migration parses.
-        RecordSteps written = StatusMigration.asSteps(
+        RecordSteps recordSteps = StatusMigration.asSteps(
                 new RecoveryChange.SetServerStatus("uid", key("db1"), ServerStatus.Event.OFFLINE_MODE, NOW, ""));
 
-        assertThat(written.steps())
+        assertThat(recordSteps.steps())
                 .extracting(RecordSteps.Step::message)
                 .contains("db1:3306: turn away all clients but administrators");
     }
@@ -105,9 +105,9 @@ class StatusMigrationTest {
                                         NOW,
                                         "db3:3306 fell silent while it was being promoted, and may take writes: it is fenced, too"))));
 
-        ServerStatuses statuses = migrated(log.state());
+        ServerStatuses statuses = migratedStatuses(log.state());
 
-        assertThat(statuses.of(key("db1")).orElseThrow().marks()).contains(Mark.OFFLINE_MODE);
+        assertThat(statuses.of(key("db1")).orElseThrow().flags()).contains(Flag.OFFLINE_MODE);
         assertThat(statuses.all())
                 .filteredOn(ServerStatus::isFenced)
                 .extracting(ServerStatus::key)

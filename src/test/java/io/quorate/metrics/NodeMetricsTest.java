@@ -56,7 +56,7 @@ class NodeMetricsTest {
         return new String(TestNode.await(metrics.scrape().orElseThrow()), StandardCharsets.UTF_8);
     }
 
-    private void recordFailedRecovery(String host, Instant at) {
+    private void recordFailedRecovery(String host, Instant startedAt) {
         FailureSummary failure = new FailureSummary(
                 SampleServers.key(host),
                 "DeadMaster",
@@ -70,9 +70,9 @@ class NodeMetricsTest {
                 List.of(),
                 "");
         node.log.propose(new RecoveryChange.RegisterRecovery(
-                host, RecoveryKind.PRIMARY, failure, "node1", 1, 0, false, at, Duration.ZERO));
+                host, RecoveryKind.PRIMARY, failure, "node1", 1, 0, false, startedAt, Duration.ZERO));
         node.log.propose(new RecoveryChange.ResolveRecovery(
-                host, RecoveryRecord.Result.failed(List.of("vetoed")), at.plusSeconds(2)));
+                host, RecoveryRecord.Result.failed(List.of("vetoed")), startedAt.plusSeconds(2)));
     }
 
     @Test
@@ -85,7 +85,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void servesOrchestratorsNamesWhilePrometheusIsOff() throws IOException {
+    void servesOrchestratorsMetricNamesWhilePrometheusIsOff() throws IOException {
         HttpServer server = TestNode.await(
                 HttpServer.start(node.system, HttpSettings.onLoopback(0), node.ports, metrics(false, false)));
         try (PlainHttp http = new PlainHttp(server.address(), Duration.ofSeconds(60))) {
@@ -98,8 +98,8 @@ class NodeMetricsTest {
     @Test
     void escapesAliasesAndDropsTheSeriesOfAForgottenCluster() {
         NodeMetrics metrics = metrics(true, true);
-        node.readModel.publish(
-                SampleServers.topology("odd:3306", SampleServers.seen(SampleServers.primary("odd", "odd\"\\é"))));
+        node.readModel.publish(SampleServers.topology(
+                "odd:3306", SampleServers.successfulProbe(SampleServers.primary("odd", "odd\"\\é"))));
         assertThat(scrape(metrics)).contains("{cluster=\"odd\\\"\\\\é\"}");
 
         node.readModel.withdraw("odd:3306");
@@ -124,15 +124,15 @@ class NodeMetricsTest {
     }
 
     @Test
-    void countsEachEndedProbeOnceAcrossBatches() {
+    void countsEachCompletedProbeOnceAcrossBatches() {
         NodeMetrics metrics = metrics(true, false);
         Observation timedOutProbe = Observation.unprobed(SampleServers.key("db1"))
                 .failed(
                         new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "", false),
                         TestNode.NOW,
                         TestNode.NOW.plusSeconds(6));
-        IntStream.range(0, 5_000).parallel().forEach(i -> samples.probed(timedOutProbe));
-        samples.probed(timedOutProbe.attempted(TestNode.NOW.plusSeconds(10)));
+        IntStream.range(0, 5_000).parallel().forEach(i -> samples.recordProbe(timedOutProbe));
+        samples.recordProbe(timedOutProbe.withProbeStarted(TestNode.NOW.plusSeconds(10)));
 
         assertThat(scrape(metrics))
                 .contains(
@@ -141,7 +141,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void sendsOrchestratorsPathsToGraphite() throws IOException {
+    void sendsOrchestratorsMetricPathsToGraphite() throws IOException {
         node.readModel
                 .probes()
                 .add(new ProbeSample(
@@ -170,7 +170,7 @@ class NodeMetricsTest {
 
     private String failOverFromDb1ToDb2() {
         node.log.propose(new RecoveryChange.MigrateServerStatuses(TestNode.NOW));
-        String recovery = new PastRecoveries(node.log).addCompleted("db1", "db2");
+        String recoveryUid = new PastRecoveries(node.log).addCompleted("db1", "db2");
         node.log.propose(new MetadataChange.BeginDowntime(new Downtime(
                 SampleServers.key("db1"),
                 "node1",
@@ -178,10 +178,10 @@ class NodeMetricsTest {
                 TestNode.NOW,
                 TestNode.NOW.plusSeconds(60))));
         node.readModel.publish(
-                SampleServers.topology("db1:3306", SampleServers.failed(SampleServers.primary("db1", ""))));
-        node.readModel.publish(
-                SampleServers.topology("db2:3306", SampleServers.seen(SampleServers.primary("db2", "shop"))));
-        return recovery;
+                SampleServers.topology("db1:3306", SampleServers.failedProbe(SampleServers.primary("db1", ""))));
+        node.readModel.publish(SampleServers.topology(
+                "db2:3306", SampleServers.successfulProbe(SampleServers.primary("db2", "shop"))));
+        return recoveryUid;
     }
 
     @Test

@@ -23,7 +23,7 @@ public final class Prometheus implements AutoCloseable {
     public static final Path RULES = Path.of("conf/monitoring/alerts.yml").toAbsolutePath();
 
     private final Process process;
-    private final int port = FreePort.take();
+    private final int port = FreePort.allocate();
     private final Instant startedAt = Instant.now();
 
     /** @param targets the servers to scrape, each as {@code host:port} */
@@ -45,13 +45,13 @@ public final class Prometheus implements AutoCloseable {
     }
 
     /** Runs promtool and fails if it exits with an error. */
-    public static void promtool(String input, String... arguments) throws IOException {
+    public static void runPromtool(String input, String... arguments) throws IOException {
         Process tool = new ProcessBuilder(Stream.concat(Stream.of("promtool"), Stream.of(arguments))
                         .toList())
                 .redirectErrorStream(true)
                 .start();
-        try (var in = tool.outputWriter(StandardCharsets.UTF_8)) {
-            in.write(input);
+        try (var standardInput = tool.outputWriter(StandardCharsets.UTF_8)) {
+            standardInput.write(input);
         }
         String output = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(tool.onExit().join().exitValue()).as(output).isZero();

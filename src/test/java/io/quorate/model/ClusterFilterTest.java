@@ -26,13 +26,13 @@ class ClusterFilterTest {
         "alias~=[, false",
     })
     void coversAClusterByNameAliasOrPattern(String entry, boolean covered) {
-        assertThat(ClusterFilter.of(List.of(entry)).covers("db1:3306", "shop")).isEqualTo(covered);
+        assertThat(ClusterFilter.of(List.of(entry)).matches("db1:3306", "shop")).isEqualTo(covered);
     }
 
     @Test
     void coversAClusterOnlyIfSomeEntryMatches() {
-        assertThat(ClusterFilter.of(List.of()).covers("db1:3306", "shop")).isFalse();
-        assertThat(ClusterFilter.of(List.of("pay", "shop")).covers("db1:3306", "shop"))
+        assertThat(ClusterFilter.of(List.of()).matches("db1:3306", "shop")).isFalse();
+        assertThat(ClusterFilter.of(List.of("pay", "shop")).matches("db1:3306", "shop"))
                 .isTrue();
     }
 

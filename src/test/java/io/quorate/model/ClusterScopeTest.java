@@ -19,12 +19,12 @@ class ClusterScopeTest {
         return topology.member(key(name)).orElseThrow().instance().orElseThrow();
     }
 
-    private static Instance viewIn(String primary, Topology topology, Instance multiSourceReplica) {
+    private static Instance viewInClusterOf(String primary, Topology topology, Instance multiSourceReplica) {
         return ClusterScope.of(List.of(key(primary)), List.of(server(topology, primary)))
                 .view(multiSourceReplica);
     }
 
-    private static Topology mariaDb(String usersGtids, String replicaGtids) {
+    private static Topology mariaDbTopology(String usersGtids, String replicaGtids) {
         return Topologies.parse("""
                 * mariadb
                 shop server-id=1 gtid=1-1-10
@@ -40,12 +40,12 @@ class ClusterScopeTest {
                 + both uuid=%s also-from=users
                 users uuid=%s
                 """.formatted(SHOP_UUID, REPLICA_UUID, USERS_UUID));
-        Instance probed = server(topology, "both");
+        Instance probedReplica = server(topology, "both");
         GtidSet executed = GtidSet.parse(SHOP_UUID + ":1-5," + USERS_UUID + ":1-9," + REPLICA_UUID + ":1");
         Instance multiSourceReplica =
-                probed.withGtid(new GtidState("ON", Optional.of(executed), Optional.empty(), Optional.empty()));
+                probedReplica.withGtid(new GtidState("ON", Optional.of(executed), Optional.empty(), Optional.empty()));
 
-        Instance view = viewIn("shop", topology, multiSourceReplica);
+        Instance view = viewInClusterOf("shop", topology, multiSourceReplica);
 
         assertThat(view.upstream()).contains(key("shop"));
         assertThat(view.gtid().executed()).contains(GtidSet.parse(SHOP_UUID + ":1-5," + REPLICA_UUID + ":1"));
@@ -53,25 +53,27 @@ class ClusterScopeTest {
 
     @Test
     void aMariaDbViewKeepsOnlyTheClustersDomains() {
-        Topology topology = mariaDb("2-2-20", "1-1-10,2-2-25");
+        Topology topology = mariaDbTopology("2-2-20", "1-1-10,2-2-25");
 
-        Instance view = viewIn("users", topology, server(topology, "both"));
+        Instance view = viewInClusterOf("users", topology, server(topology, "both"));
 
         assertThat(view.channels()).extracting(ReplicationChannel::name).containsExactly("second", "");
         assertThat(view.gtid().executed()).contains(GtidSet.parse("2-2-25"));
     }
 
     @Test
-    void viewHasNoPositionIfAnotherClusterWroteLastInTheDomain() {
-        Topology topology = mariaDb("1-2-20", "1-1-10,1-2-20");
+    void viewHasNoGtidPositionIfAnotherClusterWroteTheDomainsLastTransaction() {
+        Topology topology = mariaDbTopology("1-2-20", "1-1-10,1-2-20");
 
-        assertThat(viewIn("shop", topology, server(topology, "both")).gtid().executed())
+        assertThat(viewInClusterOf("shop", topology, server(topology, "both"))
+                        .gtid()
+                        .executed())
                 .isEmpty();
     }
 
     @Test
     void viewHasNoSourceAndKeepsAllGtidsIfNoChannelIsInTheCluster() {
-        Instance multiSourceReplica = server(mariaDb("2-2-20", "1-1-10,2-2-20"), "both");
+        Instance multiSourceReplica = server(mariaDbTopology("2-2-20", "1-1-10,2-2-20"), "both");
 
         Instance view = ClusterScope.of(List.of(key("elsewhere")), List.of()).view(multiSourceReplica);
 
@@ -83,9 +85,9 @@ class ClusterScopeTest {
     void comparesOnlySharedDomainsOrTheWholeSetIfNoneIsShared() {
         GtidSet twoDomains = GtidSet.parse("1-1-10,2-2-20");
 
-        assertThat(ClusterScope.comparableWith(twoDomains, GtidSet.parse("2-2-7")))
+        assertThat(ClusterScope.restrictToCommonOrigins(twoDomains, GtidSet.parse("2-2-7")))
                 .isEqualTo(GtidSet.parse("2-2-20"));
-        assertThat(ClusterScope.comparableWith(twoDomains, GtidSet.parse("3-3-7")))
+        assertThat(ClusterScope.restrictToCommonOrigins(twoDomains, GtidSet.parse("3-3-7")))
                 .isEqualTo(twoDomains);
     }
 }

@@ -2,11 +2,11 @@ package io.quorate.model;
 
 import static io.quorate.readmodel.SampleServers.NOW;
 import static io.quorate.readmodel.SampleServers.brokenReplica;
-import static io.quorate.readmodel.SampleServers.failed;
+import static io.quorate.readmodel.SampleServers.failedProbe;
 import static io.quorate.readmodel.SampleServers.key;
 import static io.quorate.readmodel.SampleServers.primary;
 import static io.quorate.readmodel.SampleServers.replica;
-import static io.quorate.readmodel.SampleServers.seen;
+import static io.quorate.readmodel.SampleServers.successfulProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.readmodel.SampleServers;
@@ -25,8 +25,8 @@ class ConditionTest {
     }
 
     @Test
-    void findsNothingWrongWithAReplicaThatReplicates() {
-        Condition condition = conditionOf(seen(replica("db2", "db1")));
+    void reportsNoProblemsForAHealthyReplica() {
+        Condition condition = conditionOf(successfulProbe(replica("db2", "db1")));
         assertThat(condition.problems()).isEmpty();
         assertThat(condition.status()).isEqualTo("ok");
         assertThat(condition.lag()).isEqualTo("0s");
@@ -35,17 +35,18 @@ class ConditionTest {
 
     @Test
     void reportsOnlyTheFirstOfMutuallyExclusiveProblems() {
-        assertThat(conditionOf(failed(brokenReplica("db2", "db1"))).problems())
+        assertThat(conditionOf(failedProbe(brokenReplica("db2", "db1"))).problems())
                 .containsExactly(Problem.LAST_CHECK_INVALID);
-        assertThat(conditionOf(seen(brokenReplica("db2", "db1"))).problems()).containsExactly(Problem.NOT_REPLICATING);
-        assertThat(conditionOf(seen(brokenReplica("db2", "db1")), Duration.ofMinutes(1))
+        assertThat(conditionOf(successfulProbe(brokenReplica("db2", "db1"))).problems())
+                .containsExactly(Problem.NOT_REPLICATING);
+        assertThat(conditionOf(successfulProbe(brokenReplica("db2", "db1")), Duration.ofMinutes(1))
                         .problems())
                 .containsExactly(Problem.NOT_RECENTLY_CHECKED);
     }
 
     @Test
     void countsTheAgeOfACheckInWholeSeconds() {
-        Observation observation = seen(primary("db1", ""));
+        Observation observation = successfulProbe(primary("db1", ""));
         assertThat(conditionOf(observation, Duration.ofMillis(4_700)).isUpToDate())
                 .isTrue();
         assertThat(conditionOf(observation, Duration.ofMillis(4_900)).isUpToDate())
@@ -58,9 +59,11 @@ class ConditionTest {
 
     @Test
     void lagIsUnknownWhenUnreachableAndNullWhenNotReplicating() {
-        assertThat(conditionOf(failed(replica("db2", "db1"))).lag()).isEqualTo("unknown");
-        assertThat(conditionOf(seen(brokenReplica("db2", "db1"))).lag()).isEqualTo("null");
-        assertThat(conditionOf(seen(brokenReplica("db2", "db1"))).status()).isEqualTo("nonreplicating");
+        assertThat(conditionOf(failedProbe(replica("db2", "db1"))).lag()).isEqualTo("unknown");
+        assertThat(conditionOf(successfulProbe(brokenReplica("db2", "db1"))).lag())
+                .isEqualTo("null");
+        assertThat(conditionOf(successfulProbe(brokenReplica("db2", "db1"))).status())
+                .isEqualTo("nonreplicating");
     }
 
     @Test

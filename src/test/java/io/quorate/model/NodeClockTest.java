@@ -36,27 +36,27 @@ class NodeClockTest {
         advance(Duration.ofSeconds(4));
 
         assertThat(clock.instant()).isEqualTo(START.plusSeconds(7));
-        assertThat(clock.wallClockAhead()).isEqualTo(Duration.ofHours(hours));
+        assertThat(clock.wallClockOffset()).isEqualTo(Duration.ofHours(hours));
 
         wallClock = wallClock.minus(Duration.ofHours(hours)).plusMillis(30);
-        assertThat(clock.wallClockAhead()).isZero();
+        assertThat(clock.wallClockOffset()).isZero();
     }
 
     @Test
     void ignoresSmallWallClockStepsUntilTheyAddUpToASecond() {
         wallClock = wallClock.plusMillis(600);
-        assertThat(clock.wallClockAhead()).isZero();
+        assertThat(clock.wallClockOffset()).isZero();
         wallClock = wallClock.plusMillis(600);
-        assertThat(clock.wallClockAhead()).isEqualTo(Duration.ofMillis(1200));
+        assertThat(clock.wallClockOffset()).isEqualTo(Duration.ofMillis(1200));
         wallClock = wallClock.plusMillis(600);
-        assertThat(clock.wallClockAhead()).isEqualTo(Duration.ofMillis(1200));
+        assertThat(clock.wallClockOffset()).isEqualTo(Duration.ofMillis(1200));
     }
 
     @Test
     void aThreadPauseIsNotTreatedAsAWallClockStep() {
         nextPause = Duration.ofSeconds(20);
 
-        assertThat(clock.wallClockAhead()).isZero();
+        assertThat(clock.wallClockOffset()).isZero();
         assertThat(clock.instant()).isEqualTo(START.plusSeconds(20));
     }
 
@@ -65,6 +65,6 @@ class NodeClockTest {
         clock.shift(Duration.ofHours(-3));
 
         assertThat(clock.instant()).isEqualTo(START.minus(Duration.ofHours(3)));
-        assertThat(clock.instant().plus(clock.wallClockAhead())).isEqualTo(START);
+        assertThat(clock.instant().plus(clock.wallClockOffset())).isEqualTo(START);
     }
 }

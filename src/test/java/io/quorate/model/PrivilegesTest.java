@@ -32,8 +32,8 @@ class PrivilegesTest {
             mariadb version=10.11.6 | GRANT RELOAD, SUPER ON *.* TO `q`@`%`                           | READ_ONLY ADMIN
             mariadb version=11.4.5 | GRANT RELOAD, SUPER ON *.* TO `q`@`%`                            | REPLICATION SLAVE ADMIN, READ_ONLY ADMIN
             """)
-    void listsMissingPrivileges(String serverKeywords, String grants, String missing) {
-        assertThat(String.join(", ", Privileges.missing(List.of(grants.split(";")), version(serverKeywords))))
-                .isEqualTo(missing);
+    void listsMissingPrivileges(String serverKeywords, String grants, String expectedMissingPrivileges) {
+        assertThat(String.join(", ", Privileges.missingPrivileges(List.of(grants.split(";")), version(serverKeywords))))
+                .isEqualTo(expectedMissingPrivileges);
     }
 }

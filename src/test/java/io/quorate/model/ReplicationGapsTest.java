@@ -43,11 +43,11 @@ class ReplicationGapsTest {
             takeover happened after the replica was probed  | * mariadb;p co-primary=r gtid=0-2-37;+ r gtid=0-1-30 seen=3s           | ''
             replica has the incomplete-data tag             | * mariadb;p gtid=0-1-42;+ r gtid=0-1-42 tag=incomplete-data=gap        | SKIPPED
             """)
-    void classifiesGaps(String name, String topologyText, String kind) {
+    void classifiesGaps(String scenario, String topologyText, String expectedKind) {
         assertThat(gap(topologyText.replace(';', '\n'))
                         .map(gap -> gap.kind().name())
                         .orElse(""))
-                .isEqualTo(kind);
+                .isEqualTo(expectedKind);
     }
 
     /**

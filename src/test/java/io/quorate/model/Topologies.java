@@ -40,10 +40,10 @@ public final class Topologies {
 
     /** Parses the text. Durations such as {@code seen=3s} count back from {@code now}. */
     public static Topology parse(String text, Instant now) {
-        List<TopologyServerSpec> specs = read(text);
-        Map<InstanceKey, TopologyServerSpec> byKey = new HashMap<>();
+        List<TopologyServerSpec> specs = parseServerSpecs(text);
+        Map<InstanceKey, TopologyServerSpec> specsByKey = new HashMap<>();
         for (TopologyServerSpec spec : specs) {
-            if (byKey.put(spec.key, spec) != null) {
+            if (specsByKey.put(spec.key, spec) != null) {
                 throw new IllegalArgumentException(spec.key + " is listed twice");
             }
         }
@@ -51,9 +51,9 @@ public final class Topologies {
             throw new IllegalArgumentException("the topology text lists no server: " + text);
         }
         List<Observation> observations =
-                specs.stream().map(s -> s.observation(byKey, now)).toList();
+                specs.stream().map(s -> s.observation(specsByKey, now)).toList();
         String name = specs.stream()
-                .filter(s -> s.namesCluster)
+                .filter(s -> s.givesClusterItsName)
                 .findFirst()
                 .orElse(specs.get(0))
                 .key
@@ -61,7 +61,7 @@ public final class Topologies {
         return Topology.of(
                 name,
                 observations,
-                key -> byKey.containsKey(key) ? byKey.get(key).annotations(now) : Annotations.NONE);
+                key -> specsByKey.containsKey(key) ? specsByKey.get(key).annotations(now) : Annotations.NONE);
     }
 
     /** Prints the topology in the format that {@link #parse(String, Instant)} reads, omitting defaults. */
@@ -79,7 +79,7 @@ public final class Topologies {
         return TopologyKeywords.parseDuration(text);
     }
 
-    private static List<TopologyServerSpec> read(String text) {
+    private static List<TopologyServerSpec> parseServerSpecs(String text) {
         List<TopologyServerSpec> specs = new ArrayList<>();
         List<String> commonKeywords = new ArrayList<>();
         Deque<IndentedServer> ancestors = new ArrayDeque<>();

@@ -31,9 +31,10 @@ class TopologiesTest {
 
     @Test
     void printingAndParsingRoundTrip() {
-        String printed = Topologies.print(Topologies.parse(MIXED_TOPOLOGY), Topologies.NOW);
+        String printedText = Topologies.print(Topologies.parse(MIXED_TOPOLOGY), Topologies.NOW);
 
-        assertThat(Topologies.print(Topologies.parse(printed), Topologies.NOW)).isEqualTo(printed);
+        assertThat(Topologies.print(Topologies.parse(printedText), Topologies.NOW))
+                .isEqualTo(printedText);
     }
 
     @Test

@@ -31,20 +31,21 @@ final class TopologyKeywords {
     static void apply(String keyword, TopologyServerSpec spec) {
         int equalsIndex = keyword.indexOf('=');
         if (equalsIndex < 0) {
-            Consumer<TopologyServerSpec> flag = FLAG_KEYWORDS.get(keyword);
-            if (flag == null) {
-                throw new IllegalArgumentException("unknown keyword \"" + keyword + "\" at " + spec.key + "; known flags: "
-                + FLAG_KEYWORDS.keySet() + "; known keywords that take a value: " + VALUE_KEYWORDS.keySet());
+            Consumer<TopologyServerSpec> flagAction = FLAG_KEYWORDS.get(keyword);
+            if (flagAction == null) {
+                throw new IllegalArgumentException("unknown keyword \"" + keyword + "\" at " + spec.key
+                        + "; known flags: " + FLAG_KEYWORDS.keySet() + "; known keywords that take a value: "
+                        + VALUE_KEYWORDS.keySet());
             }
-            flag.accept(spec);
+            flagAction.accept(spec);
             return;
         }
-        BiConsumer<TopologyServerSpec, String> value = VALUE_KEYWORDS.get(keyword.substring(0, equalsIndex));
-        if (value == null) {
+        BiConsumer<TopologyServerSpec, String> action = VALUE_KEYWORDS.get(keyword.substring(0, equalsIndex));
+        if (action == null) {
             throw new IllegalArgumentException("unknown keyword \"" + keyword.substring(0, equalsIndex) + "=\" at "
                     + spec.key + "; known keywords that take a value: " + VALUE_KEYWORDS.keySet());
         }
-        value.accept(spec, keyword.substring(equalsIndex + 1));
+        action.accept(spec, keyword.substring(equalsIndex + 1));
     }
 
     static String keywordOf(ProbeFailure.Kind kind) {
@@ -52,159 +53,173 @@ final class TopologyKeywords {
     }
 
     private static void registerRoleAndProbeKeywords() {
-        flag("primary", s -> require(s.parent == null, "a primary must not have a source", s));
-        flag("replica", s -> require(s.parent != null, "a replica must have a source", s));
-        flag("intermediate", s -> require(s.parent != null, "an intermediate source must have a source", s));
-        flag("names-cluster", s -> s.namesCluster = true);
+        registerFlag("primary", spec -> require(spec.parent == null, "a primary must not have a source", spec));
+        registerFlag("replica", spec -> require(spec.parent != null, "a replica must have a source", spec));
+        registerFlag(
+                "intermediate",
+                spec -> require(spec.parent != null, "an intermediate source must have a source", spec));
+        registerFlag("names-cluster", spec -> spec.givesClusterItsName = true);
         for (ProbeFailure.Kind kind : ProbeFailure.Kind.values()) {
-            flag(keywordOf(kind), s -> s.failure = Optional.of(kind));
+            registerFlag(keywordOf(kind), spec -> spec.failure = Optional.of(kind));
         }
-        flag("unreachable", s -> s.failure = Optional.of(ProbeFailure.Kind.TIMEOUT));
-        flag("partial", s -> s.partial = true);
-        flag("never-probed", s -> s.neverProbed = true);
-        value("failing", (s, v) -> s.failingFor = Optional.of(parseDuration(v)));
-        value("attempts", (s, v) -> s.attempts = Integer.parseInt(v));
-        value("seen", (s, v) -> s.seenAgo = Optional.of(parseDuration(v)));
-        value("checked", (s, v) -> s.checkedAgo = Optional.of(parseDuration(v)));
-        value("probing", (s, v) -> s.probingFor = Optional.of(parseDuration(v)));
+        registerFlag("unreachable", spec -> spec.failure = Optional.of(ProbeFailure.Kind.TIMEOUT));
+        registerFlag("partial", spec -> spec.isPartialFailure = true);
+        registerFlag("never-probed", spec -> spec.neverProbed = true);
+        registerValue("failing", (spec, argument) -> spec.failingFor = Optional.of(parseDuration(argument)));
+        registerValue("attempts", (spec, argument) -> spec.failedAttempts = Integer.parseInt(argument));
+        registerValue("seen", (spec, argument) -> spec.seenAgo = Optional.of(parseDuration(argument)));
+        registerValue("checked", (spec, argument) -> spec.checkedAgo = Optional.of(parseDuration(argument)));
+        registerValue("probing", (spec, argument) -> spec.probingFor = Optional.of(parseDuration(argument)));
     }
 
     private static void registerAnnotationKeywords() {
-        flag("downtime", s -> s.downtimeLeft = Optional.of(Duration.ofMinutes(10)));
-        flag("downtime-over", s -> s.downtimeLeft = Optional.of(Duration.ofSeconds(-1)));
-        value("downtime", (s, v) -> s.downtimeLeft = Optional.of(parseDuration(v)));
-        value("cluster-downtime", (s, v) -> s.clusterDowntimeLeft = Optional.of(parseDuration(v)));
-        value("downtime-reason", (s, v) -> s.downtimeReason = v);
-        flag("maintenance", s -> s.inMaintenance = true);
-        value("rule", (s, v) -> s.registeredRule = Optional.of(rule(v)));
-        value("own-rule", (s, v) -> s.ownRule = Optional.of(rule(v)));
+        registerFlag("downtime", spec -> spec.downtimeLeft = Optional.of(Duration.ofMinutes(10)));
+        registerFlag("downtime-over", spec -> spec.downtimeLeft = Optional.of(Duration.ofSeconds(-1)));
+        registerValue("downtime", (spec, argument) -> spec.downtimeLeft = Optional.of(parseDuration(argument)));
+        registerValue(
+                "cluster-downtime",
+                (spec, argument) -> spec.clusterDowntimeLeft = Optional.of(parseDuration(argument)));
+        registerValue("downtime-reason", (spec, argument) -> spec.downtimeReason = argument);
+        registerFlag("maintenance", spec -> spec.inMaintenance = true);
+        registerValue(
+                "rule", (spec, argument) -> spec.registeredPromotionRule = Optional.of(parsePromotionRule(argument)));
+        registerValue(
+                "own-rule", (spec, argument) -> spec.reportedPromotionRule = Optional.of(parsePromotionRule(argument)));
     }
 
     private static void registerServerKeywords() {
         for (ServerFlavor flavor : ServerFlavor.values()) {
-            flag(flavor.name().toLowerCase(Locale.ROOT), s -> s.flavor = flavor);
+            registerFlag(flavor.name().toLowerCase(Locale.ROOT), spec -> spec.flavor = flavor);
         }
-        value("version", (s, v) -> s.version = v);
-        value("server-id", (s, v) -> s.serverId = Optional.of(Integer.parseInt(v)));
-        value("uuid", (s, v) -> s.uuid = v);
-        value("uptime", (s, v) -> s.uptime = parseDuration(v));
-        value("alias", (s, v) -> s.alias = v);
-        flag("read-only", s -> s.readOnly = Optional.of(true));
-        flag("super-read-only", TopologyKeywords::superReadOnly);
-        flag("writable", s -> s.readOnly = Optional.of(false));
-        flag("no-binlog", s -> s.binlogEnabled = false);
-        flag("no-log-updates", s -> s.logsUpdates = false);
-        value("format", (s, v) -> s.format = v);
-        value("row-image", (s, v) -> s.rowImage = v);
-        value("binlog", (s, v) -> s.binlog = v);
-        value("dc", (s, v) -> s.dataCenter = v);
-        value("region", (s, v) -> s.region = v);
-        value("env", (s, v) -> s.environment = v);
-        value("cluster-alias", (s, v) -> s.clusterAlias = v);
-        value("cluster-domain", (s, v) -> s.clusterDomain = v);
-        flag("pseudo-gtid", s -> s.pseudoGtid = true);
-        flag("no-credentials", s -> s.credentials = false);
-        flag("refuses-clients", s -> s.refusesClients = true);
-        value("waits-for", (s, v) -> s.applierWaitsFor = v);
+        registerValue("version", (spec, argument) -> spec.version = argument);
+        registerValue("server-id", (spec, argument) -> spec.serverId = Optional.of(Integer.parseInt(argument)));
+        registerValue("uuid", (spec, argument) -> spec.uuid = argument);
+        registerValue("uptime", (spec, argument) -> spec.uptime = parseDuration(argument));
+        registerValue("alias", (spec, argument) -> spec.alias = argument);
+        registerFlag("read-only", spec -> spec.readOnly = Optional.of(true));
+        registerFlag("super-read-only", TopologyKeywords::setSuperReadOnly);
+        registerFlag("writable", spec -> spec.readOnly = Optional.of(false));
+        registerFlag("no-binlog", spec -> spec.binlogEnabled = false);
+        registerFlag("no-log-updates", spec -> spec.logsUpdates = false);
+        registerValue("format", (spec, argument) -> spec.binlogFormat = argument);
+        registerValue("row-image", (spec, argument) -> spec.rowImage = argument);
+        registerValue("binlog", (spec, argument) -> spec.binlogCoordinates = argument);
+        registerValue("dc", (spec, argument) -> spec.dataCenter = argument);
+        registerValue("region", (spec, argument) -> spec.region = argument);
+        registerValue("env", (spec, argument) -> spec.environment = argument);
+        registerValue("cluster-alias", (spec, argument) -> spec.clusterAlias = argument);
+        registerValue("cluster-domain", (spec, argument) -> spec.clusterDomain = argument);
+        registerFlag("pseudo-gtid", spec -> spec.pseudoGtid = true);
+        registerFlag("no-credentials", spec -> spec.hasReplicationCredentials = false);
+        registerFlag("refuses-clients", spec -> spec.refusesClients = true);
+        registerValue("waits-for", (spec, argument) -> spec.applierWaitsFor = argument);
     }
 
-    private static void superReadOnly(TopologyServerSpec spec) {
+    private static void setSuperReadOnly(TopologyServerSpec spec) {
         spec.readOnly = Optional.of(true);
         spec.superReadOnly = true;
     }
 
     private static void registerReplicationKeywords() {
-        value("co-primary", (s, v) -> s.coPrimary = Optional.of(Topologies.key(v)));
-        value("also-from", (s, v) -> s.secondSource = Optional.of(Topologies.key(v)));
-        flag("detached", s -> s.detached = true);
-        flag("reset", s -> s.reset = true);
-        flag("io-stopped", s -> s.io = ThreadState.STOPPED);
-        flag("io-connecting", s -> s.io = ThreadState.CONNECTING);
-        flag("io-error", s -> ioError(s, 2003));
-        value("io-error", (s, v) -> ioError(s, Integer.parseInt(v)));
-        flag("sql-stopped", s -> s.sql = ThreadState.STOPPED);
-        flag("sql-error", s -> sqlError(s, 1062));
-        value("sql-error", (s, v) -> sqlError(s, Integer.parseInt(v)));
-        flag("stopped", s -> s.io = s.sql = ThreadState.STOPPED);
-        value("lag", (s, v) -> s.lag = Optional.of(lag(v)));
-        value("delay", (s, v) -> s.delay = parseDuration(v));
-        flag("filtered", s -> s.filtered = true);
-        value("binlog-filter", (s, v) -> s.binlogFilter = v);
-        value("lacks", (s, v) -> s.missingPrivileges = List.of(v));
-        value("binlog-state", (s, v) -> s.binlogState = Optional.of(v));
-        value("started-with", (s, v) -> s.logStart = Optional.of(v));
-        value("tag", (s, v) -> s.tags.put(v.split("=", 2)[0], v.contains("=") ? v.split("=", 2)[1] : "drawn"));
-        value("set", (s, v) -> s.settings.put(v.split(":", 2)[0], v.split(":", 2)[1]));
-        value("persisted", (s, v) -> s.persisted.put(v.split(":", 2)[0], v.split(":", 2)[1]));
-        flag("tls", s -> s.tls = true);
-        value("user", (s, v) -> s.user = v);
-        value("read", (s, v) -> s.readCoordinates = Optional.of(v));
-        value("exec", (s, v) -> s.executedCoordinates = Optional.of(v));
-        flag("no-gtid", s -> s.usesGtid = false);
-        value("gtid-mode", (s, v) -> s.gtidMode = Optional.of(v));
-        value("gtid", (s, v) -> s.gtid = v);
-        value("purged", (s, v) -> s.purged = Optional.of(v));
-        value("retrieved", (s, v) -> s.retrieved = Optional.of(v));
-        value("errant", (s, v) -> s.errant = Optional.of(v));
+        registerValue("co-primary", (spec, argument) -> spec.coPrimary = Optional.of(Topologies.key(argument)));
+        registerValue("also-from", (spec, argument) -> spec.secondSource = Optional.of(Topologies.key(argument)));
+        registerFlag("detached", spec -> spec.detached = true);
+        registerFlag("reset", spec -> spec.isReplicationReset = true);
+        registerFlag("io-stopped", spec -> spec.ioThread = ThreadState.STOPPED);
+        registerFlag("io-connecting", spec -> spec.ioThread = ThreadState.CONNECTING);
+        registerFlag("io-error", spec -> setIoError(spec, 2003));
+        registerValue("io-error", (spec, argument) -> setIoError(spec, Integer.parseInt(argument)));
+        registerFlag("sql-stopped", spec -> spec.sqlThread = ThreadState.STOPPED);
+        registerFlag("sql-error", spec -> setSqlError(spec, 1062));
+        registerValue("sql-error", (spec, argument) -> setSqlError(spec, Integer.parseInt(argument)));
+        registerFlag("stopped", spec -> spec.ioThread = spec.sqlThread = ThreadState.STOPPED);
+        registerValue("lag", (spec, argument) -> spec.lag = Optional.of(parseLag(argument)));
+        registerValue("delay", (spec, argument) -> spec.delay = parseDuration(argument));
+        registerFlag("filtered", spec -> spec.hasReplicationFilters = true);
+        registerValue("binlog-filter", (spec, argument) -> spec.binlogFilter = argument);
+        registerValue("lacks", (spec, argument) -> spec.missingPrivileges = List.of(argument));
+        registerValue("binlog-state", (spec, argument) -> spec.binlogState = Optional.of(argument));
+        registerValue("started-with", (spec, argument) -> spec.gtidsAtBinlogStart = Optional.of(argument));
+        registerValue(
+                "tag",
+                (spec, argument) -> spec.tags.put(
+                        argument.split("=", 2)[0], argument.contains("=") ? argument.split("=", 2)[1] : "drawn"));
+        registerValue(
+                "set", (spec, argument) -> spec.settings.put(argument.split(":", 2)[0], argument.split(":", 2)[1]));
+        registerValue(
+                "persisted",
+                (spec, argument) -> spec.persistedSettings.put(argument.split(":", 2)[0], argument.split(":", 2)[1]));
+        registerFlag("tls", spec -> spec.tls = true);
+        registerValue("user", (spec, argument) -> spec.user = argument);
+        registerValue("read", (spec, argument) -> spec.readCoordinates = Optional.of(argument));
+        registerValue("exec", (spec, argument) -> spec.executedCoordinates = Optional.of(argument));
+        registerFlag("no-gtid", spec -> spec.usesGtid = false);
+        registerValue("gtid-mode", (spec, argument) -> spec.gtidMode = Optional.of(argument));
+        registerValue("gtid", (spec, argument) -> spec.gtid = argument);
+        registerValue("purged", (spec, argument) -> spec.purgedGtids = Optional.of(argument));
+        registerValue("retrieved", (spec, argument) -> spec.retrievedGtids = Optional.of(argument));
+        registerValue("errant", (spec, argument) -> spec.errantGtids = Optional.of(argument));
     }
 
     /**
      * Connection and login errors leave the I/O thread connecting, and other errors stop it. A later {@code io-stopped}
      * changes only the state.
      */
-    private static void ioError(TopologyServerSpec spec, int number) {
+    private static void setIoError(TopologyServerSpec spec, int number) {
         String message = number == 1236 ? "Got fatal error 1236 from master" : "error connecting to source 'repl@...'";
         spec.ioError = new ReplicationError(number, message);
-        spec.io = spec.ioError.isLostConnection() || number == 1045 ? ThreadState.CONNECTING : ThreadState.STOPPED;
+        spec.ioThread =
+                spec.ioError.isLostConnection() || number == 1045 ? ThreadState.CONNECTING : ThreadState.STOPPED;
     }
 
-    private static void sqlError(TopologyServerSpec spec, int number) {
+    private static void setSqlError(TopologyServerSpec spec, int number) {
         spec.sqlError = new ReplicationError(number, "the applier stopped with error " + number);
-        spec.sql = ThreadState.STOPPED;
+        spec.sqlThread = ThreadState.STOPPED;
     }
 
     private static void registerSemiSyncAndGroupKeywords() {
-        value("runs-event", (s, v) -> s.addEvent(v, ScheduledEvents.Status.ENABLED));
-        value("has-event", (s, v) -> s.addEvent(v, ScheduledEvents.Status.DISABLED));
-        value("handed-over-event", (s, v) -> s.addEvent(v, ScheduledEvents.Status.HANDED_OVER));
-        value("event-access", (s, v) -> s.eventAccess = ScheduledEvents.Access.valueOf(v));
-        flag("semi-sync-plugins", s -> s.semiSyncPlugins = true);
-        flag("semi-sync-source", s -> s.semiSyncSource = true);
-        flag("semi-sync-active", s -> s.semiSyncActive = s.semiSyncSource = true);
-        flag("semi-sync-replica", s -> s.semiSyncReplica = true);
-        value("semi-sync-timeout", (s, v) -> s.semiSyncTimeout = parseDuration(v));
-        flag("after-commit", s -> s.afterSync = false);
-        flag("no-wait-without-replicas", s -> s.waitsWithoutReplicas = false);
-        value("wait", (s, v) -> s.waitForReplicaCount = Integer.parseInt(v));
-        value("waiting", (s, v) -> s.waitingCommits = Integer.parseInt(v));
-        value("clients", (s, v) -> s.clients = Integer.parseInt(v));
-        value("priority", (s, v) -> s.priority = Integer.parseInt(v));
-        value("group", (s, v) -> s.group = v);
-        value("group-state", (s, v) -> s.groupState = v);
-        value("group-role", (s, v) -> s.groupRole = Optional.of(v));
+        registerValue("runs-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.ENABLED));
+        registerValue("has-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.DISABLED));
+        registerValue(
+                "handed-over-event", (spec, argument) -> spec.addEvent(argument, ScheduledEvents.Status.HANDED_OVER));
+        registerValue("event-access", (spec, argument) -> spec.eventAccess = ScheduledEvents.Access.valueOf(argument));
+        registerFlag("semi-sync-plugins", spec -> spec.semiSyncPlugins = true);
+        registerFlag("semi-sync-source", spec -> spec.semiSyncSource = true);
+        registerFlag("semi-sync-active", spec -> spec.semiSyncActive = spec.semiSyncSource = true);
+        registerFlag("semi-sync-replica", spec -> spec.semiSyncReplica = true);
+        registerValue("semi-sync-timeout", (spec, argument) -> spec.semiSyncTimeout = parseDuration(argument));
+        registerFlag("after-commit", spec -> spec.waitsAfterSync = false);
+        registerFlag("no-wait-without-replicas", spec -> spec.waitsWithoutReplicas = false);
+        registerValue("wait", (spec, argument) -> spec.waitForReplicaCount = Integer.parseInt(argument));
+        registerValue("waiting", (spec, argument) -> spec.waitingCommits = Integer.parseInt(argument));
+        registerValue("clients", (spec, argument) -> spec.semiSyncClients = Integer.parseInt(argument));
+        registerValue("priority", (spec, argument) -> spec.semiSyncPriority = Integer.parseInt(argument));
+        registerValue("group", (spec, argument) -> spec.group = argument);
+        registerValue("group-state", (spec, argument) -> spec.groupState = argument);
+        registerValue("group-role", (spec, argument) -> spec.groupRole = Optional.of(argument));
     }
 
-    private static void flag(String keyword, Consumer<TopologyServerSpec> action) {
+    private static void registerFlag(String keyword, Consumer<TopologyServerSpec> action) {
         FLAG_KEYWORDS.put(keyword, action);
     }
 
-    private static void value(String keyword, BiConsumer<TopologyServerSpec, String> action) {
+    private static void registerValue(String keyword, BiConsumer<TopologyServerSpec, String> action) {
         VALUE_KEYWORDS.put(keyword, action);
     }
 
-    private static void require(boolean condition, String rule, TopologyServerSpec spec) {
+    private static void require(boolean condition, String requirement, TopologyServerSpec spec) {
         if (!condition) {
             throw new IllegalArgumentException(
-                    rule + ", but " + spec.key + " is indented in a way that contradicts this role");
+                    requirement + ", but " + spec.key + " is indented in a way that contradicts this role");
         }
     }
 
-    private static PromotionRule rule(String keyword) {
+    private static PromotionRule parsePromotionRule(String keyword) {
         return PromotionRule.parse(keyword.replace('-', '_'))
                 .orElseThrow(() -> new IllegalArgumentException("unknown promotion rule: " + keyword));
     }
 
-    private static ReplicationLag lag(String text) {
+    private static ReplicationLag parseLag(String text) {
         return text.equals("unknown")
                 ? ReplicationLag.UNKNOWN
                 : ReplicationLag.ofSeconds(parseDuration(text).toSeconds());

@@ -15,7 +15,7 @@ final class TopologyPrinter {
 
     private final Topology topology;
     private final Instant now;
-    private final Set<InstanceKey> printed = new HashSet<>();
+    private final Set<InstanceKey> printedKeys = new HashSet<>();
     private final StringBuilder text = new StringBuilder();
 
     TopologyPrinter(Topology topology, Instant now) {
@@ -30,7 +30,7 @@ final class TopologyPrinter {
     }
 
     private void print(Member member, int depth) {
-        if (!printed.add(member.key())) {
+        if (!printedKeys.add(member.key())) {
             return;
         }
         text.append("  ".repeat(Math.max(0, depth - 1))).append(depth > 0 ? "+ " : "");
@@ -46,54 +46,54 @@ final class TopologyPrinter {
     private List<String> keywords(Member member, int depth) {
         List<String> keywords = new ArrayList<>();
         keywords.add(depth == 0 ? "primary" : topology.replicasOf(member.key()).isEmpty() ? "replica" : "intermediate");
-        observation(member.observation(), keywords);
-        annotations(member.annotations(), keywords);
+        addProbeKeywords(member.observation(), keywords);
+        addAnnotationKeywords(member.annotations(), keywords);
         member.instance().ifPresent(instance -> {
-            server(instance, depth, keywords);
-            instance.channel().ifPresent(channel -> channel(instance, channel, depth, keywords));
-            gtids(instance, keywords);
-            semiSync(instance.semiSync(), keywords);
-            instance.group().ifPresent(group -> group(group, depth, keywords));
+            addServerKeywords(instance, depth, keywords);
+            instance.channel().ifPresent(channel -> addChannelKeywords(instance, channel, depth, keywords));
+            addGtidKeywords(instance, keywords);
+            addSemiSyncKeywords(instance.semiSync(), keywords);
+            instance.group().ifPresent(group -> addGroupKeywords(group, depth, keywords));
         });
         return keywords;
     }
 
-    private void observation(Observation observation, List<String> keywords) {
+    private void addProbeKeywords(Observation observation, List<String> keywords) {
         addIf(keywords, observation.instance().isEmpty(), "never-probed");
         observation.failure().ifPresent(failure -> {
             keywords.add(TopologyKeywords.keywordOf(failure.kind()));
             addIf(keywords, failure.isPartial(), "partial");
             keywords.add("attempts=" + observation.failedAttempts());
         });
-        observation.failingSince().ifPresent(at -> keywords.add("failing=" + ago(at)));
+        observation.failingSince().ifPresent(time -> keywords.add("failing=" + formatAge(time)));
         observation
                 .lastSeen()
-                .filter(at ->
-                        observation.failure().isPresent() || !at.equals(now.minus(TopologyServerSpec.DEFAULT_SEEN_AGO)))
-                .ifPresent(at -> keywords.add("seen=" + ago(at)));
+                .filter(time -> observation.failure().isPresent()
+                        || !time.equals(now.minus(TopologyServerSpec.DEFAULT_SEEN_AGO)))
+                .ifPresent(time -> keywords.add("seen=" + formatAge(time)));
         observation
                 .lastAttempted()
-                .filter(at -> observation.lastChecked().map(at::isAfter).orElse(true))
-                .ifPresent(at -> keywords.add("probing=" + ago(at)));
+                .filter(time -> observation.lastChecked().map(time::isAfter).orElse(true))
+                .ifPresent(time -> keywords.add("probing=" + formatAge(time)));
     }
 
-    private String ago(Instant at) {
-        return TopologyKeywords.formatDuration(Duration.between(at, now));
+    private String formatAge(Instant time) {
+        return TopologyKeywords.formatDuration(Duration.between(time, now));
     }
 
-    private void annotations(Annotations annotations, List<String> keywords) {
-        annotations.downtime().ifPresent(d -> {
+    private void addAnnotationKeywords(Annotations annotations, List<String> keywords) {
+        annotations.downtime().ifPresent(downtime -> {
             keywords.add(
-                    d.isActiveAt(now)
-                            ? "downtime=" + TopologyKeywords.formatDuration(Duration.between(now, d.ends()))
+                    downtime.isActiveAt(now)
+                            ? "downtime=" + TopologyKeywords.formatDuration(Duration.between(now, downtime.ends()))
                             : "downtime-over");
-            addIf(keywords, d.isLostInRecovery(), "downtime-reason=" + d.reason());
+            addIf(keywords, downtime.isLostInRecovery(), "downtime-reason=" + downtime.reason());
         });
         addIf(keywords, annotations.isInMaintenanceAt(now), "maintenance");
         annotations.registeredRule().ifPresent(rule -> keywords.add("rule=" + rule.apiName()));
     }
 
-    private static void server(Instance instance, int depth, List<String> keywords) {
+    private static void addServerKeywords(Instance instance, int depth, List<String> keywords) {
         ServerVersion version = instance.version();
         addIf(
                 keywords,
@@ -109,28 +109,30 @@ final class TopologyPrinter {
         addIf(keywords, !log.isEnabled(), "no-binlog");
         addIf(keywords, !log.logsReplicaUpdates(), "no-log-updates");
         addIf(keywords, !log.format().equals("ROW"), "format=" + log.format());
-        coordinates("binlog", log.coordinates(), keywords);
-        ServerLocation serverLocation = instance.place();
+        addCoordinatesKeyword("binlog", log.coordinates(), keywords);
+        ServerLocation serverLocation = instance.location();
         addIf(keywords, !serverLocation.dataCenter().isEmpty(), "dc=" + serverLocation.dataCenter());
         addIf(keywords, !serverLocation.region().isEmpty(), "region=" + serverLocation.region());
         addIf(keywords, !serverLocation.environment().isEmpty(), "env=" + serverLocation.environment());
         instance.promotionRule().ifPresent(rule -> keywords.add("own-rule=" + rule.apiName()));
         addIf(keywords, instance.usesPseudoGtid(), "pseudo-gtid");
         addIf(keywords, !instance.replicationCredentialsAvailable(), "no-credentials");
-        ServerImpairments serverImpairments = instance.hindrances();
+        ServerImpairments serverImpairments = instance.impairments();
         addIf(keywords, serverImpairments.refusesClients(), "refuses-clients");
         addIf(
                 keywords,
-                !serverImpairments.appliersWaitFor().isEmpty(),
-                "waits-for=" + serverImpairments.appliersWaitFor());
+                !serverImpairments.applierWaitState().isEmpty(),
+                "waits-for=" + serverImpairments.applierWaitState());
     }
 
-    private static void coordinates(String keyword, BinlogCoordinates at, List<String> keywords) {
-        boolean isDefault = at.isEmpty() || at.toString().equals(TopologyServerSpec.DEFAULT_COORDINATES);
-        addIf(keywords, !isDefault, keyword + "=" + at);
+    private static void addCoordinatesKeyword(String keyword, BinlogCoordinates coordinates, List<String> keywords) {
+        boolean isDefault =
+                coordinates.isEmpty() || coordinates.toString().equals(TopologyServerSpec.DEFAULT_COORDINATES);
+        addIf(keywords, !isDefault, keyword + "=" + coordinates);
     }
 
-    private static void channel(Instance instance, ReplicationChannel channel, int depth, List<String> keywords) {
+    private static void addChannelKeywords(
+            Instance instance, ReplicationChannel channel, int depth, List<String> keywords) {
         addIf(keywords, depth == 0 && !channel.source().isDetached(), "co-primary=" + name(channel.source()));
         addIf(keywords, channel.source().isDetached(), "detached");
         addIf(
@@ -158,14 +160,14 @@ final class TopologyPrinter {
         addIf(keywords, channel.isReplicating() && !instance.lag().isKnown(), "lag=unknown");
         addIf(keywords, channel.isFiltered(), "filtered");
         addIf(keywords, channel.security().tls(), "tls");
-        coordinates("read", channel.readCoordinates(), keywords);
+        addCoordinatesKeyword("read", channel.readCoordinates(), keywords);
         boolean isBehind = !channel.executedCoordinates().equals(channel.readCoordinates());
         addIf(keywords, isBehind, "exec=" + channel.executedCoordinates());
         boolean noGtid = !channel.usesGtid() && instance.version().flavor() != ServerFlavor.MAXSCALE;
         addIf(keywords, noGtid, "no-gtid");
     }
 
-    private void gtids(Instance instance, List<String> keywords) {
+    private void addGtidKeywords(Instance instance, List<String> keywords) {
         GtidState gtid = instance.gtid();
         gtid.executed().filter(set -> !set.isEmpty()).ifPresent(set -> keywords.add("gtid=" + withServerNames(set)));
         gtid.purged().filter(set -> !set.isEmpty()).ifPresent(set -> keywords.add("purged=" + withServerNames(set)));
@@ -186,7 +188,7 @@ final class TopologyPrinter {
         return line.replace(" ", "");
     }
 
-    private static void semiSync(SemiSync semiSync, List<String> keywords) {
+    private static void addSemiSyncKeywords(SemiSync semiSync, List<String> keywords) {
         addIf(keywords, semiSync.sourceActive(), "semi-sync-active");
         addIf(keywords, semiSync.sourceEnabled() && !semiSync.sourceActive(), "semi-sync-source");
         addIf(keywords, semiSync.sourceEnabled(), "wait=" + semiSync.waitForReplicas());
@@ -196,7 +198,7 @@ final class TopologyPrinter {
         addIf(keywords, semiSync.priority() != 0, "priority=" + semiSync.priority());
     }
 
-    private static void group(GroupMembership group, int depth, List<String> keywords) {
+    private static void addGroupKeywords(GroupMembership group, int depth, List<String> keywords) {
         keywords.add("group=" + group.groupName());
         addIf(keywords, !group.state().equals("ONLINE"), "group-state=" + group.state());
         addIf(keywords, !group.role().equals(depth == 0 ? "PRIMARY" : "SECONDARY"), "group-role=" + group.role());

@@ -27,15 +27,16 @@ final class TopologyServerSpec {
 
     final InstanceKey key;
     /** The server's position in the topology text, starting at 1. Its default server ID and UUID derive from this. */
-    final int number;
+    final int ordinal;
+
     final @Nullable TopologyServerSpec parent;
-    boolean namesCluster;
+    boolean givesClusterItsName;
 
     // Probe results.
     Optional<ProbeFailure.Kind> failure = Optional.empty();
     Optional<Duration> failingFor = Optional.empty();
-    int attempts = DEFAULT_FAILED_ATTEMPTS;
-    boolean partial;
+    int failedAttempts = DEFAULT_FAILED_ATTEMPTS;
+    boolean isPartialFailure;
     Optional<Duration> seenAgo = Optional.empty();
     Optional<Duration> checkedAgo = Optional.empty();
     Optional<Duration> probingFor = Optional.empty();
@@ -47,7 +48,7 @@ final class TopologyServerSpec {
     String downtimeReason = "drawn";
     Optional<Duration> clusterDowntimeLeft = Optional.empty();
     boolean inMaintenance;
-    Optional<PromotionRule> registeredRule = Optional.empty();
+    Optional<PromotionRule> registeredPromotionRule = Optional.empty();
 
     // Values that the server reports.
     ServerFlavor flavor = ServerFlavor.MYSQL;
@@ -60,17 +61,17 @@ final class TopologyServerSpec {
     boolean superReadOnly;
     boolean binlogEnabled = true;
     boolean logsUpdates = true;
-    String format = "ROW";
+    String binlogFormat = "ROW";
     String rowImage = "FULL";
-    String binlog = DEFAULT_COORDINATES;
+    String binlogCoordinates = DEFAULT_COORDINATES;
     String dataCenter = "";
     String region = "";
     String environment = "";
-    Optional<PromotionRule> ownRule = Optional.empty();
+    Optional<PromotionRule> reportedPromotionRule = Optional.empty();
     String clusterAlias = "";
     String clusterDomain = "";
     boolean pseudoGtid;
-    boolean credentials = true;
+    boolean hasReplicationCredentials = true;
     boolean refusesClients;
     String applierWaitsFor = "";
 
@@ -78,19 +79,19 @@ final class TopologyServerSpec {
     Optional<InstanceKey> coPrimary = Optional.empty();
     Optional<InstanceKey> secondSource = Optional.empty();
     boolean detached;
-    boolean reset;
-    ThreadState io = ThreadState.RUNNING;
-    ThreadState sql = ThreadState.RUNNING;
+    boolean isReplicationReset;
+    ThreadState ioThread = ThreadState.RUNNING;
+    ThreadState sqlThread = ThreadState.RUNNING;
     ReplicationError ioError = ReplicationError.NONE;
     ReplicationError sqlError = ReplicationError.NONE;
     Optional<ReplicationLag> lag = Optional.empty();
     Duration delay = Duration.ZERO;
-    boolean filtered;
+    boolean hasReplicationFilters;
     String binlogFilter = "";
     List<String> missingPrivileges = List.of();
     final TreeMap<String, String> tags = new TreeMap<>();
     final TreeMap<String, String> settings = new TreeMap<>();
-    final TreeMap<String, String> persisted = new TreeMap<>();
+    final TreeMap<String, String> persistedSettings = new TreeMap<>();
     boolean tls;
     String user = "repl";
     Optional<String> readCoordinates = Optional.empty();
@@ -99,10 +100,10 @@ final class TopologyServerSpec {
     Optional<String> gtidMode = Optional.empty();
     String gtid = "";
     Optional<String> binlogState = Optional.empty();
-    Optional<String> logStart = Optional.empty();
-    Optional<String> purged = Optional.empty();
-    Optional<String> retrieved = Optional.empty();
-    Optional<String> errant = Optional.empty();
+    Optional<String> gtidsAtBinlogStart = Optional.empty();
+    Optional<String> purgedGtids = Optional.empty();
+    Optional<String> retrievedGtids = Optional.empty();
+    Optional<String> errantGtids = Optional.empty();
 
     // Semi-synchronous replication and groups.
     boolean semiSyncSource;
@@ -112,75 +113,75 @@ final class TopologyServerSpec {
     ScheduledEvents.Access eventAccess = ScheduledEvents.Access.FULL;
     final List<ScheduledEvents.Event> events = new ArrayList<>();
     Duration semiSyncTimeout = Duration.ofSeconds(10);
-    boolean afterSync = true;
+    boolean waitsAfterSync = true;
     boolean waitsWithoutReplicas = true;
-    int clients;
+    int semiSyncClients;
     int waitingCommits;
     boolean semiSyncReplica;
-    int priority;
+    int semiSyncPriority;
     String group = "";
     String groupState = "ONLINE";
     Optional<String> groupRole = Optional.empty();
 
-    TopologyServerSpec(InstanceKey key, int number, @Nullable TopologyServerSpec parent) {
+    TopologyServerSpec(InstanceKey key, int ordinal, @Nullable TopologyServerSpec parent) {
         this.key = key;
-        this.number = number;
+        this.ordinal = ordinal;
         this.parent = parent;
     }
 
     Observation observation(Map<InstanceKey, TopologyServerSpec> serversByKey, Instant now) {
         Observation observation = Observation.unprobed(key);
         if (!neverProbed) {
-            Duration ago = seenAgo.orElseGet(() ->
+            Duration timeSinceSeen = seenAgo.orElseGet(() ->
                     isFailing() ? failingFor.orElse(DEFAULT_FAILING_FOR).plus(DEFAULT_SEEN_AGO) : DEFAULT_SEEN_AGO);
-            Instant began = now.minus(ago);
-            observation = observation.succeeded(instance(serversByKey), began, began.plusMillis(5));
+            Instant startedAt = now.minus(timeSinceSeen);
+            observation = observation.succeeded(instance(serversByKey), startedAt, startedAt.plusMillis(5));
         }
         if (isFailing()) {
-            observation = failed(observation, now);
+            observation = withFailedProbes(observation, now);
         }
-        return probingFor.isPresent() ? observation.attempted(now.minus(probingFor.get())) : observation;
+        return probingFor.isPresent() ? observation.withProbeStarted(now.minus(probingFor.get())) : observation;
     }
 
     private boolean isFailing() {
-        return failure.isPresent() || failingFor.isPresent() || partial;
+        return failure.isPresent() || failingFor.isPresent() || isPartialFailure;
     }
 
-    private Observation failed(Observation previous, Instant now) {
+    private Observation withFailedProbes(Observation previous, Instant now) {
         ProbeFailure.Kind kind = failure.orElse(ProbeFailure.Kind.TIMEOUT);
         ProbeFailure probeFailure =
-                new ProbeFailure(kind, key + ": drawn as " + TopologyKeywords.keywordOf(kind), partial);
-        Instant began = now.minus(failingFor.orElse(DEFAULT_FAILING_FOR));
-        Instant ended = now.minus(checkedAgo.orElse(Duration.ZERO));
-        Observation observation = previous.failed(probeFailure, began, attempts == 1 ? ended : began);
-        for (int attempt = 2; attempt <= attempts; attempt++) {
-            observation = observation.failed(probeFailure, attempt == attempts ? ended : began, ended);
+                new ProbeFailure(kind, key + ": drawn as " + TopologyKeywords.keywordOf(kind), isPartialFailure);
+        Instant startedAt = now.minus(failingFor.orElse(DEFAULT_FAILING_FOR));
+        Instant endedAt = now.minus(checkedAgo.orElse(Duration.ZERO));
+        Observation observation = previous.failed(probeFailure, startedAt, failedAttempts == 1 ? endedAt : startedAt);
+        for (int attempt = 2; attempt <= failedAttempts; attempt++) {
+            observation = observation.failed(probeFailure, attempt == failedAttempts ? endedAt : startedAt, endedAt);
         }
         return observation;
     }
 
     Annotations annotations(Instant now) {
         return new Annotations(
-                downtimeLeft.map(left ->
-                        new Downtime(key, "tester", downtimeReason, now.minus(Duration.ofMinutes(1)), now.plus(left))),
-                clusterDowntimeLeft.map(left ->
-                        new ClusterDowntime("tester", "drawn", now.minus(Duration.ofMinutes(1)), now.plus(left))),
+                downtimeLeft.map(remainingTime -> new Downtime(
+                        key, "tester", downtimeReason, now.minus(Duration.ofMinutes(1)), now.plus(remainingTime))),
+                clusterDowntimeLeft.map(remainingTime -> new ClusterDowntime(
+                        "tester", "drawn", now.minus(Duration.ofMinutes(1)), now.plus(remainingTime))),
                 inMaintenance
-                        ? Optional.of(new Maintenance(number, key, "tester", "drawn", now, Optional.empty()))
+                        ? Optional.of(new Maintenance(ordinal, key, "tester", "drawn", now, Optional.empty()))
                         : Optional.empty(),
-                registeredRule,
+                registeredPromotionRule,
                 tags,
                 "");
     }
 
     private Instance instance(Map<InstanceKey, TopologyServerSpec> serversByKey) {
         List<ReplicationChannel> channels = channels(serversByKey);
-        boolean replicates =
+        boolean isReplicating =
                 channels.stream().findFirst().map(c -> c.isReplicating()).orElse(false);
         return new Instance(
                 key,
                 alias,
-                serverId.orElse(number),
+                serverId.orElse(ordinal),
                 flavor == ServerFlavor.MARIADB ? "" : uuid(),
                 version(),
                 uptime,
@@ -189,34 +190,34 @@ final class TopologyServerSpec {
                 new BinaryLog(
                         binlogEnabled,
                         logsUpdates,
-                        format,
+                        binlogFormat,
                         rowImage,
-                        binlogEnabled ? coordinates(binlog) : BinlogCoordinates.NONE,
+                        binlogEnabled ? coordinates(binlogCoordinates) : BinlogCoordinates.NONE,
                         binlogFilter),
                 gtidState(serversByKey)
-                        .withLogStart(logStart.map(set -> new BinlogStart(
-                                coordinates(binlog).file(),
+                        .withBinlogStart(gtidsAtBinlogStart.map(set -> new BinlogStart(
+                                coordinates(binlogCoordinates).file(),
                                 flavor == ServerFlavor.MARIADB
                                         ? MariaDbGtidSet.parse(set)
                                         : parseOracleGtids(set, serversByKey)))),
                 channels,
-                lag.orElse(replicates ? ReplicationLag.ofSeconds(delay.toSeconds()) : ReplicationLag.UNKNOWN),
+                lag.orElse(isReplicating ? ReplicationLag.ofSeconds(delay.toSeconds()) : ReplicationLag.UNKNOWN),
                 semiSync(),
                 group.isEmpty() ? Optional.empty() : Optional.of(membership(serversByKey)),
                 replicasIn(serversByKey),
                 new ServerLocation(dataCenter, region, environment),
-                ownRule,
+                reportedPromotionRule,
                 clusterAlias,
                 clusterDomain,
                 pseudoGtid,
-                credentials,
+                hasReplicationCredentials,
                 new ServerImpairments(refusesClients, applierWaitsFor).withMissingPrivileges(missingPrivileges),
                 new ScheduledEvents(ScheduledEvents.Scheduler.ON, eventAccess, events),
-                new ServerSettings(settings, persisted));
+                new ServerSettings(settings, persistedSettings));
     }
 
     String uuid() {
-        return uuid.isEmpty() ? new UUID(0, number).toString() : uuid;
+        return uuid.isEmpty() ? new UUID(0, ordinal).toString() : uuid;
     }
 
     private ServerVersion version() {
@@ -231,7 +232,7 @@ final class TopologyServerSpec {
 
     private List<ReplicationChannel> channels(Map<InstanceKey, TopologyServerSpec> serversByKey) {
         List<ReplicationChannel> channels = new ArrayList<>();
-        if (reset) {
+        if (isReplicationReset) {
             channels.add(channel("", new InstanceKey("_", 0), serversByKey));
         } else if (coPrimary.isPresent()) {
             channels.add(channel("", coPrimary.get(), serversByKey));
@@ -245,30 +246,30 @@ final class TopologyServerSpec {
     private ReplicationChannel channel(
             String name, InstanceKey source, Map<InstanceKey, TopologyServerSpec> serversByKey) {
         TopologyServerSpec sourceSpec = serversByKey.get(source.reattached());
-        String sourceBinlog = sourceSpec == null ? DEFAULT_COORDINATES : sourceSpec.binlog;
-        String readTo = readCoordinates.orElse(sourceBinlog);
-        boolean isReplicating = io.isRunning() && sql.isRunning();
+        String sourceBinlog = sourceSpec == null ? DEFAULT_COORDINATES : sourceSpec.binlogCoordinates;
+        String readPosition = readCoordinates.orElse(sourceBinlog);
+        boolean isReplicating = ioThread.isRunning() && sqlThread.isRunning();
         return new ReplicationChannel(
                 name,
                 source,
                 sourceSpec == null || flavor == ServerFlavor.MARIADB ? "" : sourceSpec.uuid(),
                 user,
-                io,
-                sql,
+                ioThread,
+                sqlThread,
                 ioError,
                 sqlError,
-                coordinates(readTo),
-                coordinates(executedCoordinates.orElse(readTo)),
+                coordinates(readPosition),
+                coordinates(executedCoordinates.orElse(readPosition)),
                 BinlogCoordinates.relay("relay.000001", 1000),
                 positioning() == ReplicationChannel.Positioning.ORACLE_GTID
-                        ? Optional.of(parseOracleGtids(retrieved.orElse(gtid()), serversByKey))
-                        : retrieved
+                        ? Optional.of(parseOracleGtids(retrievedGtids.orElse(gtid()), serversByKey))
+                        : retrievedGtids
                                 .filter(set -> flavor == ServerFlavor.MARIADB)
                                 .map(MariaDbGtidSet::parse),
                 positioning(),
                 lag.orElse(isReplicating ? ReplicationLag.ofSeconds(delay.toSeconds()) : ReplicationLag.UNKNOWN),
                 delay,
-                filtered,
+                hasReplicationFilters,
                 tls
                         ? new ChannelSecurity(true, "/ca.pem", "", "", "", "", "", true, false, "")
                         : ChannelSecurity.PLAIN);
@@ -292,7 +293,7 @@ final class TopologyServerSpec {
                     "",
                     usesGtid ? Optional.of(MariaDbGtidSet.parse(gtid())) : Optional.empty(),
                     Optional.empty(),
-                    errant.map(MariaDbGtidSet::parse),
+                    errantGtids.map(MariaDbGtidSet::parse),
                     Optional.empty(),
                     binlogState.map(MariaDbGtidSet::parse));
         }
@@ -301,12 +302,13 @@ final class TopologyServerSpec {
             return new GtidState(
                     mode, Optional.of(OracleGtidSet.empty()), Optional.of(OracleGtidSet.empty()), emptyGtidSet());
         }
-        Optional<GtidSet> errantSet = errant.map(ranges -> parseOracleGtids(withOwnUuid(ranges), serversByKey));
+        Optional<GtidSet> errantSet = errantGtids.map(ranges -> parseOracleGtids(withOwnUuid(ranges), serversByKey));
         GtidSet executed = parseOracleGtids(gtid(), serversByKey);
         return new GtidState(
                 mode,
                 Optional.of(errantSet.map(executed::union).orElse(executed)),
-                Optional.of(purged.map(p -> parseOracleGtids(p, serversByKey)).orElse(OracleGtidSet.empty())),
+                Optional.of(
+                        purgedGtids.map(p -> parseOracleGtids(p, serversByKey)).orElse(OracleGtidSet.empty())),
                 errantSet.isPresent() ? errantSet : emptyGtidSet());
     }
 
@@ -332,18 +334,18 @@ final class TopologyServerSpec {
     private static GtidSet parseOracleGtids(String text, Map<InstanceKey, TopologyServerSpec> serversByKey) {
         return OracleGtidSet.parse(Arrays.stream(text.split(","))
                 .filter(part -> !part.equals("none"))
-                .map(part -> qualify(part, serversByKey))
+                .map(part -> qualifyWithUuid(part, serversByKey))
                 .collect(Collectors.joining(",")));
     }
 
-    private static String qualify(String part, Map<InstanceKey, TopologyServerSpec> serversByKey) {
+    private static String qualifyWithUuid(String part, Map<InstanceKey, TopologyServerSpec> serversByKey) {
         int colon = part.lastIndexOf(':');
         if (colon < 0) {
-            TopologyServerSpec first = serversByKey.values().stream()
-                    .filter(s -> s.number == 1)
+            TopologyServerSpec firstServer = serversByKey.values().stream()
+                    .filter(s -> s.ordinal == 1)
                     .findFirst()
                     .orElseThrow();
-            return first.uuid() + ":" + part;
+            return firstServer.uuid() + ":" + part;
         }
         TopologyServerSpec namedServer =
                 serversByKey.get(InstanceKey.parse(part.substring(0, colon)).orElse(new InstanceKey("", 0)));
@@ -355,20 +357,20 @@ final class TopologyServerSpec {
     }
 
     private SemiSync semiSync() {
-        boolean available = semiSyncPlugins || semiSyncSource || semiSyncReplica || semiSyncActive;
+        boolean isSemiSyncAvailable = semiSyncPlugins || semiSyncSource || semiSyncReplica || semiSyncActive;
         return new SemiSync(
-                available,
+                isSemiSyncAvailable,
                 semiSyncSource,
                 semiSyncActive,
-                available ? semiSyncTimeout : Duration.ZERO,
-                available ? waitForReplicaCount : 0,
+                isSemiSyncAvailable ? semiSyncTimeout : Duration.ZERO,
+                isSemiSyncAvailable ? waitForReplicaCount : 0,
                 waitsWithoutReplicas,
-                clients,
+                semiSyncClients,
                 waitingCommits,
                 semiSyncReplica,
                 semiSyncReplica,
-                priority,
-                available && afterSync);
+                semiSyncPriority,
+                isSemiSyncAvailable && waitsAfterSync);
     }
 
     private boolean isSecondary() {
@@ -380,23 +382,28 @@ final class TopologyServerSpec {
     }
 
     private GroupMembership membership(Map<InstanceKey, TopologyServerSpec> serversByKey) {
-        List<TopologyServerSpec> others = serversByKey.values().stream()
+        List<TopologyServerSpec> otherMembers = serversByKey.values().stream()
                 .filter(s -> s.group.equals(group) && s != this)
                 .sorted((a, b) -> a.key.compareTo(b.key))
                 .toList();
         Optional<InstanceKey> primary = role().equals("PRIMARY")
                 ? Optional.of(key)
-                : others.stream()
+                : otherMembers.stream()
                         .filter(s -> s.role().equals("PRIMARY"))
                         .map(s -> s.key)
                         .findFirst();
         return new GroupMembership(
-                group, true, groupState, role(), others.stream().map(s -> s.key).toList(), primary);
+                group,
+                true,
+                groupState,
+                role(),
+                otherMembers.stream().map(s -> s.key).toList(),
+                primary);
     }
 
     private SortedSet<InstanceKey> replicasIn(Map<InstanceKey, TopologyServerSpec> serversByKey) {
         return serversByKey.values().stream()
-                .filter(s -> s.parent == this && !s.detached && !s.reset)
+                .filter(s -> s.parent == this && !s.detached && !s.isReplicationReset)
                 .map(s -> s.key)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -26,7 +26,7 @@ class UserPatternTest {
         assertThat(pattern.search(HOST)).isEqualTo(Result.NOT_FOUND);
         assertThat(pattern.search(HOST + "x")).isEqualTo(Result.FOUND);
         assertThat(ClusterFilter.of(List.of(pattern.pattern(), "alias~=" + pattern))
-                        .covers(HOST, HOST))
+                        .matches(HOST, HOST))
                 .isFalse();
     }
 
@@ -42,14 +42,14 @@ class UserPatternTest {
 
     @ParameterizedTest
     @MethodSource("expressionsThatTimeOut")
-    void timedOutSearchIsFalseForIsFoundInAndTrueForMayBeFoundIn(String expression) {
+    void aTimedOutSearchCountsAsAPossibleButNotADefiniteMatch(String expression) {
         UserPattern pattern = UserPattern.compile(expression);
         assertThat(pattern.isFoundIn(HOST)).isFalse();
         assertThat(pattern.mayBeFoundIn(HOST)).isTrue();
     }
 
     @Test
-    void nestedCountsAndDeepRecursionExhaustNeitherHeapNorStack() {
+    void nestedRepetitionsAndDeepRecursionExhaustNeitherHeapNorStack() {
         assertThat(UserPattern.compile("((a{1000}){1000}){1000}").search(HOST)).isEqualTo(Result.NOT_FOUND);
         assertThat(UserPattern.compile("((a{1000})\\Q\\E{1000})\\Q\\E{1000}").search(HOST))
                 .isEqualTo(Result.NOT_FOUND);
@@ -73,19 +73,19 @@ class UserPatternTest {
 
     @Test
     void goSyntaxWorksInClusterFilters() {
-        assertThat(ClusterFilter.of(List.of("shop-(?P<serial_no>[[:digit:]]+)")).covers(HOST, ""))
+        assertThat(ClusterFilter.of(List.of("shop-(?P<serial_no>[[:digit:]]+)")).matches(HOST, ""))
                 .isTrue();
     }
 
     @Test
-    void bothEnginesCaptureTheFirstGroup() {
+    void firstGroupIsCapturedForRe2AndJavaOnlyPatterns() {
         assertThat(UserPattern.compile("[.]([a-z]+)[.]").firstGroupIn(HOST)).contains("ams");
         assertThat(UserPattern.compile("(?<=[.])([a-z]+)").firstGroupIn(HOST)).contains("ams");
         assertThat(UserPattern.compile("ams").firstGroupIn(HOST)).isEmpty();
     }
 
     @Test
-    void anAlternationOfAThousandServersDoesNotTimeOut() {
+    void anAlternationOfAThousandHostnamesDoesNotTimeOut() {
         UserPattern pattern = UserPattern.compile(IntStream.range(0, 1_000)
                 .mapToObj(n -> Pattern.quote(HOST + n))
                 .collect(Collectors.joining("|", "^(?:", ")$")));
@@ -94,10 +94,10 @@ class UserPatternTest {
     }
 
     @Test
-    void javaExpressionsKeepTheirMeaning() {
+    void matchesLikeJavaUtilRegexOnRandomExpressions() {
         Random random = new Random(15);
         for (int round = 0; round < 3_000; round++) {
-            String expression = pick(random, "", "", "(?i)", "(?x) ") + expression(random, 2);
+            String expression = pick(random, "", "", "(?i)", "(?x) ") + randomExpression(random, 2);
             Pattern expected = Pattern.compile(expression);
             UserPattern actual = UserPattern.compile(expression);
             for (String text : List.of("", "a", "ab", "Ab1", "bb.a|", "c&)", "aab1:1")) {
@@ -108,13 +108,13 @@ class UserPatternTest {
         }
     }
 
-    private static String expression(Random random, int depth) {
+    private static String randomExpression(Random random, int depth) {
         StringBuilder expression = new StringBuilder(pick(random, "", "", "", "^", "(?<!a|b1?)"));
         for (int n = random.nextInt(3); n >= 0; n--) {
             if (depth > 0 && random.nextInt(3) == 0) {
                 expression
                         .append(pick(random, "(", "(?:", "(?!", "(?>"))
-                        .append(expression(random, depth - 1))
+                        .append(randomExpression(random, depth - 1))
                         .append(pick(random, ")", ")?", ")+"));
             } else {
                 expression

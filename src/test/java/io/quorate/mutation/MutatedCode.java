@@ -34,16 +34,17 @@ public final class MutatedCode {
      *
      * @param prefix the name prefix of the classes to reload; must cover the simulation, the patched classes and all
      * classes that use them
-     * @param trial maps a seed to the violated invariant, or to an empty string; needs a public constructor
+     * @param simulationClass maps a seed to the violated invariant, or to an empty string; needs a public constructor
      */
     public static LongFunction<String> load(
-            List<Patch> patches, String prefix, Class<? extends LongFunction<String>> trial) {
+            List<Patch> patches, String prefix, Class<? extends LongFunction<String>> simulationClass) {
         Loader loader = new Loader(prefix, compile(patches));
         try {
             @SuppressWarnings("unchecked") // the reloaded class implements the same interface
-            LongFunction<String> reloaded = (LongFunction<String>)
-                    loader.loadClass(trial.getName()).getDeclaredConstructor().newInstance();
-            return reloaded;
+            LongFunction<String> reloadedSimulation = (LongFunction<String>) loader.loadClass(simulationClass.getName())
+                    .getDeclaredConstructor()
+                    .newInstance();
+            return reloadedSimulation;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot instantiate the simulation for " + patches, e);
         }
@@ -59,12 +60,13 @@ public final class MutatedCode {
                 .map(source -> sourceFile(source.getKey(), source.getValue()))
                 .toList();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter messages = new StringWriter();
+        StringWriter compilerOutput = new StringWriter();
         List<String> options =
                 List.of("-proc:none", "-nowarn", "-parameters", "--release", "17", "-classpath", classPath());
         try (InMemoryFileManager output = new InMemoryFileManager(compiler.getStandardFileManager(null, null, null))) {
-            if (!compiler.getTask(messages, output, null, options, null, files).call()) {
-                throw new IllegalStateException("the code with " + patches + " does not compile:\n" + messages);
+            if (!compiler.getTask(compilerOutput, output, null, options, null, files)
+                    .call()) {
+                throw new IllegalStateException("the code with " + patches + " does not compile:\n" + compilerOutput);
             }
             return output.classes;
         } catch (IOException e) {
@@ -85,12 +87,12 @@ public final class MutatedCode {
     /** Adds the location of the main classes, because a test launcher may leave it out of {@code java.class.path}. */
     private static String classPath() {
         try {
-            Path product = Path.of(RaftCore.class
+            Path mainClassesPath = Path.of(RaftCore.class
                     .getProtectionDomain()
                     .getCodeSource()
                     .getLocation()
                     .toURI());
-            return product + File.pathSeparator + System.getProperty("java.class.path");
+            return mainClassesPath + File.pathSeparator + System.getProperty("java.class.path");
         } catch (URISyntaxException e) {
             throw new IllegalStateException("the location of the main classes is not a valid URI", e);
         }
@@ -126,12 +128,12 @@ public final class MutatedCode {
     /** Reloads the classes with the prefix, using the mutated versions where they exist. Delegates all others. */
     private static final class Loader extends ClassLoader {
         private final String prefix;
-        private final Map<String, byte[]> mutated;
+        private final Map<String, byte[]> mutatedClasses;
 
-        Loader(String prefix, Map<String, byte[]> mutated) {
+        Loader(String prefix, Map<String, byte[]> mutatedClasses) {
             super(MutatedCode.class.getClassLoader());
             this.prefix = prefix;
-            this.mutated = mutated;
+            this.mutatedClasses = mutatedClasses;
         }
 
         @Override
@@ -142,14 +144,15 @@ public final class MutatedCode {
             synchronized (getClassLoadingLock(name)) {
                 Class<?> loaded = findLoadedClass(name);
                 if (loaded == null) {
-                    byte[] content = mutated.containsKey(name) ? mutated.get(name) : original(name);
+                    byte[] content =
+                            mutatedClasses.containsKey(name) ? mutatedClasses.get(name) : readOriginalClass(name);
                     loaded = defineClass(name, content, 0, content.length);
                 }
                 return loaded;
             }
         }
 
-        private byte[] original(String name) throws ClassNotFoundException {
+        private byte[] readOriginalClass(String name) throws ClassNotFoundException {
             try (InputStream file = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
                 if (file == null) {
                     throw new ClassNotFoundException(name);

@@ -37,7 +37,7 @@ public record Patch(String file, String text, String replacement) {
     }
 
     private boolean occursOnceIn(String source) {
-        int first = source.indexOf(text);
-        return first >= 0 && first == source.lastIndexOf(text);
+        int firstIndex = source.indexOf(text);
+        return firstIndex >= 0 && firstIndex == source.lastIndexOf(text);
     }
 }

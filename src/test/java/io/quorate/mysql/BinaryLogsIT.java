@@ -61,7 +61,7 @@ class BinaryLogsIT {
             assertPurgesBinaryLogs(primary);
             assertThat(primary.binaryLogs().dumpThreadHosts()).hasSize(1);
             assertThat(replica.binaryLogs().dumpThreadHosts()).isEmpty();
-            assertThat(Privileges.missing(
+            assertThat(Privileges.missingPrivileges(
                             replica.binaryLogs().grants(), replica.probe().version()))
                     .as("the documented minimum privileges are sufficient")
                     .isEmpty();
@@ -72,11 +72,11 @@ class BinaryLogsIT {
         List<BinaryLogFile> files = primary.binaryLogs().list();
         String file = files.get(files.size() - 1).name();
         assertThat(files.get(files.size() - 1).bytes()).isPositive();
-        List<BinlogEvent> all = primary.binaryLogs().events(BinlogCoordinates.binary(file, 0), "", 10_000);
-        assertThat(all).hasSizeGreaterThan(20);
-        assertThat(all.get(0).type()).containsIgnoringCase("format_desc");
-        assertThat(all).anyMatch(event -> event.text().contains("CREATE TABLE work.t"));
-        assertThat(readAllPages(primary, BinlogCoordinates.binary(file, 4), 7)).isEqualTo(all);
+        List<BinlogEvent> allEvents = primary.binaryLogs().events(BinlogCoordinates.binary(file, 0), "", 10_000);
+        assertThat(allEvents).hasSizeGreaterThan(20);
+        assertThat(allEvents.get(0).type()).containsIgnoringCase("format_desc");
+        assertThat(allEvents).anyMatch(event -> event.text().contains("CREATE TABLE work.t"));
+        assertThat(readAllPages(primary, BinlogCoordinates.binary(file, 4), 7)).isEqualTo(allEvents);
         assertThatThrownBy(() -> primary.binaryLogs().events(BinlogCoordinates.binary("bin.999999", 0), "", 1))
                 .isInstanceOfSatisfying(
                         ServerException.class, e -> assertThat(e.errorNumber()).isEqualTo(1220));
@@ -86,31 +86,31 @@ class BinaryLogsIT {
      * Reads all events page by page. As documented for {@link BinaryLogs#events}, each page starts with the previous
      * page's last event, so that duplicate is dropped.
      */
-    private static List<BinlogEvent> readAllPages(ServerGateway server, BinlogCoordinates from, int size)
+    private static List<BinlogEvent> readAllPages(ServerGateway server, BinlogCoordinates from, int pageSize)
             throws ServerException {
-        List<BinlogEvent> all = new ArrayList<>(server.binaryLogs().events(from, "", size));
+        List<BinlogEvent> allEvents = new ArrayList<>(server.binaryLogs().events(from, "", pageSize));
         while (true) {
-            List<BinlogEvent> next =
-                    server.binaryLogs().events(all.get(all.size() - 1).coordinates(), "", size);
-            if (next.size() < 2) {
-                return all;
+            List<BinlogEvent> nextPage = server.binaryLogs()
+                    .events(allEvents.get(allEvents.size() - 1).coordinates(), "", pageSize);
+            if (nextPage.size() < 2) {
+                return allEvents;
             }
-            all.addAll(next.subList(1, next.size()));
+            allEvents.addAll(nextPage.subList(1, nextPage.size()));
         }
     }
 
     private static void assertReadsPreviousGtids(SandboxServer server, ServerGateway primary) throws ServerException {
-        GtidSet before = primary.readStatus().executed().orElseThrow();
-        int files = primary.binaryLogs().list().size();
+        GtidSet gtidsBeforeFlush = primary.readStatus().executed().orElseThrow();
+        int fileCountBeforeFlush = primary.binaryLogs().list().size();
         primary.binaryLogs().flush();
         List<BinaryLogFile> filesAfterFlush = primary.binaryLogs().list();
-        assertThat(filesAfterFlush).hasSize(files + 1);
-        GtidSet previous = primary.binaryLogs()
-                .previousGtids(filesAfterFlush.get(files).name())
+        assertThat(filesAfterFlush).hasSize(fileCountBeforeFlush + 1);
+        GtidSet previousGtids = primary.binaryLogs()
+                .previousGtids(filesAfterFlush.get(fileCountBeforeFlush).name())
                 .orElseThrow();
-        assertThat(previous.contains(before)).isTrue();
+        assertThat(previousGtids.contains(gtidsBeforeFlush)).isTrue();
         server.execute("INSERT INTO work.t VALUES (100)");
-        assertThat(previous.contains(primary.readStatus().executed().orElseThrow()))
+        assertThat(previousGtids.contains(primary.readStatus().executed().orElseThrow()))
                 .isFalse();
     }
 
@@ -130,9 +130,9 @@ class BinaryLogsIT {
     private static void assertPurgesBinaryLogs(ServerGateway primary) throws ServerException {
         primary.binaryLogs().flush();
         List<BinaryLogFile> files = primary.binaryLogs().list();
-        String last = files.get(files.size() - 1).name();
+        String lastFile = files.get(files.size() - 1).name();
         Awaitility.await().atMost(TIMEOUT).until(() -> {
-            primary.binaryLogs().purgeTo(last);
+            primary.binaryLogs().purgeTo(lastFile);
             return primary.binaryLogs().list().size() == 1;
         });
         InstanceKey primaryKey = primary.key();

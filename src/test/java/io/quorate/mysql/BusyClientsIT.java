@@ -59,7 +59,7 @@ class BusyClientsIT {
                 writers.add(CompletableFuture.runAsync(() -> writeUntil(isDone), task -> new Thread(task).start()));
             }
             for (int i = 0; i < 1500; i++) {
-                busyClients.addAll(gateway.clients().busy(Duration.ofHours(1)));
+                busyClients.addAll(gateway.clients().listBusyClients(Duration.ofHours(1)));
             }
         } finally {
             isDone.set(true);
@@ -75,7 +75,7 @@ class BusyClientsIT {
         try (ServerGateway gateway = MySqlFixture.operationsGateway(server.key());
                 Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
-            gateway.clients().busy(MIN_AGE);
+            gateway.clients().listBusyClients(MIN_AGE);
             // Start the transaction 200 ms before a second boundary.
             statement.execute("DO SLEEP((1800000 - MICROSECOND(NOW(6))) % 1000000 / 1000000)");
             long startNanos = System.nanoTime();
@@ -86,12 +86,12 @@ class BusyClientsIT {
             List<BusyClient> busyClients = Awaitility.await()
                     .atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(150))
-                    .until(() -> gateway.clients().busy(MIN_AGE), clients -> !clients.isEmpty());
+                    .until(() -> gateway.clients().listBusyClients(MIN_AGE), clients -> !clients.isEmpty());
 
             Duration age = Duration.ofNanos(System.nanoTime() - startNanos);
             assertThat(busyClients).singleElement().satisfies(client -> {
                 assertThat(client.activity()).isEqualTo(BusyClient.Activity.IDLE_TRANSACTION);
-                assertThat(client.since()).isGreaterThanOrEqualTo(MIN_AGE).isLessThanOrEqualTo(age);
+                assertThat(client.minDuration()).isGreaterThanOrEqualTo(MIN_AGE).isLessThanOrEqualTo(age);
             });
             statement.execute("ROLLBACK");
         }
@@ -106,7 +106,7 @@ class BusyClientsIT {
 
             Awaitility.await()
                     .atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(gateway.clients().busy(MIN_AGE))
+                    .untilAsserted(() -> assertThat(gateway.clients().listBusyClients(MIN_AGE))
                             .extracting(BusyClient::activity)
                             .containsExactly(BusyClient.Activity.TABLE_LOCKS));
             statement.execute("UNLOCK TABLES");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EncryptionIT {
 
-    private static final String CIPHER =
+    private static final String CIPHER_QUERY =
             "SELECT variable_value FROM performance_schema.session_status WHERE variable_name = 'Ssl_cipher'";
 
     @TempDir
@@ -49,9 +49,9 @@ class EncryptionIT {
         fixture = new MySqlFixture();
         fixture.assumeAvailable(ServerDistribution.MYSQL_8_0);
         trustedCa = TestCertificates.create(folder.resolve("ours"), "ours")
-                .sign("server", "IP:127.0.0.1")
-                .sign("other", "DNS:db9.example.com")
-                .sign("client", "DNS:quorate.example.com");
+                .issueCertificate("server", "IP:127.0.0.1")
+                .issueCertificate("other", "DNS:db9.example.com")
+                .issueCertificate("client", "DNS:quorate.example.com");
         server = start("server");
         server.execute(
                 "CREATE USER secure@'%' IDENTIFIED WITH caching_sha2_password BY 'secure' REQUIRE SSL",
@@ -93,12 +93,13 @@ class EncryptionIT {
 
     @Test
     void refusesACertificateForAnotherHost() throws ServerException {
-        try (SandboxServer other = start("other");
-                ServerGateway strict = MySqlFixture.probeGateway(other.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
-                ServerGateway unverified =
-                        MySqlFixture.probeGateway(other.key(), MySqlFixture.withTls(unverifiedTls(Use.ALWAYS)))) {
-            assertFailsWith(Kind.TLS, strict::probe);
-            assertThat(unverified.probe().key()).isEqualTo(other.key());
+        try (SandboxServer otherServer = start("other");
+                ServerGateway strictGateway =
+                        MySqlFixture.probeGateway(otherServer.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
+                ServerGateway unverifiedGateway =
+                        MySqlFixture.probeGateway(otherServer.key(), MySqlFixture.withTls(unverifiedTls(Use.ALWAYS)))) {
+            assertFailsWith(Kind.TLS, strictGateway::probe);
+            assertThat(unverifiedGateway.probe().key()).isEqualTo(otherServer.key());
         }
     }
 
@@ -122,10 +123,11 @@ class EncryptionIT {
     @Test
     void presentsAClientCertificate() throws Exception {
         assertFailsWith(Kind.ACCESS_DENIED, () -> cipher("certified", tls(Use.ALWAYS)));
-        assertThat(cipher("certified", withKey(trustedCa.path("client-key.pem"))))
+        assertThat(cipher("certified", tlsWithClientKey(trustedCa.path("client-key.pem"))))
                 .contains("AES");
-        assertThat(cipher("certified", withKey(trustedCa.asPkcs1("client")))).contains("AES");
-        assertFailsWith(Kind.TLS, () -> cipher("certified", withKey(trustedCa.path("missing.pem"))));
+        assertThat(cipher("certified", tlsWithClientKey(trustedCa.convertKeyToPkcs1("client"))))
+                .contains("AES");
+        assertFailsWith(Kind.TLS, () -> cipher("certified", tlsWithClientKey(trustedCa.path("missing.pem"))));
     }
 
     @Test
@@ -137,18 +139,19 @@ class EncryptionIT {
 
     @Test
     void alwaysModeRefusesAServerWithoutTls() throws ServerException {
-        try (SandboxServer plain = fixture.sandbox()
+        try (SandboxServer serverWithoutTls = fixture.sandbox()
                         .start(ServerSpec.of(ServerDistribution.MYSQL_8_0).with("tls-version="));
-                ServerGateway strict = MySqlFixture.probeGateway(plain.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
+                ServerGateway strictGateway =
+                        MySqlFixture.probeGateway(serverWithoutTls.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
                 ServerGateway tlsIfRequired =
-                        MySqlFixture.probeGateway(plain.key(), MySqlFixture.withTls(tls(Use.IF_REQUIRED)))) {
-            assertFailsWith(Kind.TLS, strict::probe);
+                        MySqlFixture.probeGateway(serverWithoutTls.key(), MySqlFixture.withTls(tls(Use.IF_REQUIRED)))) {
+            assertFailsWith(Kind.TLS, strictGateway::probe);
             assertThatCode(tlsIfRequired::probe).doesNotThrowAnyException();
         }
     }
 
     @Test
-    void encryptsToMariaDb() throws ServerException {
+    void encryptsConnectionsToMariaDb() throws ServerException {
         fixture.assumeAvailable(ServerDistribution.MARIADB_11_4);
         ServerSpec spec = ServerSpec.of(ServerDistribution.MARIADB_11_4)
                 .with(
@@ -157,11 +160,12 @@ class EncryptionIT {
                         "ssl-cert=" + trustedCa.path("server.pem"),
                         "ssl-key=" + trustedCa.path("server-key.pem"));
         try (SandboxServer mariaDb = fixture.sandbox().start(spec);
-                ServerGateway strict = MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
+                ServerGateway strictGateway =
+                        MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.withTls(tls(Use.ALWAYS)));
                 ServerGateway tlsIfRequired =
                         MySqlFixture.probeGateway(mariaDb.key(), MySqlFixture.withTls(tls(Use.IF_REQUIRED)))) {
             mariaDb.execute("ALTER USER quorate@'%' REQUIRE SSL");
-            assertThat(strict.probe().version().isMariaDb()).isTrue();
+            assertThat(strictGateway.probe().version().isMariaDb()).isTrue();
             assertThat(tlsIfRequired.probe().version().isMariaDb()).isTrue();
         }
     }
@@ -174,7 +178,7 @@ class EncryptionIT {
         return new Tls(use, Optional.empty(), Optional.empty(), Optional.empty(), true);
     }
 
-    private Tls withKey(Path key) {
+    private Tls tlsWithClientKey(Path key) {
         return new Tls(
                 Use.ALWAYS,
                 Optional.of(trustedCa.path("ca.pem")),
@@ -187,7 +191,7 @@ class EncryptionIT {
     private String cipher(String user, Tls tls) throws ServerException {
         MySqlSettings settings = MySqlSettings.withAccount(user, Secret.of(user))
                 .with(MySqlFixture.settings().names())
-                .with(MySqlSettings.Probing.DEFAULT.with(Map.of(UserQuery.INSTANCE_ALIAS, CIPHER)))
+                .with(MySqlSettings.Probing.DEFAULT.with(Map.of(UserQuery.INSTANCE_ALIAS, CIPHER_QUERY)))
                 .with(tls);
         try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             return gateway.probe().alias();

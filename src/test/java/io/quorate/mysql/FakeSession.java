@@ -14,22 +14,22 @@ import java.util.function.Predicate;
 public final class FakeSession implements Session {
 
     /** The statements sent, one list per round trip. */
-    public final List<List<String>> sent = new ArrayList<>();
+    public final List<List<String>> sentBatches = new ArrayList<>();
 
-    public final List<String> blocked = new ArrayList<>();
+    public final List<String> blockedStatements = new ArrayList<>();
 
     private final Map<String, List<Row>> rowsByPrefix = new LinkedHashMap<>();
-    private final Map<String, Integer> errors = new LinkedHashMap<>();
+    private final Map<String, Integer> errorNumbersByPrefix = new LinkedHashMap<>();
 
     /** Simulates a server with the given version and global variables. */
     public static FakeSession of(String version, String... variables) {
         FakeSession session = new FakeSession();
         session.answers("SELECT @@global.version AS version, ", Row.of("version", version, "version_comment", ""));
-        session.hasVariables(variables);
+        session.withVariables(variables);
         return session;
     }
 
-    public FakeSession hasVariables(String... variables) {
+    public FakeSession withVariables(String... variables) {
         Row[] rows = new Row[variables.length];
         for (int i = 0; i < rows.length; i++) {
             rows[i] = Row.of("Variable_name", variables[i], "Value", "1");
@@ -38,20 +38,20 @@ public final class FakeSession implements Session {
     }
 
     public FakeSession answers(String prefix, Row... rows) {
-        errors.remove(prefix);
+        errorNumbersByPrefix.remove(prefix);
         rowsByPrefix.put(prefix, List.of(rows));
         return this;
     }
 
-    /** @param number the MySQL error number, or 0 for a lost connection */
-    public FakeSession fails(String prefix, int number) {
-        errors.put(prefix, number);
+    /** @param errorNumber the MySQL error number, or 0 for a lost connection */
+    public FakeSession fails(String prefix, int errorNumber) {
+        errorNumbersByPrefix.put(prefix, errorNumber);
         return this;
     }
 
     @Override
     public List<String> blockedStatements() {
-        return blocked;
+        return blockedStatements;
     }
 
     @Override
@@ -66,19 +66,19 @@ public final class FakeSession implements Session {
 
     @Override
     public List<List<Row>> queryAll(List<String> statements) throws SQLException {
-        sent.add(List.copyOf(statements));
-        List<List<Row>> all = new ArrayList<>();
+        sentBatches.add(List.copyOf(statements));
+        List<List<Row>> results = new ArrayList<>();
         for (String statement : statements) {
-            all.add(answer(statement));
+            results.add(rowsFor(statement));
         }
-        return all;
+        return results;
     }
 
-    private List<Row> answer(String statement) throws SQLException {
-        for (Map.Entry<String, Integer> error : errors.entrySet()) {
-            int number = error.getValue();
+    private List<Row> rowsFor(String statement) throws SQLException {
+        for (Map.Entry<String, Integer> error : errorNumbersByPrefix.entrySet()) {
+            int errorNumber = error.getValue();
             if (statement.startsWith(error.getKey())) {
-                throw new SQLException("error " + number, number == 0 ? "08S01" : "HY000", number);
+                throw new SQLException("error " + errorNumber, errorNumber == 0 ? "08S01" : "HY000", errorNumber);
             }
         }
         return rowsByPrefix.entrySet().stream()

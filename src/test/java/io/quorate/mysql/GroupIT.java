@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GroupIT {
 
-    private static final String GROUP = "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa";
+    private static final String GROUP_NAME = "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa";
 
     @SuppressWarnings("NullAway.Init") // set before the first test
     private MySqlFixture fixture;
@@ -39,16 +39,16 @@ class GroupIT {
     @Test
     void aSecondaryReportsTheGroupPrimaryAsItsUpstream() throws Exception {
         fixture.assumeAvailable(ServerDistribution.MYSQL_9);
-        try (SandboxServer first = start();
-                SandboxServer second = start();
-                ServerGateway primary = MySqlFixture.probeGateway(first.key());
-                ServerGateway secondary = MySqlFixture.probeGateway(second.key())) {
+        try (SandboxServer firstServer = startServer();
+                SandboxServer secondServer = startServer();
+                ServerGateway primary = MySqlFixture.probeGateway(firstServer.key());
+                ServerGateway secondary = MySqlFixture.probeGateway(secondServer.key())) {
             assertThat(primary.probe().group()).isEmpty();
-            int firstPort = FreePort.take();
-            int secondPort = FreePort.take();
+            int firstPort = FreePort.allocate();
+            int secondPort = FreePort.allocate();
             String seeds = "127.0.0.1:" + firstPort;
-            join(first, firstPort, seeds, true);
-            join(second, secondPort, seeds, false);
+            joinGroup(firstServer, firstPort, seeds, true);
+            joinGroup(secondServer, secondPort, seeds, false);
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> secondary
@@ -63,13 +63,13 @@ class GroupIT {
             GroupMembership group = secondaryInstance.group().orElseThrow();
             assertThat(group.isSecondary()).isTrue();
             assertThat(group.isSinglePrimary()).isTrue();
-            assertThat(group.groupName()).isEqualTo(GROUP);
-            assertThat(group.members()).containsExactly(first.key());
-            assertThat(secondaryInstance.upstream()).contains(first.key());
+            assertThat(group.groupName()).isEqualTo(GROUP_NAME);
+            assertThat(group.members()).containsExactly(firstServer.key());
+            assertThat(secondaryInstance.upstream()).contains(firstServer.key());
         }
     }
 
-    private SandboxServer start() {
+    private SandboxServer startServer() {
         try {
             return fixture.sandbox()
                     .start(ServerSpec.of(ServerDistribution.MYSQL_9).with("plugin-load-add=group_replication.so"));
@@ -79,14 +79,14 @@ class GroupIT {
         }
     }
 
-    private static void join(SandboxServer server, int port, String seeds, boolean isFirst) {
+    private static void joinGroup(SandboxServer server, int port, String seeds, boolean bootstrapsGroup) {
         server.execute(
-                "SET GLOBAL group_replication_group_name = '" + GROUP + "'",
+                "SET GLOBAL group_replication_group_name = '" + GROUP_NAME + "'",
                 "SET GLOBAL group_replication_local_address = '127.0.0.1:" + port + "'",
                 "SET GLOBAL group_replication_group_seeds = '" + seeds + "'",
                 "SET GLOBAL group_replication_ip_allowlist = '127.0.0.1'",
                 "SET GLOBAL group_replication_recovery_get_public_key = ON",
-                "SET GLOBAL group_replication_bootstrap_group = " + (isFirst ? "ON" : "OFF"),
+                "SET GLOBAL group_replication_bootstrap_group = " + (bootstrapsGroup ? "ON" : "OFF"),
                 "CHANGE REPLICATION SOURCE TO SOURCE_USER = 'repl', SOURCE_PASSWORD = 'repl'"
                         + " FOR CHANNEL 'group_replication_recovery'",
                 "START GROUP_REPLICATION",

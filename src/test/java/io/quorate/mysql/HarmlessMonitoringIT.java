@@ -35,14 +35,15 @@ import org.junit.jupiter.api.Test;
 class HarmlessMonitoringIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
-    private static final ServerDistribution VERSION = ServerDistribution.MYSQL_8_0;
+    private static final ServerDistribution DISTRIBUTION = ServerDistribution.MYSQL_8_0;
 
     @SuppressWarnings("NullAway.Init") // set before the first test
     private static SandboxServer server;
 
     @BeforeAll
     static void start() {
-        server = TestServers.sandbox(VERSION).start(ServerSpec.of(VERSION).with("max-connect-errors=5"));
+        server = TestServers.sandbox(DISTRIBUTION)
+                .start(ServerSpec.of(DISTRIBUTION).with("max-connect-errors=5"));
         server.execute(
                 "CREATE DATABASE IF NOT EXISTS meta",
                 "CREATE TABLE meta.beat (seconds INT PRIMARY KEY)",
@@ -56,10 +57,10 @@ class HarmlessMonitoringIT {
     }
 
     @Test
-    void aStalledServerCountsNoConnectErrorAndCanBeFencedAfterwards() throws ServerException {
+    void pingingAStalledServerCausesNoAbortedConnectsAndItCanStillBeFenced() throws ServerException {
         ServerGateways gateways = new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
-        long aborted = status("Aborted_connects");
-        long connections = status("Connections");
+        long abortedConnectsBefore = globalStatus("Aborted_connects");
+        long connectionsBefore = globalStatus("Connections");
         server.pause();
         try {
             for (int i = 0; i < 30; i++) {
@@ -76,13 +77,13 @@ class HarmlessMonitoringIT {
             assertThat(gateway.readStatus().isReadOnly()).isTrue();
             gateway.setReadOnly(false, false);
         }
-        assertThat(status("Aborted_connects")).isEqualTo(aborted);
-        assertThat(status("Connections") - connections).isLessThan(12);
+        assertThat(globalStatus("Aborted_connects")).isEqualTo(abortedConnectsBefore);
+        assertThat(globalStatus("Connections") - connectionsBefore).isLessThan(12);
     }
 
     @Test
-    void aWrongPasswordAndAnUntrustedCertificateCauseFewFailedHandshakes() throws ServerException {
-        long before = status("Ssl_accepts");
+    void repeatedProbesWithAWrongPasswordCauseFewTlsHandshakes() throws ServerException {
+        long sslAcceptsBefore = globalStatus("Ssl_accepts");
         try (ServerGateway gateway = MySqlFixture.probeGateway(
                 server.key(), MySqlSettings.withAccount(MySqlFixture.USER, Secret.of("wrong")))) {
             server.execute("SET GLOBAL max_connect_errors = 100");
@@ -92,11 +93,11 @@ class HarmlessMonitoringIT {
         } finally {
             server.execute("TRUNCATE performance_schema.host_cache", "SET GLOBAL max_connect_errors = 5");
         }
-        assertThat(status("Ssl_accepts") - before).isBetween(1L, 20L);
+        assertThat(globalStatus("Ssl_accepts") - sslAcceptsBefore).isBetween(1L, 20L);
     }
 
     @Test
-    void aDistantPrimaryIsHealthyAgainAfterAPause() {
+    void aHighLatencyPrimaryIsHealthyAgainAfterANetworkStall() {
         try (StallableLink link = StallableLink.to(server.port())) {
             link.setRoundTrip(Duration.ofMillis(300));
             try (Monitor monitor = new Monitor(new InstanceKey("127.0.0.1", link.port()), withLagQuery("SELECT 1"))) {
@@ -110,7 +111,7 @@ class HarmlessMonitoringIT {
     }
 
     @Test
-    void noTransactionStaysOpen() throws ServerException {
+    void theLagQueryLeavesNoTransactionOpen() throws ServerException {
         for (String query : List.of(
                 "SELECT seconds FROM meta.beat", "SELECT seconds FROM meta.beat; BEGIN; SELECT * FROM meta.beat")) {
             server.execute("UPDATE meta.beat SET seconds = 1", "SET GLOBAL autocommit = 0");
@@ -137,19 +138,21 @@ class HarmlessMonitoringIT {
                         "rpl-semi-sync-master-timeout=3600000");
         try (SandboxServer blockedServer =
                 TestServers.sandbox(spec.distribution()).start(spec)) {
-            clients.execute(() -> runBlocked(blockedServer, "CREATE DATABASE waits"));
+            clients.execute(() -> executeBlockingStatement(blockedServer, "CREATE DATABASE waits"));
             Awaitility.await()
                     .atMost(TIMEOUT)
-                    .until(() -> sessions(blockedServer, "state LIKE '%semi-sync ACK%'") == 1);
-            clients.execute(() -> runBlocked(blockedServer, "FLUSH BINARY LOGS"));
-            Awaitility.await().atMost(TIMEOUT).until(() -> sessions(blockedServer, "info = 'FLUSH BINARY LOGS'") == 1);
+                    .until(() -> countSessions(blockedServer, "state LIKE '%semi-sync ACK%'") == 1);
+            clients.execute(() -> executeBlockingStatement(blockedServer, "FLUSH BINARY LOGS"));
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> countSessions(blockedServer, "info = 'FLUSH BINARY LOGS'") == 1);
             try (Monitor monitor = new Monitor(blockedServer.key(), MySqlFixture.settings())) {
                 Observation observation = monitor.await(Observation::isLastCheckValid);
-                assertThat(observation.instance().orElseThrow().semiSync().keepsCommitsWaiting())
+                assertThat(observation.instance().orElseThrow().semiSync().isBlockingCommits())
                         .isTrue();
                 monitor.await(laterObservation -> laterObservation.isLastCheckValid()
                         && !laterObservation.lastSeen().equals(observation.lastSeen()));
-                assertThat(sessions(blockedServer, "info LIKE 'SHOW BINARY LOG STATUS%'"))
+                assertThat(countSessions(blockedServer, "info LIKE 'SHOW BINARY LOG STATUS%'"))
                         .isEqualTo(1);
 
                 blockedServer.execute("SET GLOBAL rpl_semi_sync_master_enabled = OFF");
@@ -165,7 +168,7 @@ class HarmlessMonitoringIT {
         }
     }
 
-    private static void runBlocked(SandboxServer target, String sql) {
+    private static void executeBlockingStatement(SandboxServer target, String sql) {
         try (Connection connection = target.connect();
                 var statement = connection.createStatement()) {
             statement.execute(sql);
@@ -174,13 +177,13 @@ class HarmlessMonitoringIT {
         }
     }
 
-    private static int sessions(SandboxServer target, String condition) {
+    private static int countSessions(SandboxServer target, String condition) {
         return Integer.parseInt(
                 target.queryOne("SELECT COUNT(*) FROM information_schema.processlist WHERE " + condition)
                         .orElseThrow());
     }
 
-    private static long status(String name) {
+    private static long globalStatus(String name) {
         return Long.parseLong(server.queryColumn("SHOW GLOBAL STATUS LIKE '" + name + "'", "Value")
                 .orElseThrow());
     }
@@ -192,10 +195,10 @@ class HarmlessMonitoringIT {
     /** A primary's prober with the default timeouts. */
     private static final class Monitor implements AutoCloseable {
         private final ActorTestKit kit = ActorTestKit.create();
-        private final AtomicReference<Observation> latest;
+        private final AtomicReference<Observation> latestObservation;
 
         Monitor(InstanceKey key, MySqlSettings settings) {
-            latest = new AtomicReference<>(Observation.unprobed(key));
+            latestObservation = new AtomicReference<>(Observation.unprobed(key));
             var defaults = io.quorate.probing.ProbeSettings.DEFAULT;
             var frequentProbes = new io.quorate.probing.ProbeSettings(
                     Duration.ofMillis(500),
@@ -205,7 +208,7 @@ class HarmlessMonitoringIT {
                     defaults.fastRetries());
             kit.spawn(Prober.create(
                             MySqlFixture.probeGateway(key, settings),
-                            latest::set,
+                            latestObservation::set,
                             frequentProbes,
                             call -> new Thread(call).start(),
                             InstantSource.system()))
@@ -213,7 +216,7 @@ class HarmlessMonitoringIT {
         }
 
         Observation await(Predicate<Observation> condition) {
-            return Awaitility.await().atMost(TIMEOUT).until(latest::get, condition);
+            return Awaitility.await().atMost(TIMEOUT).until(latestObservation::get, condition);
         }
 
         @Override

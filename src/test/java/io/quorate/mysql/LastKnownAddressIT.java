@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** A real server whose name disappears from a mock name service. */
 class LastKnownAddressIT {
 
-    private volatile boolean resolves = true;
+    private volatile boolean isNameResolvable = true;
 
     private final NameService nameService = new NameService() {
         @Override
@@ -35,7 +35,7 @@ class LastKnownAddressIT {
 
         @Override
         public List<InetAddress> addresses(String host, Duration timeout) throws UnknownHostException {
-            if (!resolves) {
+            if (!isNameResolvable) {
                 throw new UnknownHostException(host);
             }
             return List.of(InetAddress.getLoopbackAddress());
@@ -51,29 +51,30 @@ class LastKnownAddressIT {
                     .start()
                     .primary();
             InstanceKey key = new InstanceKey("db1.invalid", server.port());
-            JdbcServerGateways running = newGateways();
-            LastKnownServer stored = running.remember(probe(running, key), Instant.EPOCH);
-            JdbcServerGateways restarted = newGateways();
-            restarted.restore(stored);
+            JdbcServerGateways runningNodeGateways = newGateways();
+            LastKnownServer lastKnownServer =
+                    runningNodeGateways.remember(probe(runningNodeGateways, key), Instant.EPOCH);
+            JdbcServerGateways restartedNodeGateways = newGateways();
+            restartedNodeGateways.restore(lastKnownServer);
 
-            resolves = false;
-            assertThat(probe(running, key).serverUuid())
-                    .isEqualTo(stored.identity().id());
-            assertThat(probe(restarted, key).serverUuid())
-                    .isEqualTo(stored.identity().id());
-            assertThat(running.isUnresolved(key)).isTrue();
-            assertFails(newGateways(), key, ProbeFailure.Kind.UNKNOWN_HOST);
+            isNameResolvable = false;
+            assertThat(probe(runningNodeGateways, key).serverUuid())
+                    .isEqualTo(lastKnownServer.identity().id());
+            assertThat(probe(restartedNodeGateways, key).serverUuid())
+                    .isEqualTo(lastKnownServer.identity().id());
+            assertThat(runningNodeGateways.isUnresolved(key)).isTrue();
+            assertProbeFails(newGateways(), key, ProbeFailure.Kind.UNKNOWN_HOST);
 
             server.kill();
-            assertFails(running, key, ProbeFailure.Kind.REFUSED);
+            assertProbeFails(runningNodeGateways, key, ProbeFailure.Kind.REFUSED);
 
             // A server with another UUID takes the address.
             Files.delete(server.dataFolder().resolve("auto.cnf"));
             server.start();
-            assertFails(running, key, ProbeFailure.Kind.REFUSED);
-            resolves = true;
-            assertThat(probe(running, key).serverUuid())
-                    .isNotEqualTo(stored.identity().id());
+            assertProbeFails(runningNodeGateways, key, ProbeFailure.Kind.REFUSED);
+            isNameResolvable = true;
+            assertThat(probe(runningNodeGateways, key).serverUuid())
+                    .isNotEqualTo(lastKnownServer.identity().id());
         }
     }
 
@@ -93,7 +94,7 @@ class LastKnownAddressIT {
         }
     }
 
-    private static void assertFails(ServerGateways gateways, InstanceKey key, ProbeFailure.Kind kind) {
+    private static void assertProbeFails(ServerGateways gateways, InstanceKey key, ProbeFailure.Kind kind) {
         assertThatThrownBy(() -> probe(gateways, key))
                 .isInstanceOfSatisfying(
                         ServerException.class,

@@ -24,25 +24,27 @@ public final class MySqlFixture implements AutoCloseable {
 
     /** Aborts the test with the reason if this machine cannot run the version. */
     public void assumeAvailable(ServerDistribution distribution) {
-        sandbox.whyUnavailable(distribution).ifPresent(Assumptions::abort);
+        sandbox.unavailabilityReason(distribution).ifPresent(Assumptions::abort);
     }
 
     /** Keeps server keys as given, because all servers on one machine report the same host name. */
     public static MySqlSettings settings() {
-        MySqlSettings.Names names = MySqlSettings.Names.DEFAULT;
+        MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
         return MySqlSettings.withAccount(USER, Secret.of(PASSWORD))
-                .boundTo(ClientAddress.forNodes())
-                .with(new MySqlSettings.Names(
+                .withBindAddress(ClientAddress.forNodes())
+                .with(new MySqlSettings.NameResolution(
                         names.resolve(),
-                        MySqlSettings.Names.OwnName.AS_CONNECTED,
+                        MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
                         names.rejectPattern(),
                         names.expiry(),
                         names.dnsTimeout(),
                         names.defaultPort()));
     }
 
-    static MySqlSettings withLimits(Duration connect, Duration read, Duration probe) {
-        return settings().with(new MySqlSettings.TimeLimits(connect, read, read, probe, Duration.ZERO));
+    static MySqlSettings withTimeouts(Duration connectTimeout, Duration readTimeout, Duration probeTimeout) {
+        return settings()
+                .with(new MySqlSettings.TimeLimits(
+                        connectTimeout, readTimeout, readTimeout, probeTimeout, Duration.ZERO));
     }
 
     static MySqlSettings withTls(MySqlSettings.Tls tls) {

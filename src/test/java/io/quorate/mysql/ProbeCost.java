@@ -12,8 +12,8 @@ import java.time.InstantSource;
 /** Prints the CPU and elapsed time of a probe and a ping. Arguments: {@code host:port}, user, password. */
 final class ProbeCost {
 
-    private static final int WARM_UP = 3000;
-    private static final int MEASURED = 2000;
+    private static final int WARM_UP_CALLS = 3000;
+    private static final int MEASURED_CALLS = 2000;
 
     private ProbeCost() {}
 
@@ -23,28 +23,28 @@ final class ProbeCost {
         try (ServerGateway gateway = new JdbcServerGateways(settings, InstantSource.system()).forProbing(key)) {
             Instance instance = gateway.probe();
             System.out.println(instance);
-            for (int i = 0; i < WARM_UP; i++) {
+            for (int i = 0; i < WARM_UP_CALLS; i++) {
                 gateway.probe();
             }
             ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-            long cpu = threads.getCurrentThreadCpuTime();
-            long wall = System.nanoTime();
-            for (int i = 0; i < MEASURED; i++) {
+            long cpuStartNanos = threads.getCurrentThreadCpuTime();
+            long wallClockStartNanos = System.nanoTime();
+            for (int i = 0; i < MEASURED_CALLS; i++) {
                 gateway.probe();
             }
             System.out.printf(
                     "probe: %.3f ms CPU, %.3f ms elapsed%n",
-                    (threads.getCurrentThreadCpuTime() - cpu) / 1e6 / MEASURED,
-                    (System.nanoTime() - wall) / 1e6 / MEASURED);
-            cpu = threads.getCurrentThreadCpuTime();
-            wall = System.nanoTime();
-            for (int i = 0; i < MEASURED; i++) {
+                    (threads.getCurrentThreadCpuTime() - cpuStartNanos) / 1e6 / MEASURED_CALLS,
+                    (System.nanoTime() - wallClockStartNanos) / 1e6 / MEASURED_CALLS);
+            cpuStartNanos = threads.getCurrentThreadCpuTime();
+            wallClockStartNanos = System.nanoTime();
+            for (int i = 0; i < MEASURED_CALLS; i++) {
                 gateway.ping(java.time.Duration.ofMillis(500));
             }
             System.out.printf(
                     "ping: %.3f ms CPU, %.3f ms elapsed%n",
-                    (threads.getCurrentThreadCpuTime() - cpu) / 1e6 / MEASURED,
-                    (System.nanoTime() - wall) / 1e6 / MEASURED);
+                    (threads.getCurrentThreadCpuTime() - cpuStartNanos) / 1e6 / MEASURED_CALLS,
+                    (System.nanoTime() - wallClockStartNanos) / 1e6 / MEASURED_CALLS);
         }
     }
 }

@@ -49,7 +49,7 @@ class ProbeIT {
 
     @ParameterizedTest
     @EnumSource
-    void fillsAllFieldsOfAChain(ServerDistribution distribution) throws Exception {
+    void probeReadsAllFieldsOfEachServerInAChain(ServerDistribution distribution) throws Exception {
         fixture.assumeAvailable(distribution);
         try (SandboxTopology topology = fixture.sandbox()
                 .topology(distribution)
@@ -60,14 +60,14 @@ class ProbeIT {
             topology.awaitCaughtUp(Duration.ofSeconds(60));
             Instance primary = probe(topology.primary());
             awaitCheckpoint(topology.server("middle"));
-            Instance middle = probe(topology.server("middle"));
-            Instance last = probe(topology.server("last"));
+            Instance intermediateSource = probe(topology.server("middle"));
+            Instance leafReplica = probe(topology.server("last"));
 
             assertPrimaryFields(primary, topology, distribution);
-            assertIntermediateFields(middle, primary, topology, distribution);
-            assertThat(last.upstream()).contains(middle.key());
-            assertThat(last.replicas()).isEmpty();
-            assertThat(last.isReplicating()).isTrue();
+            assertIntermediateFields(intermediateSource, primary, topology, distribution);
+            assertThat(leafReplica.upstream()).contains(intermediateSource.key());
+            assertThat(leafReplica.replicas()).isEmpty();
+            assertThat(leafReplica.isReplicating()).isTrue();
             assertRoundTrips(topology.server("middle"));
             assertDetectsStoppedIoThread(topology.server("last"), distribution);
         }
@@ -110,7 +110,7 @@ class ProbeIT {
             assertThat(replicaGateway.probe().upstream()).contains(primary.key());
             assertThat(primaryGateway.probe().replicas())
                     .containsExactly(replicaGateway.probe().key());
-            assertThat(gateways.resolver().known()).containsEntry("127.0.0.1", host);
+            assertThat(gateways.resolver().cachedNames()).containsEntry("127.0.0.1", host);
         }
     }
 
@@ -134,7 +134,7 @@ class ProbeIT {
         assertThat(primary.isReplica()).isFalse();
         assertThat(primary.lag()).isEqualTo(ReplicationLag.UNKNOWN);
         assertThat(primary.replicas()).containsExactly(topology.server("middle").key());
-        assertThat(primary.binaryLog().canFeedReplicas()).isTrue();
+        assertThat(primary.binaryLog().canBeIntermediateSource()).isTrue();
         assertThat(primary.binaryLog().format()).isIn("ROW", "MIXED");
         assertThat(primary.binaryLog().rowImage()).isEqualTo("FULL");
         assertThat(primary.binaryLog().coordinates().file()).startsWith("binlog.");
@@ -150,14 +150,15 @@ class ProbeIT {
     }
 
     private static void assertIntermediateFields(
-            Instance middle, Instance primary, SandboxTopology topology, ServerDistribution distribution) {
-        assertThat(middle.upstream()).contains(primary.key());
-        assertThat(middle.isReadOnly()).isTrue();
-        assertThat(middle.isSuperReadOnly()).isEqualTo(!distribution.isMariaDb());
-        assertThat(middle.replicas()).containsExactly(topology.server("last").key());
-        assertThat(middle.lag().seconds()).get().matches(seconds -> seconds < 60);
-        assertThat(middle.channels()).hasSize(1);
-        ReplicationChannel channel = middle.channels().get(0);
+            Instance intermediateSource, Instance primary, SandboxTopology topology, ServerDistribution distribution) {
+        assertThat(intermediateSource.upstream()).contains(primary.key());
+        assertThat(intermediateSource.isReadOnly()).isTrue();
+        assertThat(intermediateSource.isSuperReadOnly()).isEqualTo(!distribution.isMariaDb());
+        assertThat(intermediateSource.replicas())
+                .containsExactly(topology.server("last").key());
+        assertThat(intermediateSource.lag().seconds()).get().matches(seconds -> seconds < 60);
+        assertThat(intermediateSource.channels()).hasSize(1);
+        ReplicationChannel channel = intermediateSource.channels().get(0);
         assertThat(channel.name()).isEmpty();
         assertThat(channel.user()).isEqualTo("repl");
         assertThat(channel.isReplicating()).isTrue();
@@ -170,9 +171,9 @@ class ProbeIT {
         assertThat(channel.configuredDelay()).isZero();
         assertThat(channel.isFiltered()).isFalse();
         assertThat(channel.sourceUuid()).isEqualTo(primary.serverUuid());
-        assertThat(middle.usesMariaDbGtid()).isEqualTo(distribution.isMariaDb());
-        assertThat(middle.replicationCredentialsAvailable()).isEqualTo(!distribution.isMariaDb());
-        GtidSet executed = middle.gtid().executed().orElseThrow();
+        assertThat(intermediateSource.usesMariaDbGtid()).isEqualTo(distribution.isMariaDb());
+        assertThat(intermediateSource.replicationCredentialsAvailable()).isEqualTo(!distribution.isMariaDb());
+        GtidSet executed = intermediateSource.gtid().executed().orElseThrow();
         assertThat(executed.contains(primary.gtid().executed().orElseThrow())).isTrue();
     }
 
@@ -189,7 +190,7 @@ class ProbeIT {
 
     /** Counts round trips on the wire. All user queries together add one. */
     private static void assertRoundTrips(SandboxServer server) throws IOException, ServerException {
-        assertThat(roundTrips(server, MySqlFixture.settings())).isEqualTo(1);
+        assertThat(roundTripsPerProbe(server, MySqlFixture.settings())).isEqualTo(1);
         Map<UserQuery, String> queries = new EnumMap<>(UserQuery.class);
         for (UserQuery userQuery : UserQuery.values()) {
             queries.put(userQuery, "SELECT '1' AS answer;");
@@ -197,10 +198,10 @@ class ProbeIT {
         queries.put(UserQuery.PROMOTION_RULE, "SELECT 'prefer_not'");
         queries.put(UserQuery.DATA_CENTER, "SELECT 'dc1' -- where it stands");
         MySqlSettings settings = MySqlFixture.settings().with(MySqlSettings.Probing.DEFAULT.with(queries));
-        assertThat(roundTrips(server, settings)).isEqualTo(2);
+        assertThat(roundTripsPerProbe(server, settings)).isEqualTo(2);
         try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             Instance instance = gateway.probe();
-            assertThat(instance.place().dataCenter()).isEqualTo("dc1");
+            assertThat(instance.location().dataCenter()).isEqualTo("dc1");
             assertThat(instance.promotionRule()).contains(PromotionRule.PREFER_NOT);
             assertThat(instance.alias()).isEqualTo("1");
             assertThat(instance.semiSync().priority()).isEqualTo(1);
@@ -209,15 +210,16 @@ class ProbeIT {
         }
     }
 
-    private static int roundTrips(SandboxServer server, MySqlSettings settings) throws IOException, ServerException {
-        try (RoundTripCountingProxy link = new RoundTripCountingProxy(server.port());
+    private static int roundTripsPerProbe(SandboxServer server, MySqlSettings settings)
+            throws IOException, ServerException {
+        try (RoundTripCountingProxy proxy = new RoundTripCountingProxy(server.port());
                 ServerGateway gateway =
-                        MySqlFixture.probeGateway(new InstanceKey("127.0.0.1", link.port()), settings)) {
+                        MySqlFixture.probeGateway(new InstanceKey("127.0.0.1", proxy.port()), settings)) {
             gateway.probe();
             gateway.probe();
-            int before = link.roundTrips();
+            int roundTripsBefore = proxy.roundTrips();
             gateway.probe();
-            return link.roundTrips() - before;
+            return proxy.roundTrips() - roundTripsBefore;
         }
     }
 

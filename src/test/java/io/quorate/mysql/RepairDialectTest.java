@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class RepairDialectTest {
 
     private static final Gtid GTID = OracleGtidSet.parse("230ea8ea-81e3-11e4-972a-e25ec4bd140a:5")
-            .explode(1)
+            .toGtidList(1)
             .orElseThrow()
             .get(0);
 
@@ -45,7 +45,7 @@ class RepairDialectTest {
     }
 
     @Test
-    void delaysAChannelWithoutNamingItsSource() {
+    void setsAChannelsDelayWithoutChangingItsSource() {
         assertThat(dialect("8.0.12").setDelay("eu", 60))
                 .isEqualTo("CHANGE MASTER TO MASTER_DELAY = 60 FOR CHANNEL 'eu'");
         assertThat(dialect("8.4.6").setDelay("", 0))
@@ -55,28 +55,29 @@ class RepairDialectTest {
 
     @Test
     void setsAChannelsCredentials() {
-        ReplicationCredentials plain = ReplicationCredentials.of("repl", Secret.of("it's"));
-        assertThat(dialect("8.0.31").setCredentials("", plain))
+        ReplicationCredentials passwordCredentials = ReplicationCredentials.of("repl", Secret.of("it's"));
+        assertThat(dialect("8.0.31").setCredentials("", passwordCredentials))
                 .isEqualTo("CHANGE REPLICATION SOURCE TO SOURCE_USER = 'repl', SOURCE_PASSWORD = 'it''s'"
                         + " FOR CHANNEL ''");
-        ReplicationCredentials withKey =
+        ReplicationCredentials tlsCredentials =
                 new ReplicationCredentials("repl", Secret.NONE, "/ca.pem", "/cert.pem", "/key.pem");
-        assertThat(dialect("10.11.6-MariaDB").setCredentials("", withKey))
+        assertThat(dialect("10.11.6-MariaDB").setCredentials("", tlsCredentials))
                 .isEqualTo("CHANGE MASTER '' TO MASTER_USER = 'repl', MASTER_SSL_CA = '/ca.pem',"
                         + " MASTER_SSL_CERT = '/cert.pem', MASTER_SSL = 1, MASTER_SSL_KEY = '/key.pem'");
-        assertThat(withKey.toString()).doesNotContain("it's");
+        assertThat(tlsCredentials.toString()).doesNotContain("it's");
         assertThatThrownBy(() -> ReplicationCredentials.of("", Secret.NONE))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void readsEventsFromTheGivenCoordinates() {
-        BinlogCoordinates beginning = BinlogCoordinates.binary("bin.000007", 0);
-        BinlogCoordinates later = BinlogCoordinates.relay("relay.000002", 1234);
-        assertThat(dialect("5.7.22").events(beginning, "", 5)).isEqualTo("SHOW BINLOG EVENTS IN 'bin.000007' LIMIT 5");
-        assertThat(dialect("8.0.31").events(later, "eu", 100))
+        BinlogCoordinates binlogStart = BinlogCoordinates.binary("bin.000007", 0);
+        BinlogCoordinates relayLogPosition = BinlogCoordinates.relay("relay.000002", 1234);
+        assertThat(dialect("5.7.22").events(binlogStart, "", 5))
+                .isEqualTo("SHOW BINLOG EVENTS IN 'bin.000007' LIMIT 5");
+        assertThat(dialect("8.0.31").events(relayLogPosition, "eu", 100))
                 .isEqualTo("SHOW RELAYLOG EVENTS IN 'relay.000002' FROM 1234 LIMIT 100 FOR CHANNEL 'eu'");
-        assertThat(dialect("11.4.5-MariaDB").events(later, "eu", 100))
+        assertThat(dialect("11.4.5-MariaDB").events(relayLogPosition, "eu", 100))
                 .isEqualTo("SHOW RELAYLOG 'eu' EVENTS IN 'relay.000002' FROM 1234 LIMIT 100");
     }
 
@@ -93,10 +94,10 @@ class RepairDialectTest {
     }
 
     @Test
-    void restoresAutomaticGtidNextAfterAnInjection() throws Exception {
+    void restoresAutomaticGtidNextAfterInjectingAnEmptyTransaction() throws Exception {
         FakeSession session = FakeSession.of("8.0.31");
         history(session).injectEmpty(GTID);
-        assertThat(session.sent)
+        assertThat(session.sentBatches)
                 .containsExactly(
                         List.of("SET SESSION GTID_NEXT = '" + GTID + "'"),
                         List.of("BEGIN"),
@@ -110,7 +111,7 @@ class RepairDialectTest {
         assertThatThrownBy(() -> history(session).injectEmpty(GTID))
                 .hasCauseInstanceOf(SQLException.class)
                 .hasMessageContaining("1290");
-        assertThat(session.sent)
+        assertThat(session.sentBatches)
                 .endsWith(List.of("COMMIT"), List.of("ROLLBACK"), List.of("SET SESSION GTID_NEXT = 'AUTOMATIC'"));
     }
 
@@ -130,7 +131,7 @@ class RepairDialectTest {
         GtidSet set =
                 GtidSet.parse("230ea8ea-81e3-11e4-972a-e25ec4bd140a:1-5,\n316d193c-70e5-11e5-adb2-ecf4bb2262ff:1-7:9");
         history(session).setPurged(set);
-        assertThat(session.sent.get(0).get(0))
+        assertThat(session.sentBatches.get(0).get(0))
                 .isEqualTo("SET GLOBAL gtid_purged = '230ea8ea-81e3-11e4-972a-e25ec4bd140a:1-5,"
                         + "316d193c-70e5-11e5-adb2-ecf4bb2262ff:1-7:9'");
     }
@@ -146,11 +147,11 @@ class RepairDialectTest {
     /** Runs calls directly, without locking, timeouts or reconnects. */
     private record DirectCalls(Session session) implements Calls {
         @Override
-        public <T> T call(OnSession<T> call) throws ServerException {
+        public <T> T call(SessionCallback<T> call) throws ServerException {
             try {
-                return call.on(session);
+                return call.run(session);
             } catch (SQLException e) {
-                throw SqlErrors.exception(new InstanceKey("db1", 3306), e, false);
+                throw SqlErrors.toServerException(new InstanceKey("db1", 3306), e, false);
             }
         }
     }

@@ -89,9 +89,9 @@ class RepairIT {
 
     private static String setWorkersSql(ServerDistribution distribution, int count) {
         boolean usesReplicaKeywords = TestServers.refusesLegacyKeywords(distribution);
-        String name = usesReplicaKeywords ? "replica_parallel_workers" : "slave_parallel_workers";
+        String variableName = usesReplicaKeywords ? "replica_parallel_workers" : "slave_parallel_workers";
         int effectiveCount = usesReplicaKeywords ? Math.max(1, count) : count;
-        return "SET GLOBAL " + name + " = " + effectiveCount;
+        return "SET GLOBAL " + variableName + " = " + effectiveCount;
     }
 
     private static void commitErrantTransactions(SandboxServer replicaServer) {
@@ -110,28 +110,29 @@ class RepairIT {
         replica.stopReplication("", ReplicationThreads.BOTH);
         replicaServer.execute(setWorkersSql);
         long id = Long.parseLong(primary.queryOne("SELECT COUNT(*) FROM work.t").orElseThrow()) + 1;
-        String setReadOnly = replicaServer.distribution().isMariaDb()
+        String setReadOnlySql = replicaServer.distribution().isMariaDb()
                 ? "SET GLOBAL read_only = 1"
                 : "SET GLOBAL super_read_only = 1";
         replicaServer.execute(
-                setReadOnly.replace("= 1", "= 0"),
+                setReadOnlySql.replace("= 1", "= 0"),
                 "SET SESSION sql_log_bin = 0",
                 "INSERT INTO work.t VALUES (" + id + ")",
-                setReadOnly);
+                setReadOnlySql);
         replica.startReplication("", ReplicationThreads.BOTH);
         primary.execute("INSERT INTO work.t VALUES (" + id + ")", "INSERT INTO work.t VALUES (" + (id + 1) + ")");
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .until(() -> replica.history().failingTransaction("").isPresent());
-        FailingTransaction failing = replica.history().failingTransaction("").orElseThrow();
-        assertThat(failing.errorNumber()).isIn(1062, 1032);
+        FailingTransaction failingTransaction =
+                replica.history().failingTransaction("").orElseThrow();
+        assertThat(failingTransaction.errorNumber()).isIn(1062, 1032);
         if (replicaServer.distribution().isMariaDb()) {
-            assertThat(failing.gtid()).isEmpty();
+            assertThat(failingTransaction.gtid()).isEmpty();
             replica.stopReplication("", ReplicationThreads.BOTH);
             skipNextAsRoot(replicaServer, replica);
             replica.startReplication("", ReplicationThreads.BOTH);
         } else {
-            replica.history().injectEmpty(failing.gtid().orElseThrow());
+            replica.history().injectEmpty(failingTransaction.gtid().orElseThrow());
             replica.startReplication("", ReplicationThreads.SQL);
         }
         awaitCaughtUp(primary, replica);
@@ -145,9 +146,9 @@ class RepairIT {
         assertThatThrownBy(() -> replica.history().skipNext(""))
                 .isInstanceOfSatisfying(
                         ServerException.class, e -> assertThat(e.errorNumber()).isEqualTo(1227));
-        JdbcServerGateways asRoot =
+        JdbcServerGateways rootGateways =
                 new JdbcServerGateways(MySqlSettings.withAccount("root", Secret.NONE), InstantSource.system());
-        try (ServerGateway root = asRoot.forOperations(replicaServer.key())) {
+        try (ServerGateway root = rootGateways.forOperations(replicaServer.key())) {
             root.history().skipNext("");
         }
     }
@@ -191,7 +192,8 @@ class RepairIT {
         try (Connection connection = connectAsUser(server);
                 Statement statement = connection.createStatement()) {
             long id = connection.unwrap(JdbcConnection.class).getId();
-            CompletableFuture<Boolean> sleeping = CompletableFuture.supplyAsync(() -> sleepsToCompletion(statement));
+            CompletableFuture<Boolean> sleepCompleted =
+                    CompletableFuture.supplyAsync(() -> sleepsToCompletion(statement));
             Awaitility.await()
                     .atMost(TIMEOUT)
                     .until(() -> server.queryOne("SELECT COUNT(*) FROM information_schema.processlist WHERE id = " + id
@@ -199,7 +201,7 @@ class RepairIT {
                             .orElseThrow()
                             .equals("1"));
             replica.killQuery(id);
-            assertThat(sleeping.get(60, TimeUnit.SECONDS)).isFalse();
+            assertThat(sleepCompleted.get(60, TimeUnit.SECONDS)).isFalse();
             assertThat(connection.isValid(5)).isTrue();
         }
     }

@@ -16,12 +16,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class RoundTripCountingProxy implements AutoCloseable {
 
     private final ServerSocket listener;
-    private final int target;
+    private final int targetPort;
     private final AtomicInteger roundTrips = new AtomicInteger();
     private final AtomicBoolean serverSentLast = new AtomicBoolean(true);
 
-    RoundTripCountingProxy(int target) throws IOException {
-        this.target = target;
+    RoundTripCountingProxy(int targetPort) throws IOException {
+        this.targetPort = targetPort;
         this.listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         startDaemon(this::acceptAll);
     }
@@ -38,7 +38,7 @@ final class RoundTripCountingProxy implements AutoCloseable {
         try {
             while (true) {
                 Socket client = listener.accept();
-                Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
+                Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
                 startDaemon(() -> copy(client, server, true));
                 startDaemon(() -> copy(server, client, false));
             }

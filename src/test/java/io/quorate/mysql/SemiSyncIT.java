@@ -60,34 +60,34 @@ class SemiSyncIT {
 
     @Test
     void readsAndSwitchesSemiSyncByMasterAndSlaveVariables() throws ServerException {
-        ServerDistribution version = ServerDistribution.MARIADB_11_4;
-        fixture.assumeAvailable(version);
+        ServerDistribution distribution = ServerDistribution.MARIADB_11_4;
+        fixture.assumeAvailable(distribution);
         try (SandboxTopology topology =
-                        fixture.sandbox().topology(version).replicas(1).start();
+                        fixture.sandbox().topology(distribution).replicas(1).start();
                 ServerGateway gateway =
                         MySqlFixture.operationsGateway(topology.primary().key())) {
             assertSwitchesSemiSyncOnAndOff(gateway, topology.server("replica1"));
         }
     }
 
-    private static void assertSwitchesSemiSyncOnAndOff(ServerGateway primary, SandboxServer server)
+    private static void assertSwitchesSemiSyncOnAndOff(ServerGateway primary, SandboxServer replicaServer)
             throws ServerException {
-        try (ServerGateway replica = MySqlFixture.operationsGateway(server.key())) {
+        try (ServerGateway replica = MySqlFixture.operationsGateway(replicaServer.key())) {
             primary.setSemiSyncSource(true);
             replica.setSemiSyncReplica(true);
             replica.stopReplication("", ReplicationThreads.IO);
             replica.startReplication("", ReplicationThreads.IO);
             Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
-                SemiSync source = primary.probe().semiSync();
-                assertThat(source.isAvailable()).isTrue();
-                assertThat(source.sourceEnabled()).isTrue();
-                assertThat(source.sourceActive()).isTrue();
-                assertThat(source.sourceClients()).isEqualTo(1);
+                SemiSync primarySemiSync = primary.probe().semiSync();
+                assertThat(primarySemiSync.isAvailable()).isTrue();
+                assertThat(primarySemiSync.sourceEnabled()).isTrue();
+                assertThat(primarySemiSync.sourceActive()).isTrue();
+                assertThat(primarySemiSync.sourceClients()).isEqualTo(1);
             });
-            SemiSync source = primary.probe().semiSync();
-            assertThat(source.sourceTimeout()).isEqualTo(Duration.ofSeconds(10));
-            assertThat(source.waitForReplicas()).isEqualTo(1);
-            assertThat(source.replicaEnabled()).isFalse();
+            SemiSync primarySemiSync = primary.probe().semiSync();
+            assertThat(primarySemiSync.sourceTimeout()).isEqualTo(Duration.ofSeconds(10));
+            assertThat(primarySemiSync.waitForReplicas()).isEqualTo(1);
+            assertThat(primarySemiSync.replicaEnabled()).isFalse();
             assertThat(replica.probe().semiSync().replicaEnabled()).isTrue();
             assertThat(replica.probe().semiSync().replicaActive()).isTrue();
             primary.setSemiSyncSource(false);

@@ -14,31 +14,31 @@ class ServerSettingsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_5_7", "MYSQL_8_4", "MARIADB_11_4"})
-    void probeReadsSettingsAndTheTransactionsThatSurvivedARestart(ServerDistribution distribution) throws Exception {
+    void probeReadsSettingsAndTheGtidsExecutedBeforeARestart(ServerDistribution distribution) throws Exception {
         try (MySqlFixture fixture = new MySqlFixture()) {
             fixture.assumeAvailable(distribution);
             try (SandboxTopology topology =
                     fixture.sandbox().topology(distribution).start()) {
                 SandboxServer server = topology.primary();
                 server.execute("CREATE DATABASE before_restart");
-                Instance before = probe(server);
+                Instance beforeRestart = probe(server);
                 server.restart();
                 server.execute("CREATE DATABASE after_restart", "SET GLOBAL sync_binlog = 7");
                 if (distribution == ServerDistribution.MYSQL_8_4) {
                     server.execute("SET PERSIST_ONLY read_only = ON");
                 }
 
-                Instance after = probe(server);
+                Instance afterRestart = probe(server);
 
-                assertThat(after.settings().values())
+                assertThat(afterRestart.settings().values())
                         .containsEntry("sync_binlog", "7")
                         .containsEntry("replica_exec_mode", "STRICT")
                         .containsKeys("replica_skip_errors", "relay_log_recovery");
-                assertThat(after.settings().persistedSwitch("read_only").orElse(false))
+                assertThat(afterRestart.settings().persistedBoolean("read_only").orElse(false))
                         .isEqualTo(distribution == ServerDistribution.MYSQL_8_4);
-                assertThat(after.gtid().logStart().map(BinlogStart::previous))
-                        .isEqualTo(before.gtid().executed())
-                        .isNotEqualTo(after.gtid().executed());
+                assertThat(afterRestart.gtid().binlogStart().map(BinlogStart::previousGtids))
+                        .isEqualTo(beforeRestart.gtid().executed())
+                        .isNotEqualTo(afterRestart.gtid().executed());
             }
         }
     }

@@ -36,7 +36,7 @@ class SessionSetupIT {
         try (SandboxTopology servers =
                         TestServers.topology(distribution).replicas(1).start();
                 Connection client = servers.primary().connect();
-                Statement application = client.createStatement()) {
+                Statement clientStatement = client.createStatement()) {
             SandboxServer primary = servers.primary();
             SandboxServer replica = servers.server("replica1");
             primary.execute(
@@ -47,22 +47,23 @@ class SessionSetupIT {
             Instance replicaWithDefaults = probe(replica, MySqlFixture.settings());
             servers.servers().forEach(UnusualGlobals::apply);
 
-            assertSame(probe(primary, MySqlFixture.settings()), primaryWithDefaults);
-            assertSame(probe(replica, MySqlFixture.settings()), replicaWithDefaults);
-            application.execute("BEGIN");
-            application.execute("INSERT INTO app.t VALUES (1)");
-            try (ServerGateway onPrimary = MySqlFixture.operationsGateway(primary.key());
-                    ServerGateway onReplica = MySqlFixture.operationsGateway(replica.key())) {
-                assertThat(onPrimary.clients().busy(Duration.ofHours(1))).isEmpty();
-                onReplica.stopReplication("", ReplicationThreads.BOTH);
-                application.execute("COMMIT");
-                var written = onPrimary.readStatus().executed().orElseThrow();
+            assertSameProbeResult(probe(primary, MySqlFixture.settings()), primaryWithDefaults);
+            assertSameProbeResult(probe(replica, MySqlFixture.settings()), replicaWithDefaults);
+            clientStatement.execute("BEGIN");
+            clientStatement.execute("INSERT INTO app.t VALUES (1)");
+            try (ServerGateway primaryGateway = MySqlFixture.operationsGateway(primary.key());
+                    ServerGateway replicaGateway = MySqlFixture.operationsGateway(replica.key())) {
+                assertThat(primaryGateway.clients().listBusyClients(Duration.ofHours(1)))
+                        .isEmpty();
+                replicaGateway.stopReplication("", ReplicationThreads.BOTH);
+                clientStatement.execute("COMMIT");
+                var primaryGtids = primaryGateway.readStatus().executed().orElseThrow();
                 // The wait is longer than the server's statement timeout.
-                assertThat(onReplica.awaitExecuted(written, Duration.ofSeconds(1)))
+                assertThat(replicaGateway.awaitExecuted(primaryGtids, Duration.ofSeconds(1)))
                         .isFalse();
-                onReplica.startReplication("", ReplicationThreads.BOTH);
-                boolean hasCaughtUp = onReplica.awaitExecuted(written, TIMEOUT);
-                assertThat(hasCaughtUp).as("%s", onReplica.readStatus()).isTrue();
+                replicaGateway.startReplication("", ReplicationThreads.BOTH);
+                boolean hasCaughtUp = replicaGateway.awaitExecuted(primaryGtids, TIMEOUT);
+                assertThat(hasCaughtUp).as("%s", replicaGateway.readStatus()).isTrue();
             }
 
             UnusualGlobals.applyAll(primary);
@@ -84,7 +85,7 @@ class SessionSetupIT {
         unusualGlobalVariablesDoNotChangeResults(distribution);
     }
 
-    private static void assertSame(Instance withUnusualGlobals, Instance withDefaults) {
+    private static void assertSameProbeResult(Instance withUnusualGlobals, Instance withDefaults) {
         assertThat(withUnusualGlobals)
                 .usingRecursiveComparison()
                 .ignoringFields("uptime", "lag", "settings", "channels.ioState", "channels.sqlState")
@@ -94,23 +95,24 @@ class SessionSetupIT {
     }
 
     @Test
-    void anAccountWorksOrItsErrorNamesTheRemedy() throws Exception {
+    void supportsEachAuthenticationPluginAndSuggestsAFixForUnusableAccounts() throws Exception {
         ServerDistribution distribution = ServerDistribution.MYSQL_8_0;
         try (SandboxServer server = TestServers.sandbox(distribution).start(distribution)) {
             for (String plugin : new String[] {"caching_sha2_password", "sha256_password", "mysql_native_password"}) {
-                MySqlSettings account = account(server, plugin, "WITH " + plugin + " BY 'secret'");
-                assertThat(probe(server, account).key()).isEqualTo(server.key());
+                MySqlSettings accountSettings = createAccount(server, plugin, "WITH " + plugin + " BY 'secret'");
+                assertThat(probe(server, accountSettings).key()).isEqualTo(server.key());
             }
             SoftAssertions softly = new SoftAssertions();
-            softly.assertThat(failure(server, account(server, "expired", "BY 'secret' PASSWORD EXPIRE")))
+            softly.assertThat(probeFailure(server, createAccount(server, "expired", "BY 'secret' PASSWORD EXPIRE")))
                     .matches(failure -> failure.kind() == ProbeFailure.Kind.ACCESS_DENIED)
                     .matches(failure -> failure.message().contains("PASSWORD EXPIRE NEVER"));
-            softly.assertThat(failure(server, account(server, "locked", "BY 'secret' ACCOUNT LOCK")))
+            softly.assertThat(probeFailure(server, createAccount(server, "locked", "BY 'secret' ACCOUNT LOCK")))
                     .matches(failure -> failure.message().contains("ACCOUNT UNLOCK"));
             for (int limit : new int[] {1, 2, 3, 4, 5}) {
-                softly.assertThat(failure(
+                softly.assertThat(probeFailure(
                                 server,
-                                account(server, "limit" + limit, "BY 'secret' WITH MAX_QUERIES_PER_HOUR " + limit)))
+                                createAccount(
+                                        server, "limit" + limit, "BY 'secret' WITH MAX_QUERIES_PER_HOUR " + limit)))
                         .matches(failure -> failure.kind() == ProbeFailure.Kind.TOO_MANY_CONNECTIONS)
                         .matches(failure -> failure.message().contains("MAX_QUERIES_PER_HOUR 0"));
             }
@@ -118,13 +120,14 @@ class SessionSetupIT {
         }
     }
 
-    private static MySqlSettings account(SandboxServer server, String user, String identified) {
-        server.execute("CREATE USER `" + user + "` IDENTIFIED " + identified, "GRANT ALL ON *.* TO `" + user + "`");
+    private static MySqlSettings createAccount(SandboxServer server, String user, String identifiedClause) {
+        server.execute(
+                "CREATE USER `" + user + "` IDENTIFIED " + identifiedClause, "GRANT ALL ON *.* TO `" + user + "`");
         return MySqlSettings.withAccount(user, Secret.of("secret"))
                 .with(MySqlFixture.settings().names());
     }
 
-    private static ProbeFailure failure(SandboxServer server, MySqlSettings settings) {
+    private static ProbeFailure probeFailure(SandboxServer server, MySqlSettings settings) {
         return catchThrowableOfType(ServerException.class, () -> probe(server, settings))
                 .failure();
     }

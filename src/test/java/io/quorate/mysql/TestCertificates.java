@@ -14,7 +14,7 @@ record TestCertificates(Path folder, String authority) {
     static TestCertificates create(Path folder, String authority) throws IOException, InterruptedException {
         Files.createDirectories(folder);
         TestCertificates certificates = new TestCertificates(folder, authority);
-        certificates.openssl(List.of(
+        certificates.runOpenssl(List.of(
                 "req",
                 "-x509",
                 "-newkey",
@@ -25,9 +25,9 @@ record TestCertificates(Path folder, String authority) {
                 "-subj",
                 "/CN=" + authority,
                 "-keyout",
-                certificates.file("ca-key.pem"),
+                certificates.pathAsString("ca-key.pem"),
                 "-out",
-                certificates.file("ca.pem")));
+                certificates.pathAsString("ca.pem")));
         return certificates;
     }
 
@@ -35,9 +35,9 @@ record TestCertificates(Path folder, String authority) {
      * Creates {@code name.pem} and the PKCS#8 key {@code name-key.pem} for a subject alternative name such as
      * {@code IP:127.0.0.1}.
      */
-    TestCertificates sign(String name, String alternativeName) throws IOException, InterruptedException {
+    TestCertificates issueCertificate(String name, String alternativeName) throws IOException, InterruptedException {
         Path extensions = Files.writeString(folder.resolve(name + ".ext"), "subjectAltName=" + alternativeName + "\n");
-        openssl(List.of(
+        runOpenssl(List.of(
                 "req",
                 "-newkey",
                 "rsa:2048",
@@ -45,31 +45,37 @@ record TestCertificates(Path folder, String authority) {
                 "-subj",
                 "/CN=" + name,
                 "-keyout",
-                file(name + "-key.pem"),
+                pathAsString(name + "-key.pem"),
                 "-out",
-                file(name + ".csr")));
-        openssl(List.of(
+                pathAsString(name + ".csr")));
+        runOpenssl(List.of(
                 "x509",
                 "-req",
                 "-days",
                 "2",
                 "-in",
-                file(name + ".csr"),
+                pathAsString(name + ".csr"),
                 "-CA",
-                file("ca.pem"),
+                pathAsString("ca.pem"),
                 "-CAkey",
-                file("ca-key.pem"),
+                pathAsString("ca-key.pem"),
                 "-CAcreateserial",
                 "-extfile",
                 extensions.toString(),
                 "-out",
-                file(name + ".pem")));
+                pathAsString(name + ".pem")));
         return this;
     }
 
     /** Converts the key to PKCS#1, as {@code name-key1.pem}. */
-    Path asPkcs1(String name) throws IOException, InterruptedException {
-        openssl(List.of("rsa", "-traditional", "-in", file(name + "-key.pem"), "-out", file(name + "-key1.pem")));
+    Path convertKeyToPkcs1(String name) throws IOException, InterruptedException {
+        runOpenssl(List.of(
+                "rsa",
+                "-traditional",
+                "-in",
+                pathAsString(name + "-key.pem"),
+                "-out",
+                pathAsString(name + "-key1.pem")));
         return folder.resolve(name + "-key1.pem");
     }
 
@@ -77,11 +83,11 @@ record TestCertificates(Path folder, String authority) {
         return folder.resolve(file);
     }
 
-    private String file(String name) {
+    private String pathAsString(String name) {
         return folder.resolve(name).toString();
     }
 
-    private void openssl(List<String> arguments) throws IOException, InterruptedException {
+    private void runOpenssl(List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("openssl"));
         command.addAll(arguments);
         Path log = folder.resolve("openssl.log");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 class UnresponsiveServerIT {
 
     private static final MySqlSettings SHORT_TIMEOUTS =
-            MySqlFixture.withLimits(Duration.ofMillis(700), Duration.ofSeconds(5), Duration.ofMillis(1500));
+            MySqlFixture.withTimeouts(Duration.ofMillis(700), Duration.ofSeconds(5), Duration.ofMillis(1500));
     private static final Duration PING_TIMEOUT = Duration.ofMillis(300);
 
     /** Generous, to allow for a busy machine. */
@@ -113,9 +113,9 @@ class UnresponsiveServerIT {
     @Test
     void closingTheGatewayAbortsACallOnAnotherThread() throws Exception {
         try (SandboxServer server = fixture.sandbox().start(distribution)) {
-            Duration veryLong = TIMEOUT.multipliedBy(4);
-            ServerGateway gateway =
-                    MySqlFixture.probeGateway(server.key(), MySqlFixture.withLimits(veryLong, veryLong, veryLong));
+            Duration longTimeout = TIMEOUT.multipliedBy(4);
+            ServerGateway gateway = MySqlFixture.probeGateway(
+                    server.key(), MySqlFixture.withTimeouts(longTimeout, longTimeout, longTimeout));
             gateway.probe();
             server.pause();
             CompletableFuture<Void> call = CompletableFuture.runAsync(() -> {
@@ -134,20 +134,20 @@ class UnresponsiveServerIT {
     @Test
     void classifiesConnectionFailures() throws Exception {
         try (SandboxServer server = fixture.sandbox().start(distribution);
-                ServerGateway denied = MySqlFixture.probeGateway(
+                ServerGateway wrongPasswordGateway = MySqlFixture.probeGateway(
                         server.key(), MySqlSettings.withAccount(MySqlFixture.USER, Secret.of("hunter2")));
-                ServerGateway unknown =
+                ServerGateway unknownHostGateway =
                         MySqlFixture.probeGateway(new InstanceKey("no-such-host.invalid", 3306), SHORT_TIMEOUTS);
-                ServerGateway closedPort =
+                ServerGateway closedPortGateway =
                         MySqlFixture.probeGateway(new InstanceKey("127.0.0.1", unusedPort()), SHORT_TIMEOUTS)) {
-            ServerException failure = assertFails(denied::probe, Kind.ACCESS_DENIED, Duration.ZERO);
+            ServerException failure = assertFails(wrongPasswordGateway::probe, Kind.ACCESS_DENIED, Duration.ZERO);
             assertThat(failure.errorNumber()).isEqualTo(1045);
             assertThat(failure.failure().isPartial()).isFalse();
             for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
                 assertThat(cause.toString()).doesNotContain("hunter2");
             }
-            assertFails(unknown::probe, Kind.UNKNOWN_HOST, Duration.ZERO);
-            assertFails(closedPort::probe, Kind.REFUSED, Duration.ZERO);
+            assertFails(unknownHostGateway::probe, Kind.UNKNOWN_HOST, Duration.ZERO);
+            assertFails(closedPortGateway::probe, Kind.REFUSED, Duration.ZERO);
         }
     }
 
@@ -176,18 +176,18 @@ class UnresponsiveServerIT {
         try (SandboxServer server = fixture.sandbox().start(distribution);
                 ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             for (int i = 0; i < 3; i++) {
-                assertThat(gateway.probe().place().dataCenter()).isEqualTo("dc1");
-                assertThat(gateway.probe().place().region()).isEmpty();
-                assertThat(gateway.probe().place().environment()).isEmpty();
+                assertThat(gateway.probe().location().dataCenter()).isEqualTo("dc1");
+                assertThat(gateway.probe().location().region()).isEmpty();
+                assertThat(gateway.probe().location().environment()).isEmpty();
             }
         }
     }
 
     @Test
-    void probesOfASilentListenerEndAtTheConnectTimeout() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+    void probesOfAPortThatNeverRespondsEndAtTheConnectTimeout() throws Exception {
+        try (ServerSocket unresponsiveListener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 ServerGateway gateway = MySqlFixture.probeGateway(
-                        new InstanceKey("127.0.0.1", silent.getLocalPort()), SHORT_TIMEOUTS)) {
+                        new InstanceKey("127.0.0.1", unresponsiveListener.getLocalPort()), SHORT_TIMEOUTS)) {
             assertFails(gateway::probe, Kind.TIMEOUT, Duration.ofMillis(700));
             assertFails(() -> gateway.ping(PING_TIMEOUT), Kind.TIMEOUT, PING_TIMEOUT);
         }
@@ -215,19 +215,19 @@ class UnresponsiveServerIT {
 
     /** Asserts that the call fails with the given kind after roughly the expected duration. */
     private static ServerException assertFails(Call call, Kind kind, Duration expectedDuration) {
-        long before = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
             call.run();
         } catch (ServerException e) {
-            Duration took = Duration.ofNanos(System.nanoTime() - before);
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
             assertThat(e.failure().kind()).as(e.getMessage()).isEqualTo(kind);
-            assertThat(took).isBetween(expectedDuration.minusMillis(50), expectedDuration.plusSeconds(10));
+            assertThat(elapsed).isBetween(expectedDuration.minusMillis(50), expectedDuration.plusSeconds(10));
             return e;
         }
         throw new AssertionError("The call succeeded, but should have failed with " + kind);
     }
 
     private static int unusedPort() {
-        return FreePort.take();
+        return FreePort.allocate();
     }
 }

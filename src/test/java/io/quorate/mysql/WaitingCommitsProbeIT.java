@@ -29,14 +29,14 @@ class WaitingCommitsProbeIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @Test
-    void aSecondProbeSucceedsWhenCommitsThatWaitForSemiSyncBlockedTheFirst() throws Exception {
-        ServerDistribution version = ServerDistribution.MARIADB_11_4;
+    void aSecondProbeSucceedsAfterPendingSemiSyncCommitsBlockTheFirstProbe() throws Exception {
+        ServerDistribution distribution = ServerDistribution.MARIADB_11_4;
         ExecutorService clients = Executors.newCachedThreadPool();
         try (MySqlFixture fixture = new MySqlFixture()) {
-            fixture.assumeAvailable(version);
+            fixture.assumeAvailable(distribution);
             try (SandboxTopology topology = fixture.sandbox()
-                    .topology(version)
-                    .with(LosslessSemiSync.options(version))
+                    .topology(distribution)
+                    .with(LosslessSemiSync.options(distribution))
                     .start()) {
                 SandboxServer server = topology.primary();
                 server.execute("CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY)");
@@ -51,10 +51,10 @@ class WaitingCommitsProbeIT {
                 try (ServerGateway gateway = gateways.withTimeout(server.key(), TIMEOUT)) {
                     gateway.ping(TIMEOUT);
                 }
-                Instance second = probe(gateways, server);
+                Instance secondProbeResult = probe(gateways, server);
 
-                assertThat(second.semiSync().waitingCommits()).isPositive();
-                assertThat(second.gtid().executed()).isPresent();
+                assertThat(secondProbeResult.semiSync().waitingCommits()).isPositive();
+                assertThat(secondProbeResult.gtid().executed()).isPresent();
                 server.kill();
             }
         } finally {
@@ -62,19 +62,19 @@ class WaitingCommitsProbeIT {
         }
     }
 
-    private static void startCommit(ExecutorService clients, SandboxServer server, int row) {
+    private static void startCommit(ExecutorService clients, SandboxServer server, int rowId) {
         var unused = clients.submit(() -> {
             try (Connection connection = server.connect();
                     Statement statement = connection.createStatement()) {
                 connection.setNetworkTimeout(Runnable::run, 0);
-                return statement.execute("INSERT INTO app.t VALUES (" + row + ")");
+                return statement.execute("INSERT INTO app.t VALUES (" + rowId + ")");
             }
         });
-        String waiting =
+        String countWaitingInsertsSql =
                 "SELECT COUNT(*) FROM information_schema.processlist" + " WHERE info LIKE 'INSERT%' AND time_ms > 500";
-        Awaitility.await("commit " + row + " is blocked")
+        Awaitility.await("commit " + rowId + " is blocked")
                 .atMost(Duration.ofMinutes(1))
-                .until(() -> server.queryOne(waiting).equals(Optional.of(Integer.toString(row))));
+                .until(() -> server.queryOne(countWaitingInsertsSql).equals(Optional.of(Integer.toString(rowId))));
     }
 
     private static Instance probe(JdbcServerGateways gateways, SandboxServer server) throws ServerException {

@@ -43,7 +43,7 @@ class WriteProbeConnectionIT {
         fixture.close();
     }
 
-    private static WriteProbeConnection probeConnection(SandboxServer server) {
+    private static WriteProbeConnection openProbeConnection(SandboxServer server) {
         return new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system())
                 .forWriteProbe(server.key(), TABLE, WRITE_TIMEOUT);
     }
@@ -54,37 +54,38 @@ class WriteProbeConnectionIT {
         fixture.assumeAvailable(distribution);
         try (SandboxTopology servers =
                         fixture.sandbox().topology(distribution).replicas(0).start();
-                WriteProbeConnection probeConnection = probeConnection(servers.primary());
-                WriteProbeConnection other = probeConnection(servers.primary())) {
+                WriteProbeConnection probeConnection = openProbeConnection(servers.primary());
+                WriteProbeConnection secondProbeConnection = openProbeConnection(servers.primary())) {
             SandboxServer server = servers.primary();
             server.execute("GRANT CREATE, SELECT, INSERT, UPDATE ON probe.* TO '" + MySqlFixture.USER + "'@'%'");
-            awaitWritten(probeConnection);
+            awaitSuccessfulWrite(probeConnection);
 
-            try (Connection backup = DriverManager.getConnection(
+            try (Connection lockingConnection = DriverManager.getConnection(
                             "jdbc:mysql://" + server.key() + "/", MySqlFixture.USER, MySqlFixture.PASSWORD);
-                    Statement lock = backup.createStatement()) {
-                lock.execute("FLUSH TABLES WITH READ LOCK");
+                    Statement lockStatement = lockingConnection.createStatement()) {
+                lockStatement.execute("FLUSH TABLES WITH READ LOCK");
                 assertThat(probeConnection.attempt(Instant.now()).result()).isEqualTo(Result.FAILED);
-                assertThat(other.attempt(Instant.now()).result()).isEqualTo(Result.FAILED);
+                assertThat(secondProbeConnection.attempt(Instant.now()).result())
+                        .isEqualTo(Result.FAILED);
                 assertThat(probeConnection.attempt(Instant.now()).result()).isEqualTo(Result.FAILED);
                 assertThat(pendingProbeInserts(server)).isLessThanOrEqualTo(1);
             }
-            awaitWritten(probeConnection);
+            awaitSuccessfulWrite(probeConnection);
 
             server.execute("SET GLOBAL read_only = 1");
-            String before = lastWriteTime(server);
+            String writeTimeBefore = lastWriteTime(server);
             WriteCheckResult readOnlyResult = Awaitility.await()
                     .atMost(TIMEOUT)
                     .until(
                             () -> probeConnection.attempt(Instant.now()),
                             checkResult -> checkResult.result() != Result.FAILED);
             assertThat(readOnlyResult.result()).as(readOnlyResult.message()).isEqualTo(Result.NOT_TRIED);
-            assertThat(lastWriteTime(server)).isEqualTo(before);
+            assertThat(lastWriteTime(server)).isEqualTo(writeTimeBefore);
         }
     }
 
     /** Retries, because the first writes may time out on a busy machine. */
-    private static void awaitWritten(WriteProbeConnection probeConnection) {
+    private static void awaitSuccessfulWrite(WriteProbeConnection probeConnection) {
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .until(() -> probeConnection.attempt(Instant.now()).result() == Result.WRITTEN);

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 class PoliciesPageTest {
 
     private static final Path PAGE = Path.of("docs/reference/recovery/policies.md");
-    private static final String BEGIN = "<!-- settings -->\n";
-    private static final String END = "<!-- end of settings -->";
+    private static final String TABLE_START_MARKER = "<!-- settings -->\n";
+    private static final String TABLE_END_MARKER = "<!-- end of settings -->";
 
     @Test
     void thePageListsEachSettingWithItsKeys() throws IOException {
@@ -27,12 +27,12 @@ class PoliciesPageTest {
                     + setting.description() + " |\n");
         }
         String page = Files.readString(PAGE);
-        int from = page.indexOf(BEGIN) + BEGIN.length();
-        int to = page.indexOf(END);
+        int tableStart = page.indexOf(TABLE_START_MARKER) + TABLE_START_MARKER.length();
+        int tableEnd = page.indexOf(TABLE_END_MARKER);
         if (Boolean.getBoolean("quorate.write")) {
-            Files.writeString(PAGE, page.substring(0, from) + table + page.substring(to));
+            Files.writeString(PAGE, page.substring(0, tableStart) + table + page.substring(tableEnd));
             return;
         }
-        assertThat(page.substring(from, to)).isEqualTo(table.toString());
+        assertThat(page.substring(tableStart, tableEnd)).isEqualTo(table.toString());
     }
 }

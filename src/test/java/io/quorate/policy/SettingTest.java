@@ -3,7 +3,7 @@ package io.quorate.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.RecoveryKind;
-import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
+import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.recovery.plan.gate.RecoveryKindRule;
 import io.quorate.recovery.plan.readiness.Readiness;
 import io.quorate.recovery.plan.readiness.ReadinessFixtures;
@@ -61,15 +61,15 @@ class SettingTest {
         return NON_DEFAULT_VALUES.keySet();
     }
 
-    private static ConfiguredPolicy configuredWith(Key<?> changed, Object value) {
+    private static ConfiguredPolicy configuredWith(Key<?> changedKey, Object value) {
         Values values = new Values() {
             @Override
             @SuppressWarnings("unchecked")
             public <T> T get(Key<T> key) {
-                return key.equals(changed) ? (T) value : key.defaultValue();
+                return key.equals(changedKey) ? (T) value : key.defaultValue();
             }
         };
-        return new ConfiguredPolicy(values, Set.of(changed.name()), "quorate");
+        return new ConfiguredPolicy(values, Set.of(changedKey.name()), "quorate");
     }
 
     @ParameterizedTest
@@ -101,17 +101,17 @@ class SettingTest {
     @Test
     void aClusterPolicyCanDisableRecoveryOfAReadOnlyPrimary() {
         ConfiguredPolicy enabledGlobally = configuredWith(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
-        ClusterPolicy overridden = enabledGlobally.forCluster(Map.of("openReadOnlyPrimary", "false"));
+        ClusterPolicy overriddenPolicy = enabledGlobally.forCluster(Map.of("openReadOnlyPrimary", "false"));
         assertThat(RecoveryKindRule.of(
                                 RecoveryKind.WRITABILITY,
                                 enabledGlobally.forCluster(Map.of()).recovery())
-                        .objection())
+                        .rejectionReason())
                 .isEmpty();
-        assertThat(RecoveryKindRule.of(RecoveryKind.WRITABILITY, overridden.recovery())
-                        .objection())
+        assertThat(RecoveryKindRule.of(RecoveryKind.WRITABILITY, overriddenPolicy.recovery())
+                        .rejectionReason())
                 .contains("recovery of a read-only primary is disabled; openReadOnlyPrimary of the"
                         + " cluster's policy enables it");
-        assertThat(overridden.analysis().recoversNonWritable()).isFalse();
+        assertThat(overriddenPolicy.analysis().recoversReadOnlyPrimary()).isFalse();
     }
 
     @ParameterizedTest
@@ -139,42 +139,46 @@ class SettingTest {
 
     @Test
     void unsetSettingsInheritTheConfiguration() {
-        ConfiguredPolicy configured =
+        ConfiguredPolicy configuredPolicy =
                 configuredWith(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of("alias=shop"));
-        ReplicatedState state = new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>())
+        ReplicatedState state = new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>())
                 .applyTo(ReplicatedState.EMPTY)
                 .state();
-        assertThat(new ReplicatedPolicies(() -> configured, state::clusters).of("db1:3306"))
-                .isEqualTo(configured.forCluster(Map.of()));
+        assertThat(new ReplicatedPolicies(() -> configuredPolicy, state::clusters).of("db1:3306"))
+                .isEqualTo(configuredPolicy.forCluster(Map.of()));
 
         Map<String, String> settings = Map.of("recoverPrimary", "false", "relayLogs", "refuse");
         ClusterRegistry registry = new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(settings))
                 .applyTo(state)
                 .state()
                 .clusters();
-        ReplicatedPolicies policies = new ReplicatedPolicies(() -> configured, () -> registry);
-        assertThat(policies.of("db2:3306")).isEqualTo(configured.forCluster(Map.of()));
+        ReplicatedPolicies policies = new ReplicatedPolicies(() -> configuredPolicy, () -> registry);
+        assertThat(policies.of("db2:3306")).isEqualTo(configuredPolicy.forCluster(Map.of()));
         ClusterPolicy policy = policies.of("db1:3306");
-        assertThat(policy.recovery().scope().primaries().covers("db1:3306", "shop"))
+        assertThat(policy.recovery().scope().primaryFilter().matches("db1:3306", "shop"))
                 .isFalse();
-        assertThat(policy.recovery().constraints().relayLogs()).isEqualTo(RelayLogs.REFUSE);
-        assertThat(policy.recovery().scope().recoveryBlock()).isEqualTo(Duration.ofHours(1));
+        assertThat(policy.recovery().constraints().relayLogPolicy()).isEqualTo(RelayLogPolicy.REFUSE);
+        assertThat(policy.recovery().scope().recoveryBlockPeriod()).isEqualTo(Duration.ofHours(1));
     }
 
     /** The configuration file has the same rule for the corresponding keys. */
     @Test
     void aLagLimitRequiresALagQuery() {
         ConfiguredPolicy withoutLagQuery = ConfiguredPolicy.DEFAULT;
-        assertThat(withoutLagQuery.objection("promotionLagLimitMinutes", "60").orElseThrow())
+        assertThat(withoutLagQuery
+                        .validationError("promotionLagLimitMinutes", "60")
+                        .orElseThrow())
                 .startsWith("'promotionLagLimitMinutes' is '60', but ReplicationLagQuery is empty");
-        assertThat(withoutLagQuery.objection("promotionLagLimitMinutes", "0")).isEmpty();
+        assertThat(withoutLagQuery.validationError("promotionLagLimitMinutes", "0"))
+                .isEmpty();
         ConfiguredPolicy withLagQuery = configuredWith(ClassificationKeys.REPLICATION_LAG_QUERY, "select 1");
-        assertThat(withLagQuery.objection("promotionLagLimitMinutes", "60")).isEmpty();
+        assertThat(withLagQuery.validationError("promotionLagLimitMinutes", "60"))
+                .isEmpty();
     }
 
     /** The message must point the operator to the cluster's policy, not to a configuration key. */
     @Test
-    void anObjectionNamesTheSettingThatDecided() {
+    void aReadinessMessageNamesTheClusterSettingThatExcludedAReplica() {
         ClusterPolicy policy =
                 ConfiguredPolicy.DEFAULT.forCluster(Map.of("recoverPrimary", "true", "neverPromote", "db[23]"));
         assertThat(Readiness.of(ReadinessFixtures.of("db1 primary writable\n+ db2\n+ db3", policy.recovery()))

@@ -26,29 +26,29 @@ class LargeFleetProberTest {
             ActorTestKit.create(ManualTime.config().withFallback(ActorTestKit.applicationTestConfig()));
     private final ScriptedGateway server = new ScriptedGateway(new InstanceKey("db1", 3306));
     private final Deque<Observation> observations = new ConcurrentLinkedDeque<>();
-    private final Deque<Runnable> calls = new ConcurrentLinkedDeque<>();
+    private final Deque<Runnable> pendingCalls = new ConcurrentLinkedDeque<>();
     private volatile Instant now = Instant.EPOCH;
     private volatile ProbeSettings settings = ProbeSettings.DEFAULT;
-    private final ProbeQueue queue = new ProbeQueue(() -> settings, calls::add, calls::add, () -> 0);
+    private final ProbeQueue queue = new ProbeQueue(() -> settings, pendingCalls::add, pendingCalls::add, () -> 0);
 
     @AfterEach
     void stop() {
         kit.shutdownTestKit();
     }
 
-    private ActorRef<Prober.Command> start(Duration delay) {
+    private ActorRef<Prober.Command> startProber(Duration startDelay) {
         Sources sources = new Sources();
-        IntStream.range(0, 2500).forEach(port -> sources.set(new InstanceKey("other", port), true));
+        IntStream.range(0, 2500).forEach(port -> sources.setSource(new InstanceKey("other", port), true));
         ProbeServices services = new ProbeServices(
                 observations::add, () -> settings, queue, ProbeSharing.NONE, key -> Optional.empty(), () -> now);
         return kit.spawn(
-                Prober.create(server, services, sources, delay),
+                Prober.create(server, services, sources, startDelay),
                 DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
     }
 
     private void runCalls() {
-        while (!calls.isEmpty()) {
-            calls.remove().run();
+        while (!pendingCalls.isEmpty()) {
+            pendingCalls.remove().run();
         }
     }
 
@@ -60,70 +60,72 @@ class LargeFleetProberTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void queueingDelayDoesNotCountAsServerFailure(boolean isSource) {
-        start(Duration.ZERO).tell(new Prober.SetSource(isSource));
+        startProber(Duration.ZERO).tell(new Prober.SetSource(isSource));
         advance(9000);
         assertThat(observations).isEmpty();
         server.fail(ProbeFailure.Kind.TIMEOUT);
         runCalls();
-        assertThat(server.closes).hasValue(0);
+        assertThat(server.closeCount).hasValue(0);
         assertThat(observations.getLast().failingSince()).contains(now);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aClosedConnectionIsCheckedByAPing(boolean isDead) {
-        start(Duration.ZERO).tell(new Prober.SetSource(true));
+        startProber(Duration.ZERO).tell(new Prober.SetSource(true));
         runCalls();
         advance(500);
-        assertThat(calls).isEmpty();
+        assertThat(pendingCalls).isEmpty();
         if (isDead) {
             server.fail(ProbeFailure.Kind.REFUSED);
         }
-        server.disconnect.run();
+        server.disconnectListener.run();
         advance(30);
         runCalls();
-        assertThat(server.pings).hasValue(1);
+        assertThat(server.pingCount).hasValue(1);
         assertThat(observations.getLast().failure().isPresent()).isEqualTo(isDead);
         advance(100);
-        assertThat(calls).as("the ping rate limit does not apply to a failing source").hasSize(isDead ? 1 : 0);
+        assertThat(pendingCalls)
+                .as("the ping rate limit does not apply to a failing source")
+                .hasSize(isDead ? 1 : 0);
     }
 
     @Test
-    void aFencedServerSkipsTheStartDelayAndThePingBudget() {
-        ActorRef<Prober.Command> prober = start(Duration.ofSeconds(4));
-        assertThat(calls).isEmpty();
+    void aFencedServerIsExemptFromTheStartDelayAndThePingRateLimit() {
+        ActorRef<Prober.Command> prober = startProber(Duration.ofSeconds(4));
+        assertThat(pendingCalls).isEmpty();
         prober.tell(new Prober.SetAwaited(true));
         runCalls();
-        assertThat(server.probes).hasValue(1);
+        assertThat(server.probeCount).hasValue(1);
         advance(100);
         runCalls();
-        assertThat(server.pings).hasValue(1);
+        assertThat(server.pingCount).hasValue(1);
     }
 
     @Test
     void aPreemptedProbeIsRetriedAndNotCountedAsAFailure() {
-        start(Duration.ZERO);
+        startProber(Duration.ZERO);
         IntStream.range(0, 300).forEach(i -> queue.submit(Priority.ROUTINE, () -> {}));
         server.replyWait = Optional.of(Duration.ofSeconds(1));
         advance(1000);
         server.fail(ProbeFailure.Kind.TIMEOUT);
-        calls.remove().run();
+        pendingCalls.remove().run();
         server.recover();
         runCalls();
-        assertThat(server.closes).hasValue(1);
+        assertThat(server.closeCount).hasValue(1);
         assertThat(observations).allMatch(observation -> observation.failure().isEmpty());
         assertThat(observations.getLast().isLastCheckValid()).isTrue();
     }
 
     @Test
     void aShorterPollIntervalAppliesAtOnce() {
-        ActorRef<Prober.Command> prober = start(Duration.ZERO);
+        ActorRef<Prober.Command> prober = startProber(Duration.ZERO);
         runCalls();
         settings = new ProbeSettings(
                 Duration.ofSeconds(1), settings.minPingPeriod(), settings.pingTimeout(), settings.probeTimeout(), 300);
         prober.tell(Prober.Reschedule.INSTANCE);
         advance(1000);
         runCalls();
-        assertThat(server.probes).hasValue(2);
+        assertThat(server.probeCount).hasValue(2);
     }
 }

@@ -12,15 +12,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ProbeQueueTest {
-    private final Deque<Runnable> started = new ArrayDeque<>();
-    private long nanos;
+    private final Deque<Runnable> startedCalls = new ArrayDeque<>();
+    private long nowNanos;
     private ProbeSettings.Limits limits = ProbeSettings.Limits.DEFAULT;
-    private final ProbeQueue queue = new ProbeQueue(this::settings, started::add, started::add, () -> nanos);
+    private final ProbeQueue queue =
+            new ProbeQueue(this::settings, startedCalls::add, startedCalls::add, () -> nowNanos);
 
     private ProbeSettings settings() {
-        ProbeSettings base = ProbeSettings.DEFAULT;
+        ProbeSettings defaults = ProbeSettings.DEFAULT;
         return new ProbeSettings(
-                base.pollPeriod(), base.minPingPeriod(), base.pingTimeout(), base.probeTimeout(), 300, limits);
+                defaults.pollPeriod(),
+                defaults.minPingPeriod(),
+                defaults.pingTimeout(),
+                defaults.probeTimeout(),
+                300,
+                limits);
     }
 
     private List<ProbeQueue.Ticket> submit(Priority priority, int count) {
@@ -29,72 +35,72 @@ class ProbeQueueTest {
                 .toList();
     }
 
-    private int finishAll() {
+    private int finishStartedCalls() {
         int count = 0;
-        for (; !started.isEmpty(); count++) {
-            started.remove().run();
+        for (; !startedCalls.isEmpty(); count++) {
+            startedCalls.remove().run();
         }
         return count;
     }
 
     /** Runs the given number of ticks and returns how many calls ran in the last tick. */
-    private int ticks(int count, Duration lag) {
-        int calls = 0;
+    private int runTicks(int count, Duration lag) {
+        int callsInLastTick = 0;
         for (int i = 0; i < count; i++) {
-            nanos += ProbeQueue.TICK.toNanos();
+            nowNanos += ProbeQueue.TICK.toNanos();
             queue.tick(lag);
-            calls = finishAll();
+            callsInLastTick = finishStartedCalls();
         }
-        return calls;
+        return callsInLastTick;
     }
 
     @ParameterizedTest
     @EnumSource(Priority.class)
     void hungCallsDoNotDelayCallsOfAnotherPriority(Priority priority) {
         Stream.of(Priority.values()).filter(other -> other != priority).forEach(other -> submit(other, 1000));
-        started.clear();
+        startedCalls.clear();
         submit(priority, 1);
-        assertThat(started).hasSize(1);
+        assertThat(startedCalls).hasSize(1);
     }
 
     @Test
     void aWaitingCallCanGetAHigherPriorityOrBeCancelled() {
         List<ProbeQueue.Ticket> tickets = submit(Priority.ROUTINE, 302);
         queue.raisePriority(tickets.get(0), Priority.REQUESTED);
-        assertThat(started).hasSize(300);
+        assertThat(startedCalls).hasSize(300);
         queue.raisePriority(tickets.get(301), Priority.REQUESTED);
-        assertThat(started).hasSize(301);
+        assertThat(startedCalls).hasSize(301);
         queue.cancel(tickets.get(300));
-        assertThat(finishAll()).isEqualTo(301);
+        assertThat(finishStartedCalls()).isEqualTo(301);
     }
 
     @Test
-    void routineProbesYieldWhileTheNodeLags() {
-        ticks(1, Duration.ZERO);
+    void routineProbesAreThrottledWhileTheNodeLags() {
+        runTicks(1, Duration.ZERO);
         submit(Priority.ROUTINE, 5000);
-        assertThat(ticks(10, Duration.ofMillis(200))).isEqualTo(10);
+        assertThat(runTicks(10, Duration.ofMillis(200))).isEqualTo(10);
         submit(Priority.REQUESTED, 500);
-        assertThat(finishAll()).isEqualTo(500);
-        assertThat(ticks(30, Duration.ZERO)).isGreaterThan(100);
+        assertThat(finishStartedCalls()).isEqualTo(500);
+        assertThat(runTicks(30, Duration.ZERO)).isGreaterThan(100);
     }
 
     @Test
-    void onlyALastingDelayIsAnOverload() {
-        ticks(2, Duration.ofSeconds(30));
+    void onlySustainedLagCountsAsOverload() {
+        runTicks(2, Duration.ofSeconds(30));
         assertThat(queue.isOverloaded()).isFalse();
-        ticks(60, Duration.ofSeconds(2));
+        runTicks(60, Duration.ofSeconds(2));
         assertThat(queue.isOverloaded()).isTrue();
-        ticks(60, Duration.ZERO);
+        runTicks(60, Duration.ZERO);
         assertThat(queue.isOverloaded()).isFalse();
     }
 
     @Test
-    void lagIncludesAPendingMeasurementTask() {
-        LagMeter meter = new LagMeter(started::add, () -> nanos);
+    void lagIncludesTheWaitingTimeOfAMeasurementTaskThatHasNotRunYet() {
+        LagMeter meter = new LagMeter(startedCalls::add, () -> nowNanos);
         assertThat(meter.measure()).isZero();
-        nanos += 700;
+        nowNanos += 700;
         assertThat(meter.measure()).hasNanos(700);
-        assertThat(finishAll()).isEqualTo(1);
+        assertThat(finishStartedCalls()).isEqualTo(1);
     }
 
     @Test
@@ -102,15 +108,16 @@ class ProbeQueueTest {
         assertThat(settings().backoff(9)).hasSeconds(5);
         limits = new ProbeSettings.Limits(0, 300, 2, 2, Duration.ofSeconds(30), false);
         submit(Priority.DEAD, 5);
-        assertThat(started).hasSize(2);
-        assertThat(Stream.of(1, 2, 3, 99_999).map(n -> settings().backoff(n).toSeconds()))
+        assertThat(startedCalls).hasSize(2);
+        assertThat(Stream.of(1, 2, 3, 99_999)
+                        .map(failureCount -> settings().backoff(failureCount).toSeconds()))
                 .containsExactly(10L, 20L, 30L, 30L);
     }
 
     @Test
-    void thePingBudgetSlowsOnlyLargeFleets() {
+    void thePingRateLimitLengthensThePingPeriodOnlyInLargeFleets() {
         assertThat(Stream.of(1, 30, 300, 25_000)
-                        .map(n -> settings().pingPeriod(n).toMillis()))
+                        .map(sourceCount -> settings().pingPeriod(sourceCount).toMillis()))
                 .containsExactly(100L, 100L, 1000L, 2000L);
     }
 }

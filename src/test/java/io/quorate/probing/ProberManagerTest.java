@@ -73,13 +73,13 @@ class ProberManagerTest {
     }
 
     @Test
-    void firstProbesOfALargeFleetAreSpreadByCluster() {
+    void firstProbesOfALargeFleetAreStaggeredClusterByCluster() {
         ActorTestKit manualTimeKit =
                 ActorTestKit.create(ManualTime.config().withFallback(ActorTestKit.applicationTestConfig()));
         try {
-            Set<InstanceKey> probed = ConcurrentHashMap.newKeySet();
+            Set<InstanceKey> probedServers = ConcurrentHashMap.newKeySet();
             ProbeServices services = new ProbeServices(
-                    observation -> probed.add(observation.key()),
+                    observation -> probedServers.add(observation.key()),
                     () -> ProbeSettings.DEFAULT,
                     new ProbeQueue(() -> ProbeSettings.DEFAULT, Runnable::run, Runnable::run, () -> 0),
                     ProbeSharing.NONE,
@@ -94,11 +94,11 @@ class ProberManagerTest {
                             .collect(Collectors.toSet())));
 
             ManualTime.get(manualTimeKit.system()).timePasses(Duration.ofSeconds(1));
-            assertThat(probed)
+            assertThat(probedServers)
                     .hasSizeBetween(60, 140)
-                    .allMatch(key -> probed.contains(new InstanceKey(key.host(), 3 - key.port())));
+                    .allMatch(key -> probedServers.contains(new InstanceKey(key.host(), 3 - key.port())));
             ManualTime.get(manualTimeKit.system()).timePasses(Duration.ofSeconds(1));
-            assertThat(probed).hasSize(200);
+            assertThat(probedServers).hasSize(200);
         } finally {
             manualTimeKit.shutdownTestKit();
         }
@@ -110,10 +110,11 @@ class ProberManagerTest {
                 gateways(), this::onObservation, FAST_SETTINGS, Runnable::run, InstantSource.system()));
         manager.tell(new ProberManager.Watch(Set.of(DB1)));
         manager.tell(new ProberManager.SetSource(DB1, true));
-        await(() -> !openedGateways.isEmpty() && openedGateways.get(0).pings.get() > 0);
+        await(() -> !openedGateways.isEmpty() && openedGateways.get(0).pingCount.get() > 0);
         failsNextObservation.set(true);
-        await(() -> openedGateways.size() == 2 && openedGateways.get(1).pings.get() > 0);
-        await(() -> openedGateways.get(0).closes.get() == 1);
+        await(() ->
+                openedGateways.size() == 2 && openedGateways.get(1).pingCount.get() > 0);
+        await(() -> openedGateways.get(0).closeCount.get() == 1);
     }
 
     private static void await(Callable<Boolean> condition) {

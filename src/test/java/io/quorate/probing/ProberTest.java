@@ -32,7 +32,7 @@ class ProberTest {
 
     private static final InstanceKey DB1 = new InstanceKey("db1", 3306);
     private static final Executor SAME_THREAD = Runnable::run;
-    private static final Props ON_THE_SAME_THREAD =
+    private static final Props CALLING_THREAD_DISPATCHER =
             DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher");
 
     /** These settings allow only a few pings per poll period, because each clock advance takes about 100 ms. */
@@ -61,7 +61,7 @@ class ProberTest {
     void startProber() {
         Behavior<Prober.Command> behavior = Prober.create(
                 server, observations::add, SETTINGS, SAME_THREAD, () -> Instant.parse("2026-03-01T10:00:00Z"));
-        prober = kit.spawn(behavior, ON_THE_SAME_THREAD);
+        prober = kit.spawn(behavior, CALLING_THREAD_DISPATCHER);
         assertThat(observations.remove().isLastCheckValid()).isTrue();
     }
 
@@ -69,7 +69,7 @@ class ProberTest {
     void probesOncePerPollPeriod() {
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.pollPeriod());
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.pollPeriod());
-        assertThat(server.pings).hasValue(0);
+        assertThat(server.pingCount).hasValue(0);
     }
 
     @Test
@@ -92,11 +92,11 @@ class ProberTest {
         server.fail(ProbeFailure.Kind.TIMEOUT);
         advanceToNextObservation();
         server.recover();
-        int probesBefore = server.probes.get();
+        int probesBefore = server.probeCount.get();
         advanceToNextObservation();
         assertThat(observations.getLast().isLastCheckValid()).isTrue();
         assertThat(observations.getLast().failingSince()).isEmpty();
-        assertThat(server.probes).hasValue(probesBefore + 1);
+        assertThat(server.probeCount).hasValue(probesBefore + 1);
     }
 
     @Test
@@ -105,18 +105,18 @@ class ProberTest {
         assertThat(advanceToNextObservation())
                 .as("only the periodic probe is reported")
                 .isEqualTo(SETTINGS.pollPeriod());
-        assertThat(server.pings).hasValueGreaterThanOrEqualTo(5);
+        assertThat(server.pingCount).hasValueGreaterThanOrEqualTo(5);
     }
 
     @Test
-    void anAwaitedServerIsSeenSoonAfterItsReturn() {
+    void aServerAwaitedAfterAFailureIsReportedSoonAfterItRecovers() {
         prober.tell(new Prober.SetAwaited(true));
         server.fail(ProbeFailure.Kind.REFUSED);
         assertThat(advanceToNextObservation()).isEqualTo(SETTINGS.minPingPeriod());
         assertThat(advanceToNextObservation())
                 .as("further failures are reported once per poll period")
                 .isEqualTo(SETTINGS.pollPeriod());
-        assertThat(server.pings).as("pings continue between the reports").hasValueGreaterThan(1);
+        assertThat(server.pingCount).as("pings continue between the reports").hasValueGreaterThan(1);
         server.recover();
         assertThat(advanceToNextObservation()).isLessThan(SETTINGS.pollPeriod().dividedBy(2));
         assertThat(observations.getLast().isLastCheckValid()).isTrue();
@@ -125,19 +125,19 @@ class ProberTest {
     @Test
     void anOverdueProbeIsReportedBeforeItEnds() {
         server.replyWait = Optional.of(SETTINGS.probeTimeout());
-        Deque<Observation> firstObservations = new ConcurrentLinkedDeque<>();
+        Deque<Observation> newProberObservations = new ConcurrentLinkedDeque<>();
         kit.spawn(
                 Prober.create(
                         server,
-                        firstObservations::add,
+                        newProberObservations::add,
                         SETTINGS,
-                        hung -> {},
+                        callThatNeverRuns -> {},
                         () -> Instant.parse("2026-03-01T10:00:00Z")),
-                ON_THE_SAME_THREAD);
+                CALLING_THREAD_DISPATCHER);
         time.timePasses(SETTINGS.probeTimeout().minusMillis(1));
-        assertThat(firstObservations).isEmpty();
+        assertThat(newProberObservations).isEmpty();
         time.timePasses(Duration.ofMillis(1));
-        assertThat(firstObservations).singleElement().satisfies(observation -> {
+        assertThat(newProberObservations).singleElement().satisfies(observation -> {
             assertThat(observation.lastAttempted()).isPresent();
             assertThat(observation.lastChecked()).isEmpty();
         });
@@ -147,21 +147,25 @@ class ProberTest {
     @Test
     void aHungProbeIsAbortedOnceTheServerBecomesASource() {
         server.replyWait = Optional.of(SETTINGS.probeTimeout());
-        AtomicInteger calls = new AtomicInteger();
-        Executor firstHangs = call -> {
-            if (calls.incrementAndGet() > 1) {
+        AtomicInteger callCount = new AtomicInteger();
+        Executor executorWhoseFirstCallHangs = call -> {
+            if (callCount.incrementAndGet() > 1) {
                 call.run();
             }
         };
-        ActorRef<Prober.Command> promoted = kit.spawn(
+        ActorRef<Prober.Command> promotedServerProber = kit.spawn(
                 Prober.create(
-                        server, observations::add, SETTINGS, firstHangs, () -> Instant.parse("2026-03-01T10:00:00Z")),
-                ON_THE_SAME_THREAD);
+                        server,
+                        observations::add,
+                        SETTINGS,
+                        executorWhoseFirstCallHangs,
+                        () -> Instant.parse("2026-03-01T10:00:00Z")),
+                CALLING_THREAD_DISPATCHER);
         time.timePasses(SETTINGS.probeTimeout().multipliedBy(2));
-        assertThat(server.closes).hasValue(0);
-        promoted.tell(new Prober.SetSource(true));
+        assertThat(server.closeCount).hasValue(0);
+        promotedServerProber.tell(new Prober.SetSource(true));
         time.timePasses(SETTINGS.probeTimeout());
-        assertThat(server.closes).hasValue(1);
+        assertThat(server.closeCount).hasValue(1);
     }
 
     @Test
@@ -175,14 +179,14 @@ class ProberTest {
     void stoppingClosesTheConnection() {
         prober.tell(Prober.Stop.INSTANCE);
         kit.createTestProbe().expectTerminated(prober);
-        assertThat(server.closes).hasValue(1);
+        assertThat(server.closeCount).hasValue(1);
     }
 
     /** Advances time until the prober reports another observation, and returns the elapsed time. */
     private Duration advanceToNextObservation() {
-        int before = observations.size();
+        int observationCountBefore = observations.size();
         Duration elapsed = Duration.ZERO;
-        while (observations.size() == before) {
+        while (observations.size() == observationCountBefore) {
             assertThat(elapsed).as("time without a new observation").isLessThan(Duration.ofMinutes(1));
             time.timePasses(SETTINGS.minPingPeriod());
             elapsed = elapsed.plus(SETTINGS.minPingPeriod());

@@ -39,11 +39,11 @@ final class ScriptedGateway implements ServerGateway {
 
     private final InstanceKey key;
     private volatile Optional<ProbeFailure> failure = Optional.empty();
-    final AtomicInteger probes = new AtomicInteger();
-    final AtomicInteger pings = new AtomicInteger();
-    final AtomicInteger closes = new AtomicInteger();
+    final AtomicInteger probeCount = new AtomicInteger();
+    final AtomicInteger pingCount = new AtomicInteger();
+    final AtomicInteger closeCount = new AtomicInteger();
     volatile Optional<Duration> replyWait = Optional.empty();
-    volatile Runnable disconnect = () -> {};
+    volatile Runnable disconnectListener = () -> {};
 
     ScriptedGateway(InstanceKey key) {
         this.key = key;
@@ -64,10 +64,10 @@ final class ScriptedGateway implements ServerGateway {
 
     @Override
     public void onDisconnect(Runnable listener) {
-        disconnect = listener;
+        disconnectListener = listener;
     }
 
-    private void check() throws ServerException {
+    private void throwIfFailing() throws ServerException {
         if (failure.isPresent()) {
             throw new ServerException(failure.get(), 0, new IllegalStateException("scripted"));
         }
@@ -80,14 +80,14 @@ final class ScriptedGateway implements ServerGateway {
 
     @Override
     public void ping(Duration timeout) throws ServerException {
-        pings.incrementAndGet();
-        check();
+        pingCount.incrementAndGet();
+        throwIfFailing();
     }
 
     @Override
     public Instance probe() throws ServerException {
-        probes.incrementAndGet();
-        check();
+        probeCount.incrementAndGet();
+        throwIfFailing();
         return new Instance(
                 key,
                 "",
@@ -126,7 +126,7 @@ final class ScriptedGateway implements ServerGateway {
     }
 
     @Override
-    public void startUntil(String channel, BinlogCoordinates until) {
+    public void startUntil(String channel, BinlogCoordinates endCoordinates) {
         throw new UnsupportedOperationException();
     }
 
@@ -141,7 +141,7 @@ final class ScriptedGateway implements ServerGateway {
     }
 
     @Override
-    public void restoreNetTimeout(long lowered, long original) {
+    public void restoreNetTimeout(long loweredSeconds, long originalSeconds) {
         throw new UnsupportedOperationException();
     }
 
@@ -192,7 +192,7 @@ final class ScriptedGateway implements ServerGateway {
     }
 
     @Override
-    public void setReadOnly(boolean readOnly, boolean withSuper, Duration lockWaitTimeout) {
+    public void setReadOnly(boolean readOnly, boolean useSuperReadOnly, Duration lockWaitTimeout) {
         throw new UnsupportedOperationException();
     }
 
@@ -253,6 +253,6 @@ final class ScriptedGateway implements ServerGateway {
 
     @Override
     public void close() {
-        closes.incrementAndGet();
+        closeCount.incrementAndGet();
     }
 }

@@ -23,13 +23,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests a prober that receives other nodes' results. Its calls to the server are queued until the test runs them. */
 class SharedProberTest {
 
-    private static final Duration POLL = ProbeSettings.DEFAULT.pollPeriod();
+    private static final Duration POLL_PERIOD = ProbeSettings.DEFAULT.pollPeriod();
 
     private final ActorTestKit kit =
             ActorTestKit.create(ManualTime.config().withFallback(ActorTestKit.applicationTestConfig()));
     private final ScriptedGateway server = new ScriptedGateway(new InstanceKey("db1", 3306));
     private final Deque<Observation> observations = new ConcurrentLinkedDeque<>();
-    private final Deque<Runnable> calls = new ConcurrentLinkedDeque<>();
+    private final Deque<Runnable> pendingCalls = new ConcurrentLinkedDeque<>();
     private volatile Instant now = Instant.EPOCH;
     private ActorRef<Prober.Command> prober = kit.system().ignoreRef();
 
@@ -38,17 +38,22 @@ class SharedProberTest {
         kit.shutdownTestKit();
     }
 
-    private void start(ProbeSharing.Role role) {
+    private void startProber(ProbeSharing.Role role) {
         ProbeServices services = new ProbeServices(
-                observations::add, ProbeSettings.DEFAULT, calls::add, calls::add, (known, isSource) -> role, () -> now);
+                observations::add,
+                ProbeSettings.DEFAULT,
+                pendingCalls::add,
+                pendingCalls::add,
+                (observation, isSource) -> role,
+                () -> now);
         prober = kit.spawn(
                 Prober.create(server, services), DispatcherSelector.fromConfig("akka.test.calling-thread-dispatcher"));
         runCalls();
     }
 
     private void runCalls() {
-        while (!calls.isEmpty()) {
-            calls.remove().run();
+        while (!pendingCalls.isEmpty()) {
+            pendingCalls.remove().run();
         }
     }
 
@@ -63,84 +68,87 @@ class SharedProberTest {
         runCalls();
     }
 
-    private void offer(Instant startedAt) {
-        Observation first = observations.getFirst();
-        tell(new Prober.Offer(
-                first.succeeded(first.instance().orElseThrow(), startedAt, now).observedBy("other")));
+    private void offerResultFromAnotherNode(Instant startedAt) {
+        Observation firstObservation = observations.getFirst();
+        tell(new Prober.PeerResult(firstObservation
+                .succeeded(firstObservation.instance().orElseThrow(), startedAt, now)
+                .observedBy("other")));
     }
 
     @Test
-    void aStandbyProbesOnlyWhenResultsStop() {
-        start(ProbeSharing.Role.STANDBY);
+    void aStandbyProbesOnlyWhenAnotherNodeStopsSendingResults() {
+        startProber(ProbeSharing.Role.STANDBY);
         for (int i = 0; i < 3; i++) {
-            advance(POLL);
-            offer(now);
+            advance(POLL_PERIOD);
+            offerResultFromAnotherNode(now);
         }
-        assertThat(server.probes).hasValue(1);
+        assertThat(server.probeCount).hasValue(1);
         assertThat(observations.getLast().observer()).contains("other");
-        advance(POLL.plusSeconds(1));
-        assertThat(server.probes).hasValue(2);
+        advance(POLL_PERIOD.plusSeconds(1));
+        assertThat(server.probeCount).hasValue(2);
         assertThat(observations.getLast().observer()).isEmpty();
     }
 
     @Test
-    void anOlderResultIsDropped() {
-        start(ProbeSharing.Role.STANDBY);
-        advance(POLL);
-        offer(Instant.EPOCH.minusMillis(1));
+    void anOlderResultFromAnotherNodeIsIgnored() {
+        startProber(ProbeSharing.Role.STANDBY);
+        advance(POLL_PERIOD);
+        offerResultFromAnotherNode(Instant.EPOCH.minusMillis(1));
         assertThat(observations).hasSize(1);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"source", "fenced", "emergency"})
-    void anotherNodesResultNeverReplacesAFailureThatARecoveryMayNeed(String kind) {
-        start(ProbeSharing.Role.STANDBY);
+    void aResultFromAnotherNodeNeverReplacesAFailureThatARecoveryMayNeed(String scenario) {
+        startProber(ProbeSharing.Role.STANDBY);
         server.fail(ProbeFailure.Kind.TIMEOUT);
         tell(
-                switch (kind) {
+                switch (scenario) {
                     case "source" -> new Prober.SetSource(true);
                     case "fenced" -> new Prober.SetAwaited(true);
                     default -> new Prober.ProbeNow(Optional.empty());
                 });
         advance(Duration.ofMillis(100));
         advance(Duration.ofMillis(10));
-        offer(now);
+        offerResultFromAnotherNode(now);
         assertThat(observations.getLast().failure()).isPresent();
         assertThat(observations).allMatch(observation -> observation.observer().isEmpty());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aReplicaIsShownAsDownOnlyIfNoOtherNodeReachesIt(boolean isReached) {
-        start(ProbeSharing.Role.OWNER);
+    void aReplicaIsShownAsDownOnlyIfNoOtherNodeReachesIt(boolean isReachedByAnotherNode) {
+        startProber(ProbeSharing.Role.OWNER);
         server.fail(ProbeFailure.Kind.TIMEOUT);
-        advance(POLL);
-        if (isReached) {
-            offer(now);
+        advance(POLL_PERIOD);
+        if (isReachedByAnotherNode) {
+            offerResultFromAnotherNode(now);
         }
         advance(Duration.ofSeconds(2));
-        assertThat(observations).extracting(Observation::isLastCheckValid).containsExactly(true, isReached);
+        assertThat(observations)
+                .extracting(Observation::isLastCheckValid)
+                .containsExactly(true, isReachedByAnotherNode);
     }
 
     @Test
-    void anotherNodesFailureIsCheckedAndNotAdopted() {
-        start(ProbeSharing.Role.STANDBY);
-        advance(POLL);
-        tell(new Prober.Offer(observations
+    void aFailureReportedByAnotherNodeOnlyTriggersALocalProbe() {
+        startProber(ProbeSharing.Role.STANDBY);
+        advance(POLL_PERIOD);
+        tell(new Prober.PeerResult(observations
                 .getFirst()
                 .failed(new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "", false), now, now)
                 .observedBy("other")));
-        assertThat(server.probes).hasValue(2);
+        assertThat(server.probeCount).hasValue(2);
         assertThat(observations).allMatch(Observation::isLastCheckValid);
     }
 
     @Test
-    void laterRequestsDoNotDelayAVote() {
-        start(ProbeSharing.Role.INDEPENDENT);
-        TestProbe<Observation> voter = kit.createTestProbe();
-        prober.tell(new Prober.ProbeNow(Optional.of(voter.getRef())));
+    void aLaterProbeRequestDoesNotDelayTheReplyToAnEarlierRequest() {
+        startProber(ProbeSharing.Role.INDEPENDENT);
+        TestProbe<Observation> replyProbe = kit.createTestProbe();
+        prober.tell(new Prober.ProbeNow(Optional.of(replyProbe.getRef())));
         prober.tell(new Prober.ProbeNow(Optional.empty()));
-        calls.remove().run();
-        assertThat(voter.receiveMessage().isLastCheckValid()).isTrue();
+        pendingCalls.remove().run();
+        assertThat(replyProbe.receiveMessage().isLastCheckValid()).isTrue();
     }
 }

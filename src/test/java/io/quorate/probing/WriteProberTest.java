@@ -44,7 +44,7 @@ class WriteProberTest {
         }
     }
 
-    private void runAll() {
+    private void runQueuedTasks() {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
         }
@@ -52,21 +52,21 @@ class WriteProberTest {
 
     @Test
     void aPendingWriteIsNotDuplicatedAndBlocksNoOtherServer() {
-        prober.round(Set.of(DB1));
-        prober.round(Set.of(DB1, DB2));
+        prober.probeAll(Set.of(DB1));
+        prober.probeAll(Set.of(DB1, DB2));
         assertThat(tasks).hasSize(2);
-        runAll();
+        runQueuedTasks();
         assertThat(calls).containsExactly("write db1", "write db2");
-        prober.round(Set.of(DB1));
-        runAll();
+        prober.probeAll(Set.of(DB1));
+        runQueuedTasks();
         assertThat(calls).containsExactly("write db1", "write db2", "close db2", "write db1");
     }
 
     @Test
     void removingAServerClearsItsResultAndClosesItsConnection() {
-        prober.round(Set.of(DB1));
-        prober.round(Set.of());
-        runAll();
+        prober.probeAll(Set.of(DB1));
+        prober.probeAll(Set.of());
+        runQueuedTasks();
         assertThat(results).containsExactly(WriteCheckResult.notTried(DB1, NOW, ""));
         assertThat(calls).contains("close db1");
     }

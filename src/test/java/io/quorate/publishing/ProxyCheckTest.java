@@ -38,8 +38,8 @@ class ProxyCheckTest {
         ProxyCheck check = new ProxyCheck(
                 Topologies.parse(topology.replace(';', '\n')), ServerStatuses.EMPTY, hasQuorum, Topologies.NOW);
 
-        assertThat(check.primary(Topologies.key(server))).isEqualTo(asPrimary);
-        assertThat(check.replica(Topologies.key(server), Duration.ofSeconds(10)))
+        assertThat(check.checkPrimary(Topologies.key(server))).isEqualTo(asPrimary);
+        assertThat(check.checkReplica(Topologies.key(server), Duration.ofSeconds(10)))
                 .isEqualTo(asReplica);
     }
 }

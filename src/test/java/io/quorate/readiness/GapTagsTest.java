@@ -44,16 +44,16 @@ class GapTagsTest {
     void aSuspectedGapIsRememberedThroughRoundsWithoutANewProbe() {
         String withGap = "p gtid=1-40\n+ r gtid=1-7,30-40";
         tagChanges(withGap);
-        tags.changes(List.of(Topologies.parse(withGap)), member -> false);
+        tags.tagChanges(List.of(Topologies.parse(withGap)), member -> false);
         assertThat(tagChanges(withGap + " seen=0s")).singleElement().isInstanceOf(MetadataChange.PutTag.class);
 
         tagChanges(PRIMARY + "r gtid=0-2-7");
-        tags.changes(List.of(Topologies.parse(PRIMARY + "r gtid=0-2-7")), member -> false);
+        tags.tagChanges(List.of(Topologies.parse(PRIMARY + "r gtid=0-2-7")), member -> false);
         assertThat(tagChanges(PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42")).containsExactly(putTag("gap 0-2-37"));
     }
 
     @Test
-    void aGapThatWasFilledIsForgotten() {
+    void aSuspectedGapIsForgottenOnceItIsFilled() {
         tagChanges("p gtid=1-40\n+ r gtid=1-7,30-40");
         tagChanges("p gtid=1-40\n+ r gtid=1-40");
 
@@ -66,7 +66,7 @@ class GapTagsTest {
     }
 
     @Test
-    void aGapThatIsSkippedBetweenTwoProbesIsTagged() {
+    void aReplicaThatSkipsTransactionsBetweenTwoProbesIsTagged() {
         assertThat(tagChanges(PRIMARY + "r gtid=0-2-7")).isEmpty();
 
         assertThat(tagChanges(PRIMARY + "+ r gtid=0-1-42 binlog-state=0-1-42")).containsExactly(putTag("gap 0-2-37"));
@@ -94,18 +94,18 @@ class GapTagsTest {
     }
 
     @Test
-    void aTagWithTwoReasonsIsLeftToAnOperator() {
+    void theTagOfAFilteredReplicaWithAGapIsNotRemovedAutomatically() {
         assertThat(tagChangesIfTagged(PRIMARY + "+ r gtid=0-2-7", "filtered")).containsExactly(putTag("gap"));
         assertThat(tagChangesIfTagged(PRIMARY + "+ r gtid=0-2-37 binlog-state=0-2-37", "gap"))
                 .isEmpty();
     }
 
     private List<MetadataChange> tagChanges(String topologyText) {
-        return tags.changes(List.of(Topologies.parse(topologyText)), member -> true);
+        return tags.tagChanges(List.of(Topologies.parse(topologyText)), member -> true);
     }
 
     private List<MetadataChange> tagChangesIfTagged(String topologyText, String value) {
-        Topology parsed = Topologies.parse(topologyText);
+        Topology topology = Topologies.parse(topologyText);
         Annotations tag = new Annotations(
                 Optional.empty(),
                 Optional.empty(),
@@ -113,10 +113,10 @@ class GapTagsTest {
                 Optional.empty(),
                 new TreeMap<>(Map.of(ReplicationGap.TAG, value)),
                 "");
-        return tags.changes(
+        return tags.tagChanges(
                 List.of(Topology.of(
-                        parsed.name(),
-                        parsed.members().stream().map(Member::observation).toList(),
+                        topology.name(),
+                        topology.members().stream().map(Member::observation).toList(),
                         server -> server.equals(key("r")) ? tag : Annotations.NONE)),
                 member -> true);
     }

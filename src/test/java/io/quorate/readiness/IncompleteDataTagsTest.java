@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class IncompleteDataTagsTest {
 
     @Test
-    void tagsFilteredReplicasAndAllBelowThemOnce() {
+    void tagsFilteredReplicasAndDownstreamServersUnlessAlreadyTagged() {
         Topology topology = Topologies.parse("""
                 db1 primary
                 + db2 filtered
@@ -22,7 +22,7 @@ class IncompleteDataTagsTest {
                 + db7
                 """);
 
-        assertThat(IncompleteDataTags.missing(topology, member -> true))
+        assertThat(IncompleteDataTags.tagsToAdd(topology, member -> true))
                 .extracting(MetadataChange.PutTag::key)
                 .containsExactlyInAnyOrder(key("db2"), key("db3"), key("db6"));
     }

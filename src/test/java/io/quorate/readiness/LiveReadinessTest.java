@@ -50,8 +50,8 @@ class LiveReadinessTest {
     @Test
     void fleetReadinessIsCachedUntilAPolicyChanges() {
         readModel.publish(SampleServers.topology(
-                "db1:3306", SampleServers.seen(SampleServers.primary("db1", "shop", "db2", "db3"))));
-        log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
+                "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop", "db2", "db3"))));
+        log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
 
         liveReadiness.readiness(readModel.view());
         int evaluationsPerRun = evaluations.get();
@@ -67,8 +67,8 @@ class LiveReadinessTest {
     @Test
     void aReplicaIsNotTheSuccessorIfTheLeaderCannotReachIt() {
         readModel.publish(Topologies.parse("db1 primary\n+ db2\n+ db3"));
-        assertThat(successorWithout("db2")).contains("db3:3306");
-        assertThat(successorWithout("db3")).contains("db2:3306");
+        assertThat(successorIfUnreachable("db2")).contains("db3:3306");
+        assertThat(successorIfUnreachable("db3")).contains("db2:3306");
     }
 
     @ParameterizedTest
@@ -81,7 +81,11 @@ class LiveReadinessTest {
         "OFF, dc=east, west, true, false"
     })
     void warnsWhenNoNodeWouldFenceAnIsolatedPrimary(
-            IsolationFencing fencing, String primaryLocation, String nodeDataCenter, boolean isActive, boolean warns) {
+            IsolationFencing fencing,
+            String primaryLocation,
+            String nodeDataCenter,
+            boolean isActive,
+            boolean isWarningExpected) {
         readModel.publish(Topologies.parse("db1 primary " + primaryLocation + "\n+ db2 dc=north\n+ db3 dc=south"));
         List<NodesReport.Entry> entries = Stream.of(
                         PeerNode.voter("n", Optional.of("north"), true),
@@ -95,10 +99,10 @@ class LiveReadinessTest {
 
         assertThat(summary(rules, nodes).warnings())
                 .filteredOn(warning -> warning.kind() == Warning.Kind.NO_ISOLATION_FENCE)
-                .hasSize(warns ? 1 : 0);
+                .hasSize(isWarningExpected ? 1 : 0);
     }
 
-    private Optional<String> successorWithout(String unreachableServer) {
+    private Optional<String> successorIfUnreachable(String unreachableServer) {
         NodesReport nodes = new NodesReport(
                 "n",
                 Optional.of("n"),

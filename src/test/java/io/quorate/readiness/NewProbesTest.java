@@ -11,7 +11,7 @@ class NewProbesTest {
     private final NewProbes probes = new NewProbes();
 
     private List<String> selectedServers(String topologyText) {
-        return probes.select(List.of(Topologies.parse(topologyText))).stream()
+        return probes.selectNewlyProbed(List.of(Topologies.parse(topologyText))).stream()
                 .map(member -> member.key().host())
                 .toList();
     }
@@ -25,7 +25,7 @@ class NewProbesTest {
     }
 
     @Test
-    void aMariaDbReplicaIsSelectedWithItsSource() {
+    void aMariaDbReplicaIsAlsoSelectedWhenItsSourceHasANewProbe() {
         selectedServers("* mariadb\np seen=3s\n+ r seen=3s");
 
         assertThat(selectedServers("* mariadb\np seen=1s\n+ r seen=3s")).containsExactlyInAnyOrder("p", "r");

@@ -12,35 +12,35 @@ import org.junit.jupiter.api.Test;
 
 class UnmatchedFilterTrackerTest {
 
-    private static final UnmatchedFilterEntry MISTYPED =
+    private static final UnmatchedFilterEntry MISTYPED_ENTRY =
             new UnmatchedFilterEntry("RecoverMasterClusterFilters", "ordres", "cluster");
 
     @Test
     void reportsAnEntryOnceAfterConsecutiveMisses() {
         UnmatchedFilterTracker tracker = new UnmatchedFilterTracker(3);
-        assertThat(tracker.update(List.of(MISTYPED))).isEmpty();
-        assertThat(tracker.update(List.of(MISTYPED))).isEmpty();
-        assertThat(tracker.update(List.of(MISTYPED))).containsExactly(MISTYPED);
-        assertThat(tracker.update(List.of(MISTYPED))).isEmpty();
+        assertThat(tracker.update(List.of(MISTYPED_ENTRY))).isEmpty();
+        assertThat(tracker.update(List.of(MISTYPED_ENTRY))).isEmpty();
+        assertThat(tracker.update(List.of(MISTYPED_ENTRY))).containsExactly(MISTYPED_ENTRY);
+        assertThat(tracker.update(List.of(MISTYPED_ENTRY))).isEmpty();
     }
 
     /** After startup, servers are discovered one by one, so an entry may match nothing at first. */
     @Test
     void aMatchResetsTheMissCount() {
         UnmatchedFilterTracker tracker = new UnmatchedFilterTracker(2);
-        tracker.update(List.of(MISTYPED));
+        tracker.update(List.of(MISTYPED_ENTRY));
         tracker.update(List.of());
-        assertThat(tracker.update(List.of(MISTYPED))).isEmpty();
-        assertThat(tracker.update(List.of(MISTYPED))).containsExactly(MISTYPED);
+        assertThat(tracker.update(List.of(MISTYPED_ENTRY))).isEmpty();
+        assertThat(tracker.update(List.of(MISTYPED_ENTRY))).containsExactly(MISTYPED_ENTRY);
     }
 
     @Test
     void matchesHostsInTheSameFormAsTheFilter() {
-        List<InstanceKey> known = List.of(Topologies.key("db1"), Topologies.key("db2:3307"));
+        List<InstanceKey> knownServers = List.of(Topologies.key("db1"), Topologies.key("db2:3307"));
         Map<String, UserPattern> patterns = Map.of("3307$", UserPattern.compile("3307$"));
-        assertThat(UnmatchedFilterEntry.ofHosts("K", patterns, known, InstanceKey::toString))
+        assertThat(UnmatchedFilterEntry.ofHosts("K", patterns, knownServers, InstanceKey::toString))
                 .isEmpty();
-        assertThat(UnmatchedFilterEntry.ofHosts("K", patterns, known, InstanceKey::host))
+        assertThat(UnmatchedFilterEntry.ofHosts("K", patterns, knownServers, InstanceKey::host))
                 .containsExactly(new UnmatchedFilterEntry("K", "3307$", "host"));
     }
 }

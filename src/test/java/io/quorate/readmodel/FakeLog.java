@@ -32,8 +32,8 @@ public final class FakeLog implements ReplicatedLog {
     private static final Duration WAIT_LIMIT = Duration.ofSeconds(60);
 
     private final String node;
-    private final List<Change> proposed = new ArrayList<>();
-    private final List<Change> accepted = new ArrayList<>();
+    private final List<Change> proposedChanges = new ArrayList<>();
+    private final List<Change> acceptedChanges = new ArrayList<>();
     private final List<Consumer<ReplicatedState>> appliedListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Leadership>> leadershipListeners = new CopyOnWriteArrayList<>();
     private ReplicatedState state = ReplicatedState.EMPTY;
@@ -42,7 +42,7 @@ public final class FakeLog implements ReplicatedLog {
     private boolean available = true;
     private boolean isOutcomeUnknown;
     private int format = Formats.CURRENT;
-    private final Set<Class<?>> rejectedOnce = new HashSet<>();
+    private final Set<Class<?>> changeTypesToRejectOnce = new HashSet<>();
 
     public FakeLog() {
         this("node1", 1);
@@ -66,14 +66,14 @@ public final class FakeLog implements ReplicatedLog {
         if (!supports(change.format())) {
             return CompletableFuture.failedFuture(new LogUnavailable("a member does not support the format"));
         }
-        if (rejectedOnce.remove(change.getClass())) {
+        if (changeTypesToRejectOnce.remove(change.getClass())) {
             return CompletableFuture.failedFuture(new LogUnavailable("too many proposals are pending"));
         }
-        proposed.add(change);
+        proposedChanges.add(change);
         Transition transition = change.applyTo(state);
         state = transition.state();
         if (transition.outcome().isDone()) {
-            accepted.add(change);
+            acceptedChanges.add(change);
             notifyAll();
         }
         appliedListeners.forEach(listener -> listener.accept(state));
@@ -121,23 +121,23 @@ public final class FakeLog implements ReplicatedLog {
     }
 
     /** Sets the newest format that all members support. */
-    public synchronized void limitFormat(int newest) {
-        format = newest;
+    public synchronized void limitFormat(int newestFormat) {
+        format = newestFormat;
     }
 
     /** All changes so far, oldest first. */
-    public synchronized List<Change> proposed() {
-        return List.copyOf(proposed);
+    public synchronized List<Change> proposedChanges() {
+        return List.copyOf(proposedChanges);
     }
 
     /** The changes that the state machine did not refuse, oldest first. */
     public synchronized List<Change> changes() {
-        return List.copyOf(accepted);
+        return List.copyOf(acceptedChanges);
     }
 
     /** The class names of {@link #changes}, without the timeline steps. */
     public synchronized List<String> changeTypes() {
-        return accepted.stream()
+        return acceptedChanges.stream()
                 .filter(change -> !(change instanceof RecoveryChange.RecordSteps))
                 .map(change -> change.getClass().getSimpleName())
                 .toList();
@@ -152,11 +152,13 @@ public final class FakeLog implements ReplicatedLog {
 
     /** Waits until the recovery's timeline has this message. */
     public synchronized void awaitStep(String uid, String message) {
-        long end = System.nanoTime() + WAIT_LIMIT.toNanos();
+        long deadlineNanos = System.nanoTime() + WAIT_LIMIT.toNanos();
         while (!steps(uid).contains(message)) {
-            long remainingMillis = Duration.ofNanos(end - System.nanoTime()).toMillis();
+            long remainingMillis =
+                    Duration.ofNanos(deadlineNanos - System.nanoTime()).toMillis();
             if (remainingMillis <= 0) {
-                throw new AssertionError("timed out waiting for the timeline step: " + message + "; the timeline has: " + steps(uid));
+                throw new AssertionError(
+                        "timed out waiting for the timeline step: " + message + "; the timeline has: " + steps(uid));
             }
             try {
                 wait(remainingMillis);
@@ -197,7 +199,7 @@ public final class FakeLog implements ReplicatedLog {
 
     /** Rejects the next change of this type with {@code LogUnavailable}. */
     public synchronized void rejectNext(Class<? extends Change> changeType) {
-        rejectedOnce.add(changeType);
+        changeTypesToRejectOnce.add(changeType);
     }
 
     /** Fails all later proposals with {@code OutcomeUnknown}. */

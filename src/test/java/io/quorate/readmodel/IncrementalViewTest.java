@@ -41,56 +41,58 @@ class IncrementalViewTest {
         for (int round = 0; round < 40; round++) {
             FakeLog log = new FakeLog();
             LiveReadModel model = SampleServers.readModel(log);
-            Map<String, Topology> published = new TreeMap<>();
+            Map<String, Topology> publishedTopologies = new TreeMap<>();
             for (int step = 0; step < 40; step++) {
-                applyRandomChange(log, model, published);
-                LiveReadModel fresh = SampleServers.readModel(log);
-                published.values().forEach(fresh::publish);
-                assertThat(describe(model.view()))
+                applyRandomChange(log, model, publishedTopologies);
+                LiveReadModel rebuiltModel = SampleServers.readModel(log);
+                publishedTopologies.values().forEach(rebuiltModel::publish);
+                assertThat(lookupResults(model.view()))
                         .as("round %d, step %d", round, step)
-                        .isEqualTo(describe(fresh.view()));
+                        .isEqualTo(lookupResults(rebuiltModel.view()));
                 checkIndexes(log.state(), SampleServers.key(randomName()));
             }
         }
     }
 
-    private void applyRandomChange(FakeLog log, LiveReadModel model, Map<String, Topology> published) {
+    private void applyRandomChange(FakeLog log, LiveReadModel model, Map<String, Topology> publishedTopologies) {
         String name = randomName();
-        String other = Stream.generate(this::randomName)
+        String otherName = Stream.generate(this::randomName)
                 .filter(n -> !n.equals(name))
                 .findFirst()
                 .orElseThrow();
         switch (random.nextInt(10)) {
             case 0 -> {
-                published.remove(name);
+                publishedTopologies.remove(name);
                 model.withdraw(name);
             }
             case 1 ->
-                log.propose(new ClusterChange.Identify(
+                log.propose(new ClusterChange.RegisterCluster(
                         name,
-                        ClusterRegistry.id(random.nextLong()),
+                        ClusterRegistry.formatId(random.nextLong()),
                         randomAlias(),
-                        new TreeSet<>(List.of(SampleServers.key(name), SampleServers.key(other)))));
-            case 2 -> log.propose(new ClusterChange.Follow(name, other, ""));
-            case 3 -> log.propose(new ClusterChange.Retire(name));
+                        new TreeSet<>(List.of(SampleServers.key(name), SampleServers.key(otherName)))));
+            case 2 -> log.propose(new ClusterChange.RenameCluster(name, otherName, ""));
+            case 3 -> log.propose(new ClusterChange.RemoveCluster(name));
             case 4 -> log.propose(new MetadataChange.SetAliasOverride(name, randomAlias()));
-            case 5 -> new PastRecoveries(log).addCompleted(name, other);
-            case 6 -> log.propose(new MetadataChange.PutTag(SampleServers.key(name), "tag", other));
+            case 5 -> new PastRecoveries(log).addCompleted(name, otherName);
+            case 6 -> log.propose(new MetadataChange.PutTag(SampleServers.key(name), "tag", otherName));
             default -> {
-                Instance primary = SampleServers.primary(name, randomAlias(), other);
+                Instance primary = SampleServers.primary(name, randomAlias(), otherName);
                 Topology topology = SampleServers.topology(
-                        name, SampleServers.seen(primary), SampleServers.seen(SampleServers.replica(other, name)));
-                published.put(name, topology);
+                        name,
+                        SampleServers.successfulProbe(primary),
+                        SampleServers.successfulProbe(SampleServers.replica(otherName, name)));
+                publishedTopologies.put(name, topology);
                 model.publish(topology);
             }
         }
     }
 
-    private static List<Object> describe(FleetView view) {
+    private static List<Object> lookupResults(FleetView view) {
         List<Object> lookups = new ArrayList<>();
         for (String name :
                 Stream.concat(NAMES.stream(), Stream.of("shop", "pay")).toList()) {
-            lookups.add(view.cluster(name).map(ClusterView::naming));
+            lookups.add(view.cluster(name).map(ClusterView::identity));
             lookups.add(view.clusterByAlias(name).map(ClusterView::name));
             lookups.add(view.clusterOf(SampleServers.key(name)).map(ClusterView::name));
             lookups.add(view.member(SampleServers.key(name)).map(member -> member.annotations()));
@@ -105,11 +107,11 @@ class IncrementalViewTest {
                         .filter(r ->
                                 r.failure().key().equals(key) || r.successor().equals(Optional.of(key)))
                         .toList());
-        assertThat(history.servers().withPrimary(key).toList())
-                .isEqualTo(history.servers().all().stream()
+        assertThat(history.serverStatuses().findByPrimary(key).toList())
+                .isEqualTo(history.serverStatuses().all().stream()
                         .filter(status -> status.primary().equals(key))
                         .toList());
-        assertThat(state.clusters().byMember(key))
+        assertThat(state.clusters().findByMember(key))
                 .isEqualTo(state.clusters().byName().values().stream()
                         .filter(entry -> entry.members().contains(key))
                         .findFirst());

@@ -1,10 +1,10 @@
 package io.quorate.readmodel;
 
 import static io.quorate.readmodel.SampleServers.NOW;
-import static io.quorate.readmodel.SampleServers.failed;
+import static io.quorate.readmodel.SampleServers.failedProbe;
 import static io.quorate.readmodel.SampleServers.key;
 import static io.quorate.readmodel.SampleServers.primary;
-import static io.quorate.readmodel.SampleServers.seen;
+import static io.quorate.readmodel.SampleServers.successfulProbe;
 import static io.quorate.readmodel.SampleServers.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,23 +25,27 @@ class LeftBehindTest {
 
     private final FakeLog log = new FakeLog();
     private final LiveReadModel model = SampleServers.readModel(log);
-    private String recovery;
+    private String recoveryUid;
 
     @BeforeEach
     void failOver() {
         apply(new RecoveryChange.MigrateServerStatuses(NOW));
-        recovery = new PastRecoveries(log).addCompleted("db1", "db2", "db3");
-        model.publish(topology("db1:3306", failed(primary("db1", ""))));
-        model.publish(topology("db2:3306", seen(primary("db2", "shop"))));
-        model.publish(topology("db3:3306", seen(primary("db3", ""))));
+        recoveryUid = new PastRecoveries(log).addCompleted("db1", "db2", "db3");
+        model.publish(topology("db1:3306", failedProbe(primary("db1", ""))));
+        model.publish(topology("db2:3306", successfulProbe(primary("db2", "shop"))));
+        model.publish(topology("db3:3306", successfulProbe(primary("db3", ""))));
     }
 
     private void apply(Change change) {
         log.propose(change).toCompletableFuture().join();
     }
 
-    private Optional<InstanceKey> currentPrimaryOf(String root) {
-        return model.view().cluster(root + ":3306").orElseThrow().leftBehind().map(ServerStatus::primary);
+    private Optional<InstanceKey> currentPrimaryOf(String rootHost) {
+        return model.view()
+                .cluster(rootHost + ":3306")
+                .orElseThrow()
+                .leftBehindStatus()
+                .map(ServerStatus::primary);
     }
 
     @Test
@@ -52,23 +56,24 @@ class LeftBehindTest {
     }
 
     @Test
-    void aTopologyThatStillContainsTheNewPrimaryIsTheClusterItself() {
+    void aTopologyThatStillContainsTheNewPrimaryIsNotLeftBehind() {
         model.publish(SampleServers.shop());
         assertThat(currentPrimaryOf("db1")).isEmpty();
     }
 
     @Test
-    void aServerWithItsOwnClusterIdIsSeparate() {
-        apply(new ClusterChange.Identify("db3:3306", "c-2", "reports", new TreeSet<>()));
+    void aServerWithItsOwnClusterIdIsNotLeftBehind() {
+        apply(new ClusterChange.RegisterCluster("db3:3306", "c-2", "reports", new TreeSet<>()));
         assertThat(currentPrimaryOf("db3")).isEmpty();
     }
 
     @Test
-    void releasingTheFenceSeparatesTheServerAndNotifiesSubscribers() {
+    void releasingTheFenceMakesTheServerIndependentAndNotifiesSubscribers() {
         List<FleetEvent> events = new ArrayList<>();
         model.subscribe(events::add);
-        apply(new RecoveryChange.SetServerStatus(recovery, key("db1"), ServerStatus.Event.RELEASED, NOW, "released"));
+        apply(new RecoveryChange.SetServerStatus(
+                recoveryUid, key("db1"), ServerStatus.Event.RELEASED, NOW, "released"));
         assertThat(currentPrimaryOf("db1")).isEmpty();
-        assertThat(events).contains(new FleetEvent.NotesChanged());
+        assertThat(events).contains(new FleetEvent.MetadataChanged());
     }
 }

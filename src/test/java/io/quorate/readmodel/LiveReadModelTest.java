@@ -43,22 +43,22 @@ class LiveReadModelTest {
     }
 
     @Test
-    void keepsTheViewWhileNothingChanges() {
+    void reusesTheSameViewWhileNothingChanges() {
         model.publish(SampleServers.shop());
-        FleetView first = model.view();
-        assertThat(model.view()).isSameAs(first);
+        FleetView firstView = model.view();
+        assertThat(model.view()).isSameAs(firstView);
 
         model.publish(SampleServers.payments());
-        assertThat(model.view()).isNotSameAs(first);
+        assertThat(model.view()).isNotSameAs(firstView);
         assertThat(model.view().cluster("db1:3306"))
-                .containsSame(first.cluster("db1:3306").orElseThrow());
+                .containsSame(firstView.cluster("db1:3306").orElseThrow());
     }
 
     @Test
     void showsMetadataChangesImmediately() {
         model.publish(SampleServers.shop());
         model.publish(SampleServers.payments());
-        ClusterView untouched = model.view().cluster("pay1:3306").orElseThrow();
+        ClusterView unaffectedCluster = model.view().cluster("pay1:3306").orElseThrow();
 
         log.propose(
                 new MetadataChange.BeginDowntime(new Downtime(key("db2"), "me", "because", NOW, NOW.plusSeconds(60))));
@@ -66,14 +66,14 @@ class LiveReadModelTest {
         assertThat(model.view().member(key("db2")))
                 .map(m -> m.isDowntimedAt(NOW))
                 .contains(true);
-        assertThat(model.view().cluster("pay1:3306")).containsSame(untouched);
+        assertThat(model.view().cluster("pay1:3306")).containsSame(unaffectedCluster);
     }
 
     @Test
     void aClusterDowntimeCoversAllMembersAndSurvivesRepublishing() {
         model.publish(SampleServers.shop());
         model.publish(SampleServers.payments());
-        log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>()));
+        log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
         log.propose(new ClusterChange.SetDowntime(
                 "c-1", Optional.of(new ClusterDowntime("me", "because", NOW, NOW.plusSeconds(60)))));
 
@@ -95,11 +95,11 @@ class LiveReadModelTest {
     @Test
     void metadataChangesDoNotRebuildTheLookupView() {
         model.publish(SampleServers.shop());
-        FleetView before = model.lookupView();
-        assertThat(before.clusterOf(key("db2"))).isPresent();
+        FleetView viewBeforeChange = model.lookupView();
+        assertThat(viewBeforeChange.clusterOf(key("db2"))).isPresent();
 
         log.propose(new MetadataChange.PutTag(key("db2"), "role", "reports"));
-        assertThat(model.lookupView()).isSameAs(before);
+        assertThat(model.lookupView()).isSameAs(viewBeforeChange);
 
         model.publish(SampleServers.payments());
         assertThat(model.lookupView().clusterOf(key("pay2"))).isPresent();
@@ -134,34 +134,38 @@ class LiveReadModelTest {
     }
 
     @Test
-    void aContestedAliasGoesToTheClusterWithTheHealthierPrimary() {
-        model.publish(SampleServers.topology("db1:3306", SampleServers.failed(SampleServers.primary("db1", "shop"))));
+    void anAliasReportedByTwoClustersGoesToTheClusterWithTheHealthierPrimary() {
+        model.publish(
+                SampleServers.topology("db1:3306", SampleServers.failedProbe(SampleServers.primary("db1", "shop"))));
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
 
         model.publish(SampleServers.topology(
                 "db2:3306",
-                SampleServers.seen(SampleServers.primary("db2", "shop", "db3")),
-                SampleServers.seen(SampleServers.replica("db3", "db2"))));
+                SampleServers.successfulProbe(SampleServers.primary("db2", "shop", "db3")),
+                SampleServers.successfulProbe(SampleServers.replica("db3", "db2"))));
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db2:3306");
         assertThat(model.view().cluster("db1:3306")).map(ClusterView::alias).contains("db1:3306");
     }
 
     @Test
     void anAliasStaysWithItsOwnerAndTheOtherClusterReportsAConflict() {
-        model.publish(SampleServers.topology("db1:3306", SampleServers.seen(SampleServers.primary("db1", "shop"))));
-        log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
-        log.propose(new ClusterChange.Identify("db2:3306", "c-2", "db2:3306", new TreeSet<>(List.of(key("db2")))));
+        model.publish(SampleServers.topology(
+                "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop"))));
+        log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
+        log.propose(
+                new ClusterChange.RegisterCluster("db2:3306", "c-2", "db2:3306", new TreeSet<>(List.of(key("db2")))));
         model.publish(SampleServers.topology(
                 "db2:3306",
-                SampleServers.seen(SampleServers.primary("db2", "shop", "db3")),
-                SampleServers.seen(SampleServers.replica("db3", "db2"))));
+                SampleServers.successfulProbe(SampleServers.primary("db2", "shop", "db3")),
+                SampleServers.successfulProbe(SampleServers.replica("db3", "db2"))));
 
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
-        ClusterView other = model.view().clusterById("c-2").orElseThrow();
-        assertThat(other.alias()).isEqualTo("db2:3306");
-        assertThat(other.aliasConflict()).contains(new AliasConflict("shop", "db1:3306"));
+        ClusterView otherCluster = model.view().clusterById("c-2").orElseThrow();
+        assertThat(otherCluster.alias()).isEqualTo("db2:3306");
+        assertThat(otherCluster.aliasConflict()).contains(new AliasConflict("shop", "db1:3306"));
 
-        model.publish(SampleServers.topology("db1:3306", SampleServers.failed(SampleServers.primary("db1", "shop"))));
+        model.publish(
+                SampleServers.topology("db1:3306", SampleServers.failedProbe(SampleServers.primary("db1", "shop"))));
         assertThat(model.view().clusterByAlias("shop"))
                 .as("the owner keeps the alias when its primary is unreachable")
                 .map(ClusterView::name)
@@ -176,13 +180,14 @@ class LiveReadModelTest {
 
     @Test
     void aDetachedWritableReplicaDoesNotTakeTheAlias() {
-        log.propose(new ClusterChange.Identify(
+        log.propose(new ClusterChange.RegisterCluster(
                 "db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1"), key("db2"), key("db3")))));
         model.publish(SampleServers.topology(
                 "db1:3306",
-                SampleServers.failed(SampleServers.primary("db1", "shop", "db2")),
-                SampleServers.seen(SampleServers.replica("db2", "db1"))));
-        model.publish(SampleServers.topology("db3:3306", SampleServers.seen(SampleServers.primary("db3", "shop"))));
+                SampleServers.failedProbe(SampleServers.primary("db1", "shop", "db2")),
+                SampleServers.successfulProbe(SampleServers.replica("db2", "db1"))));
+        model.publish(SampleServers.topology(
+                "db3:3306", SampleServers.successfulProbe(SampleServers.primary("db3", "shop"))));
 
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
         assertThat(model.view().cluster("db3:3306")).map(ClusterView::alias).contains("db3:3306");
@@ -190,15 +195,16 @@ class LiveReadModelTest {
 
     @Test
     void theAliasMovesWhenTheNewPrimaryIsRecorded() {
-        log.propose(new ClusterChange.Identify(
+        log.propose(new ClusterChange.RegisterCluster(
                 "db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1"), key("db2"), key("db3")))));
-        model.publish(SampleServers.topology("db1:3306", SampleServers.seen(SampleServers.primary("db1", "shop"))));
+        model.publish(SampleServers.topology(
+                "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop"))));
         model.publish(SampleServers.topology(
                 "db2:3306",
-                SampleServers.seen(SampleServers.primary("db2", "shop", "db3")),
-                SampleServers.seen(SampleServers.replica("db3", "db2"))));
+                SampleServers.successfulProbe(SampleServers.primary("db2", "shop", "db3")),
+                SampleServers.successfulProbe(SampleServers.replica("db3", "db2"))));
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
-        log.propose(new ClusterChange.Follow("db1:3306", "db2:3306", ""));
+        log.propose(new ClusterChange.RenameCluster("db1:3306", "db2:3306", ""));
 
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db2:3306");
     }
@@ -206,11 +212,11 @@ class LiveReadModelTest {
     @Test
     void findsAClusterByIdAfterItsPrimaryChanges() {
         model.publish(SampleServers.shop());
-        log.propose(new ClusterChange.Identify("db0:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
-        assertThat(NameLookup.cluster(model.view(), "c-1", 3306)).isEmpty();
+        log.propose(new ClusterChange.RegisterCluster("db0:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
+        assertThat(NameLookup.resolveCluster(model.view(), "c-1", 3306)).isEmpty();
 
-        log.propose(new ClusterChange.Follow("db0:3306", "db1:3306", ""));
-        assertThat(NameLookup.cluster(model.view(), "c-1", 3306))
+        log.propose(new ClusterChange.RenameCluster("db0:3306", "db1:3306", ""));
+        assertThat(NameLookup.resolveCluster(model.view(), "c-1", 3306))
                 .map(ClusterView::name)
                 .contains("db1:3306");
     }
@@ -218,8 +224,8 @@ class LiveReadModelTest {
     @Test
     void findsAClusterByIdWhileItsNewPrimaryIsStillSeenAsAReplica() {
         model.publish(SampleServers.shop());
-        log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
-        log.propose(new ClusterChange.Follow("db1:3306", "db2:3306", ""));
+        log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
+        log.propose(new ClusterChange.RenameCluster("db1:3306", "db2:3306", ""));
         assertThat(model.view().clusterById("c-1")).map(ClusterView::name).contains("db1:3306");
     }
 
@@ -235,7 +241,9 @@ class LiveReadModelTest {
         model.withdraw("db1:3306");
         assertThat(events)
                 .hasExactlyElementsOfTypes(
-                        FleetEvent.ClusterChanged.class, FleetEvent.NotesChanged.class, FleetEvent.ClusterGone.class);
+                        FleetEvent.ClusterChanged.class,
+                        FleetEvent.MetadataChanged.class,
+                        FleetEvent.ClusterRemoved.class);
 
         subscription.close();
         model.publish(SampleServers.payments());
@@ -246,18 +254,19 @@ class LiveReadModelTest {
     void aFencedServerNeverHasTheAlias() {
         model.publish(SampleServers.topology(
                 "db1:3306",
-                SampleServers.seen(SampleServers.primary("db1", "shop", "db3")),
-                SampleServers.seen(SampleServers.replica("db3", "db1"))));
-        model.publish(SampleServers.topology("db2:3306", SampleServers.failed(SampleServers.primary("db2", "shop"))));
+                SampleServers.successfulProbe(SampleServers.primary("db1", "shop", "db3")),
+                SampleServers.successfulProbe(SampleServers.replica("db3", "db1"))));
+        model.publish(
+                SampleServers.topology("db2:3306", SampleServers.failedProbe(SampleServers.primary("db2", "shop"))));
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db1:3306");
         new PastRecoveries(log).addCompleted("db1", "db2");
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db2:3306");
     }
 
     @Test
-    void aManualAliasFollowsASwitchoverBeforeThatIsRecorded() {
-        log.propose(
-                new ClusterChange.Identify("db2:3306", "c-1", "store", new TreeSet<>(List.of(key("db1"), key("db2")))));
+    void aManualAliasMovesToTheNewPrimaryBeforeTheSwitchoverIsRecorded() {
+        log.propose(new ClusterChange.RegisterCluster(
+                "db2:3306", "c-1", "store", new TreeSet<>(List.of(key("db1"), key("db2")))));
         log.propose(new MetadataChange.SetAliasOverride("db2:3306", "store"));
         model.publish(SampleServers.shop());
         assertThat(model.view().cluster("db1:3306")).map(ClusterView::alias).contains("store");

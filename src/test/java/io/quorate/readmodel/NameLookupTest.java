@@ -31,9 +31,9 @@ class NameLookupTest {
     void anAliasResolvesWhileThePrimaryChanges() {
         FakeLog log = new FakeLog();
         LiveReadModel model = model(log);
-        log.propose(new ClusterChange.Identify("pay1:3306", "c-1", "billing", new TreeSet<>()));
-        log.propose(new ClusterChange.Follow("pay1:3306", "pay2:3306", "billing"));
-        assertThat(NameLookup.cluster(model.view(), "billing", 3306).map(ClusterView::name))
+        log.propose(new ClusterChange.RegisterCluster("pay1:3306", "c-1", "billing", new TreeSet<>()));
+        log.propose(new ClusterChange.RenameCluster("pay1:3306", "pay2:3306", "billing"));
+        assertThat(NameLookup.resolveCluster(model.view(), "billing", 3306).map(ClusterView::name))
                 .contains("pay1:3306");
     }
 
@@ -55,7 +55,7 @@ class NameLookupTest {
                 "'', -",
             })
     void findsAClusterByNameAliasOrPartialHostName(String hint, String expected) {
-        assertThat(NameLookup.cluster(view, hint, 3306).map(ClusterView::name))
+        assertThat(NameLookup.resolveCluster(view, hint, 3306).map(ClusterView::name))
                 .isEqualTo(Optional.ofNullable(expected));
     }
 
@@ -67,13 +67,13 @@ class NameLookupTest {
         "b1:3307, b1:3307",
         "1.1.1.1:3306, 1.1.1.1:3306"
     })
-    void completesAPartialHostNameIfItMatchesOnlyOneServer(String given, String expected) {
-        assertThat(NameLookup.instance(view, key(given))).isEqualTo(key(expected));
+    void completesAPartialHostNameIfItMatchesOnlyOneServer(String inputKey, String expected) {
+        assertThat(NameLookup.resolveInstance(view, key(inputKey))).isEqualTo(key(expected));
     }
 
     @Test
-    void leavesInvalidKeysAlone() {
-        InstanceKey detached = new InstanceKey("//db1", 3306);
-        assertThat(NameLookup.instance(view, detached)).isEqualTo(detached);
+    void returnsAnInvalidKeyUnchanged() {
+        InstanceKey detachedKey = new InstanceKey("//db1", 3306);
+        assertThat(NameLookup.resolveInstance(view, detachedKey)).isEqualTo(detachedKey);
     }
 }

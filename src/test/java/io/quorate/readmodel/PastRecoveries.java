@@ -19,28 +19,28 @@ public record PastRecoveries(ReplicatedLog log) {
 
     private static final Instant NOW = Topologies.NOW;
 
-    /** @param promoted the successor, or an empty string if the recovery failed */
-    public String addCompleted(String failed, String promoted, String... lost) {
-        return addCompleted(RecoveryKind.PRIMARY, failed, promoted, lost);
+    /** @param promotedServer the successor, or an empty string if the recovery failed */
+    public String addCompleted(String failedServer, String promotedServer, String... lostReplicas) {
+        return addCompleted(RecoveryKind.PRIMARY, failedServer, promotedServer, lostReplicas);
     }
 
     /** Returns the recovery's UID. */
-    public String addCompleted(RecoveryKind kind, String failed, String promoted, String... lost) {
-        return complete(addRunning(kind, failed), promoted, lost);
+    public String addCompleted(RecoveryKind kind, String failedServer, String promotedServer, String... lostReplicas) {
+        return complete(addRunning(kind, failedServer), promotedServer, lostReplicas);
     }
 
     /** Registers a recovery in epoch 1 and leaves it running. */
-    public String addRunning(RecoveryKind kind, String failed) {
+    public String addRunning(RecoveryKind kind, String failedServer) {
         String uid = "u" + (log.state().recoveries().recoveries().size() + 1);
         log.propose(new RecoveryChange.RegisterRecovery(
                 uid,
                 kind,
                 new FailureSummary(
-                        Topologies.key(failed),
+                        Topologies.key(failedServer),
                         "DeadMaster",
                         "",
                         List.of(),
-                        failed,
+                        failedServer,
                         "",
                         "",
                         true,
@@ -56,8 +56,9 @@ public record PastRecoveries(ReplicatedLog log) {
         return uid;
     }
 
-    public String complete(String uid, String promoted, String... lost) {
-        Optional<InstanceKey> successor = promoted.isEmpty() ? Optional.empty() : Optional.of(Topologies.key(promoted));
+    public String complete(String uid, String promotedServer, String... lostReplicas) {
+        Optional<InstanceKey> successor =
+                promotedServer.isEmpty() ? Optional.empty() : Optional.of(Topologies.key(promotedServer));
         log.propose(new RecoveryChange.ResolveRecovery(
                 uid,
                 new RecoveryRecord.Result(
@@ -67,7 +68,7 @@ public record PastRecoveries(ReplicatedLog log) {
                         "",
                         BinlogCoordinates.NONE,
                         List.of(),
-                        Stream.of(lost).map(Topologies::key).toList(),
+                        Stream.of(lostReplicas).map(Topologies::key).toList(),
                         List.of()),
                 NOW));
         return uid;

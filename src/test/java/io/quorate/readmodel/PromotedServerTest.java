@@ -1,10 +1,10 @@
 package io.quorate.readmodel;
 
-import static io.quorate.readmodel.SampleServers.failed;
+import static io.quorate.readmodel.SampleServers.failedProbe;
 import static io.quorate.readmodel.SampleServers.key;
 import static io.quorate.readmodel.SampleServers.primary;
 import static io.quorate.readmodel.SampleServers.replica;
-import static io.quorate.readmodel.SampleServers.seen;
+import static io.quorate.readmodel.SampleServers.successfulProbe;
 import static io.quorate.readmodel.SampleServers.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** A promoted server leaves the old primary's topology before its own topology is published. */
 class PromotedServerTest {
 
-    private static final Topology LEFT_BEHIND = topology("db1:3306", failed(primary("db1", "shop")));
+    private static final Topology OLD_PRIMARY_ONLY = topology("db1:3306", failedProbe(primary("db1", "shop")));
 
     private final FakeLog log = new FakeLog();
     private Instant now = SampleServers.NOW;
@@ -39,11 +39,12 @@ class PromotedServerTest {
     void failOver() {
         TreeSet<InstanceKey> members = new TreeSet<>(List.of(key("db1"), key("db2")));
         log.propose(new FleetChange.Discover(members));
-        log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", members));
-        model.publish(topology("db1:3306", failed(primary("db1", "shop", "db2")), seen(replica("db2", "db1"))));
-        log.propose(new ClusterChange.Follow("db1:3306", "db2:3306", "shop"));
+        log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", members));
+        model.publish(topology(
+                "db1:3306", failedProbe(primary("db1", "shop", "db2")), successfulProbe(replica("db2", "db1"))));
+        log.propose(new ClusterChange.RenameCluster("db1:3306", "db2:3306", "shop"));
         assertThat(model.view().clusterByAlias("shop")).isPresent();
-        model.publish(LEFT_BEHIND);
+        model.publish(OLD_PRIMARY_ONLY);
     }
 
     @Test
@@ -55,7 +56,7 @@ class PromotedServerTest {
                 .extracting(ClusterView::alias)
                 .contains("shop");
 
-        model.publish(topology("db2:3306", seen(primary("db2", "shop"))));
+        model.publish(topology("db2:3306", successfulProbe(primary("db2", "shop"))));
 
         assertThat(model.view().clusterByAlias("shop")).map(ClusterView::name).contains("db2:3306");
         assertThat(model.view().cluster("db1:3306").orElseThrow().member(key("db2")))
@@ -63,7 +64,7 @@ class PromotedServerTest {
     }
 
     @Test
-    void aForgottenServerIsNotAwaited() {
+    void aForgottenServerIsRemovedFromTheViewImmediately() {
         assertThat(model.view().member(key("db2"))).isPresent();
 
         log.propose(new FleetChange.Forget(List.of(key("db2")), now));
@@ -72,11 +73,11 @@ class PromotedServerTest {
     }
 
     @Test
-    void theOldTopologyIsNotFrozenIfTheServerNeverAppears() {
+    void thePromotedServerLeavesTheViewIfItsOwnTopologyIsNotPublishedInTime() {
         assertThat(model.view().member(key("db2"))).isPresent();
 
         now = now.plusSeconds(3);
-        model.publish(LEFT_BEHIND);
+        model.publish(OLD_PRIMARY_ONLY);
 
         assertThat(model.view().member(key("db2"))).isEmpty();
     }

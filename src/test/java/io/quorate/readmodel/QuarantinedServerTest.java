@@ -26,34 +26,36 @@ class QuarantinedServerTest {
             InstantSource.fixed(Topologies.NOW));
 
     /** Formats each server as "server behind current primary: transactions", without UUIDs. */
-    private List<String> quarantined(String... clusters) {
-        for (String cluster : clusters) {
-            Topology topology = Topologies.parse(cluster);
+    private List<String> describeQuarantinedServers(String... topologyTexts) {
+        for (String topologyText : topologyTexts) {
+            Topology topology = Topologies.parse(topologyText);
             model.publish(topology);
         }
         return QuarantinedServer.of(model.view()).stream()
-                .map(q -> q.key().host() + " behind " + q.currentPrimary().host()
-                        + q.errantGtids().toLine().replaceFirst(".*:", ": ")
-                        + (q.isReadOnly() ? "" : ", and takes writes"))
+                .map(server -> server.key().host() + " behind "
+                        + server.currentPrimary().host()
+                        + server.errantGtids().toLine().replaceFirst(".*:", ": ")
+                        + (server.isReadOnly() ? "" : ", and takes writes"))
                 .toList();
     }
 
     @Test
     void listsServersThatReturnedWithErrantTransactions() {
         new PastRecoveries(log).addCompleted("db1", "db2", "db3");
-        assertThat(quarantined(CURRENT_CLUSTER, "db1 gtid=1-907 read-only", "db3 gtid=1-906"))
+        assertThat(describeQuarantinedServers(CURRENT_CLUSTER, "db1 gtid=1-907 read-only", "db3 gtid=1-906"))
                 .containsExactly("db1 behind db2: 906-907", "db3 behind db2: 906, and takes writes");
     }
 
     @Test
     void omitsUnreachableServersAndServersWithoutErrantTransactions() {
         new PastRecoveries(log).addCompleted("db1", "db2", "db3");
-        assertThat(quarantined(CURRENT_CLUSTER, "db1 gtid=1-905 read-only", "db3 gtid=1-906 timeout"))
+        assertThat(describeQuarantinedServers(CURRENT_CLUSTER, "db1 gtid=1-905 read-only", "db3 gtid=1-906 timeout"))
                 .isEmpty();
     }
 
     @Test
     void omitsServersThatNoRecoveryLeftBehind() {
-        assertThat(quarantined(CURRENT_CLUSTER, "db1 gtid=1-907 read-only")).isEmpty();
+        assertThat(describeQuarantinedServers(CURRENT_CLUSTER, "db1 gtid=1-907 read-only"))
+                .isEmpty();
     }
 }

@@ -33,7 +33,7 @@ import java.util.TreeSet;
 public final class SampleServers {
 
     public static final Instant NOW = Instant.parse("2026-03-01T10:20:30Z");
-    private static final String UUID = "3e11fa47-71ca-11e1-9e33-c80aa942956";
+    private static final String UUID_PREFIX = "3e11fa47-71ca-11e1-9e33-c80aa942956";
 
     private SampleServers() {}
 
@@ -71,7 +71,7 @@ public final class SampleServers {
                 key(name),
                 "",
                 100 + number,
-                UUID + number,
+                UUID_PREFIX + number,
                 ServerVersion.parse("8.0.31", "MySQL Community Server - GPL"),
                 Duration.ofHours(1),
                 readOnly,
@@ -79,7 +79,7 @@ public final class SampleServers {
                 new BinaryLog(true, true, "ROW", "FULL", BinlogCoordinates.binary("bin.000004", 1234)),
                 new GtidState(
                         "ON",
-                        Optional.of(OracleGtidSet.parse(UUID + "1:1-20")),
+                        Optional.of(OracleGtidSet.parse(UUID_PREFIX + "1:1-20")),
                         Optional.of(OracleGtidSet.parse("")),
                         Optional.of(OracleGtidSet.parse(""))),
                 channels,
@@ -98,34 +98,36 @@ public final class SampleServers {
                 ServerSettings.NONE);
     }
 
-    private static ReplicationChannel channel(String source, ThreadState threads) {
+    private static ReplicationChannel channel(String source, ThreadState threadState) {
         return new ReplicationChannel(
                 "",
                 key(source),
-                UUID + "1",
+                UUID_PREFIX + "1",
                 "repl",
-                threads,
-                threads,
+                threadState,
+                threadState,
                 ReplicationError.NONE,
-                threads.isRunning() ? ReplicationError.NONE : new ReplicationError(1062, "Duplicate entry '1' & more"),
+                threadState.isRunning()
+                        ? ReplicationError.NONE
+                        : new ReplicationError(1062, "Duplicate entry '1' & more"),
                 BinlogCoordinates.binary("bin.000003", 900),
                 BinlogCoordinates.binary("bin.000003", 900),
                 BinlogCoordinates.relay("relay.000002", 300),
                 Optional.empty(),
                 ReplicationChannel.Positioning.ORACLE_GTID,
-                threads.isRunning() ? ReplicationLag.ofSeconds(0) : ReplicationLag.UNKNOWN,
+                threadState.isRunning() ? ReplicationLag.ofSeconds(0) : ReplicationLag.UNKNOWN,
                 Duration.ZERO,
                 false,
                 ChannelSecurity.PLAIN);
     }
 
-    public static Observation seen(Instance instance) {
+    public static Observation successfulProbe(Instance instance) {
         return Observation.unprobed(instance.key()).succeeded(instance, NOW.minusMillis(1200), NOW.minusMillis(1190));
     }
 
-    public static Observation failed(Instance instance) {
-        ProbeFailure refused = new ProbeFailure(ProbeFailure.Kind.REFUSED, "connection refused", false);
-        return seen(instance).failed(refused, NOW.minusMillis(300), NOW.minusMillis(290));
+    public static Observation failedProbe(Instance instance) {
+        ProbeFailure connectionRefused = new ProbeFailure(ProbeFailure.Kind.REFUSED, "connection refused", false);
+        return successfulProbe(instance).failed(connectionRefused, NOW.minusMillis(300), NOW.minusMillis(290));
     }
 
     public static Topology topology(String name, Observation... observations) {
@@ -136,13 +138,16 @@ public final class SampleServers {
     public static Topology shop() {
         return topology(
                 "db1:3306",
-                seen(primary("db1", "shop", "db2", "db3")),
-                seen(replica("db2", "db1")),
-                seen(replica("db3", "db1")));
+                successfulProbe(primary("db1", "shop", "db2", "db3")),
+                successfulProbe(replica("db2", "db1")),
+                successfulProbe(replica("db3", "db1")));
     }
 
     /** {@code pay1:3306} with one broken replica, without an alias. */
     public static Topology payments() {
-        return topology("pay1:3306", seen(primary("pay1", "", "pay2")), seen(brokenReplica("pay2", "pay1")));
+        return topology(
+                "pay1:3306",
+                successfulProbe(primary("pay1", "", "pay2")),
+                successfulProbe(brokenReplica("pay2", "pay1")));
     }
 }

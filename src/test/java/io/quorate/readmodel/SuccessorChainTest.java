@@ -20,24 +20,25 @@ class SuccessorChainTest {
 
     private final List<RecoveryRecord> recoveries = new ArrayList<>();
 
-    private void recovered(String failed, String promoted) {
-        recovered(RecoveryKind.PRIMARY, failed, promoted);
+    private void addRecovery(String failedServer, String promotedServer) {
+        addRecovery(RecoveryKind.PRIMARY, failedServer, promotedServer);
     }
 
-    private void recovered(RecoveryKind kind, String failed, String promoted) {
-        Optional<InstanceKey> successor = promoted.isEmpty() ? Optional.empty() : Optional.of(Topologies.key(promoted));
+    private void addRecovery(RecoveryKind kind, String failedServer, String promotedServer) {
+        Optional<InstanceKey> successor =
+                promotedServer.isEmpty() ? Optional.empty() : Optional.of(Topologies.key(promotedServer));
         long id = recoveries.size() + 1L;
         recoveries.add(new RecoveryRecord(
                 id,
                 "uid" + id,
                 kind,
                 new FailureSummary(
-                        Topologies.key(failed),
+                        Topologies.key(failedServer),
                         "DeadMaster",
                         "",
                         List.of(),
-                        failed,
-                        failed,
+                        failedServer,
+                        failedServer,
                         "",
                         true,
                         false,
@@ -63,52 +64,55 @@ class SuccessorChainTest {
                 false));
     }
 
-    private Optional<String> successorOf(String failed) {
-        return SuccessorChain.of(Topologies.key(failed), recoveries).map(InstanceKey::host);
+    private Optional<String> successorOf(String failedServer) {
+        return SuccessorChain.currentSuccessorOf(Topologies.key(failedServer), recoveries)
+                .map(InstanceKey::host);
     }
 
     @Test
     void returnsThePromotedServer() {
-        recovered("db1", "db2");
+        addRecovery("db1", "db2");
         assertThat(successorOf("db1")).contains("db2");
     }
 
     @Test
     void followsConsecutiveFailovers() {
-        recovered("db1", "db2");
-        recovered("db2", "db3");
+        addRecovery("db1", "db2");
+        addRecovery("db2", "db3");
         assertThat(successorOf("db1")).contains("db3");
     }
 
     @Test
     void startsFromTheServersLatestFailover() {
-        recovered("db2", "db3");
-        recovered("db1", "db3");
-        recovered("db1", "db2");
+        addRecovery("db2", "db3");
+        addRecovery("db1", "db3");
+        addRecovery("db1", "db2");
         assertThat(successorOf("db1")).contains("db2");
     }
 
     @Test
     void isEmptyWithoutASuccessfulRecovery() {
-        recovered("db1", "");
+        addRecovery("db1", "");
         assertThat(successorOf("db1")).isEmpty();
         assertThat(successorOf("db2")).isEmpty();
     }
 
     @Test
     void aServerThatWasPromotedAgainHasNoSuccessor() {
-        recovered("db1", "db2");
-        recovered("db2", "db1");
+        addRecovery("db1", "db2");
+        addRecovery("db2", "db1");
         assertThat(successorOf("db1")).isEmpty();
         assertThat(successorOf("db2")).contains("db1");
     }
 
     @Test
     void ignoresSemiSyncAndIntermediateSourceRecoveries() {
-        recovered("db1", "db2");
-        recovered(RecoveryKind.SEMI_SYNC, "db1", "db1");
-        recovered(RecoveryKind.INTERMEDIATE_SOURCE, "db5", "db6");
-        assertThat(SuccessorChain.of(Topologies.key("db1"), recoveries)).contains(Topologies.key("db2"));
-        assertThat(SuccessorChain.of(Topologies.key("db5"), recoveries)).isEmpty();
+        addRecovery("db1", "db2");
+        addRecovery(RecoveryKind.SEMI_SYNC, "db1", "db1");
+        addRecovery(RecoveryKind.INTERMEDIATE_SOURCE, "db5", "db6");
+        assertThat(SuccessorChain.currentSuccessorOf(Topologies.key("db1"), recoveries))
+                .contains(Topologies.key("db2"));
+        assertThat(SuccessorChain.currentSuccessorOf(Topologies.key("db5"), recoveries))
+                .isEmpty();
     }
 }

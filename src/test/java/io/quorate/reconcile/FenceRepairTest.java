@@ -49,14 +49,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FenceRepairTest {
 
     private static final List<String> FENCE_CALLS = List.of("setReadOnly true");
-    private static final String WRITABLE = "db2 primary\ndb1";
-    private static final String READ_ONLY = "db2 primary\ndb1 read-only";
+    private static final String DB1_WRITABLE = "db2 primary\ndb1";
+    private static final String DB1_READ_ONLY = "db2 primary\ndb1 read-only";
 
     private final FakeLog log = new FakeLog();
     private final PastRecoveries pastRecoveries = new PastRecoveries(log);
     private final StatusWriter writer = new StatusWriter(log, new ThreadTasks(Runnable::run, () -> NOW));
     private Instant now = NOW;
-    private FakeServers servers = FakeServers.of(Topologies.parse(WRITABLE));
+    private FakeServers servers = FakeServers.of(Topologies.parse(DB1_WRITABLE));
     private Set<InstanceKey> awaitedServers = Set.of();
     private Reconciler reconciler = newReconciler(Duration.ofHours(24));
 
@@ -65,7 +65,7 @@ class FenceRepairTest {
         log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(key("db1"), key("db2"), key("db3")))));
     }
 
-    private Reconciler newReconciler(Duration awaitFailedPrimaryFor) {
+    private Reconciler newReconciler(Duration fenceEnforcementPeriod) {
         ServerGateways currentServers = new ServerGateways() {
             @Override
             public ServerGateway forProbing(InstanceKey key) {
@@ -94,9 +94,9 @@ class FenceRepairTest {
                 new RecoveryActivity());
         return new Reconciler(
                 services,
-                new Reconciler.Settings(awaitFailedPrimaryFor, false),
+                new Reconciler.Settings(fenceEnforcementPeriod, false),
                 server -> Optional.empty(),
-                request -> CompletableFuture.completedFuture(Reconcilers.refused(request)),
+                request -> CompletableFuture.completedFuture(Reconcilers.refusedReport(request)),
                 keys -> awaitedServers = keys,
                 keys -> {});
     }
@@ -113,23 +113,28 @@ class FenceRepairTest {
     }
 
     private State state(String server) {
-        return log.state().recoveries().servers().of(key(server)).orElseThrow().state();
+        return log.state()
+                .recoveries()
+                .serverStatuses()
+                .of(key(server))
+                .orElseThrow()
+                .state();
     }
 
     @Test
     void theFenceSurvivesAnAcknowledgementALongDelayAndALeaderChange() {
         pastRecoveries.addCompleted("db1", "db2");
-        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCE_CALLS);
-        assertThat(probe("db1", READ_ONLY)).isEmpty();
+        assertThat(probe("db1", DB1_WRITABLE)).isEqualTo(FENCE_CALLS);
+        assertThat(probe("db1", DB1_READ_ONLY)).isEmpty();
         log.propose(new Acknowledge(new Acknowledge.Scope(Acknowledge.Scope.Kind.ALL, ""), "ann", "seen", now));
         now = now.plus(Duration.ofDays(400));
 
         log.setLeadership(new Leadership(false, 2, Optional.of("n2")));
-        assertThat(probe("db1", WRITABLE)).as("a follower does not act").isEmpty();
+        assertThat(probe("db1", DB1_WRITABLE)).as("a follower does not act").isEmpty();
         log.setLeadership(new Leadership(true, 3, Optional.of("n1")));
         reconciler = newReconciler(Duration.ofHours(24));
 
-        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCE_CALLS);
+        assertThat(probe("db1", DB1_WRITABLE)).isEqualTo(FENCE_CALLS);
         assertThat(state("db1")).isEqualTo(State.FENCED);
         assertThat(awaitedServers).containsExactly(key("db1"));
     }
@@ -139,24 +144,24 @@ class FenceRepairTest {
         pastRecoveries.addCompleted("db1", "db2");
         probe("db1", "db2 primary\ndb1 refused");
         now = now.plus(Duration.ofDays(3));
-        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCE_CALLS);
+        assertThat(probe("db1", DB1_WRITABLE)).isEqualTo(FENCE_CALLS);
     }
 
     @Test
     void aReleasedServerIsLeftWritable() {
         pastRecoveries.addCompleted("db1", "db2");
-        probe("db1", READ_ONLY);
+        probe("db1", DB1_READ_ONLY);
         log.propose(StatusWriter.release(log, key("db1"), Topologies.NOW).orElseThrow());
-        assertThat(probe("db1", WRITABLE)).isEmpty();
+        assertThat(probe("db1", DB1_WRITABLE)).isEmpty();
         assertThat(awaitedServers).isEmpty();
     }
 
     @Test
-    void zeroHoursDisablesEnforcement() {
+    void aZeroEnforcementPeriodDisablesFencing() {
         reconciler = newReconciler(Duration.ZERO);
-        probe("db1", WRITABLE);
+        probe("db1", DB1_WRITABLE);
         pastRecoveries.addCompleted("db1", "db2");
-        assertThat(probe("db1", WRITABLE)).isEmpty();
+        assertThat(probe("db1", DB1_WRITABLE)).isEmpty();
     }
 
     @Test
@@ -181,8 +186,8 @@ class FenceRepairTest {
     @Test
     void aReplicaOfTheFencedServerHasNotRejoined() {
         pastRecoveries.addCompleted("db1", "db2", "db3");
-        probe("db1", READ_ONLY + "\n+ db3");
-        probe("db3", READ_ONLY + "\n+ db3");
+        probe("db1", DB1_READ_ONLY + "\n+ db3");
+        probe("db3", DB1_READ_ONLY + "\n+ db3");
         assertThat(state("db3")).isEqualTo(State.LOST);
         assertThat(state("db1")).isEqualTo(State.FENCED);
     }
@@ -192,10 +197,10 @@ class FenceRepairTest {
         pastRecoveries.addCompleted("db1", "db2");
         log.propose(new MetadataChange.BeginDowntime(
                 new Downtime(key("db1"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(3600))));
-        probe("db2", READ_ONLY);
+        probe("db2", DB1_READ_ONLY);
         assertThat(probe("db1", "db1 primary\n+ db2")).isEmpty();
         assertThat(state("db1")).isEqualTo(State.RELEASED);
-        assertThat(log.state().notes().downtimes()).isEmpty();
+        assertThat(log.state().metadata().downtimes()).isEmpty();
     }
 
     @Test
@@ -229,7 +234,7 @@ class FenceRepairTest {
         assertThat(probe("db1", "db1 primary\n+ db2")).isEmpty();
         pastRecoveries.complete(uid, "");
         assertThat(probe("db1", "db1 primary\n+ db2")).isEmpty();
-        assertThat(log.state().recoveries().servers().all()).noneMatch(ServerStatus::isOpen);
+        assertThat(log.state().recoveries().serverStatuses().all()).noneMatch(ServerStatus::isUnresolved);
     }
 
     @Test
@@ -238,10 +243,10 @@ class FenceRepairTest {
         log.propose(new RecoveryChange.RecordIntent(
                 uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(key("db2")))));
         log.limitFormat(Formats.V2);
-        probe("db2", WRITABLE);
+        probe("db2", DB1_WRITABLE);
         log.propose(new RecoveryChange.AbandonRecovery(uid, "the leader died", now));
-        probe("db1", WRITABLE);
-        assertThat(probe("db1", WRITABLE)).isEqualTo(FENCE_CALLS);
+        probe("db1", DB1_WRITABLE);
+        assertThat(probe("db1", DB1_WRITABLE)).isEqualTo(FENCE_CALLS);
     }
 
     @Test
@@ -249,7 +254,7 @@ class FenceRepairTest {
         String uid = pastRecoveries.addCompleted("db1", "db2");
         log.propose(new RecordSteps(uid, List.of(new RecordSteps.Step(NOW, "db1:3306 came back read-only"))));
         pastRecoveries.addCompleted("db5", "db6");
-        assertThat(probe("db1", WRITABLE)).isEmpty();
+        assertThat(probe("db1", DB1_WRITABLE)).isEmpty();
         now = now.plus(Duration.ofDays(2));
         assertThat(probe("db5", "db6 primary\ndb5")).isEmpty();
         assertThat(List.of(state("db1"), state("db5"))).containsOnly(State.RELEASED);
@@ -259,10 +264,10 @@ class FenceRepairTest {
     void thePrimaryOfAnotherClusterAtTheSameAddressIsNotFenced() {
         pastRecoveries.addCompleted("db1", "db2");
         String uuid = "00000000-0000-0000-0000-00000000000";
-        String successor = "db2 primary gtid=" + uuid + "1:1-9," + uuid + "2:1-5\n";
-        assertThat(probe("db1", successor + "db1 gtid=" + uuid + "1:1-12\n+ db7"))
+        String successorLine = "db2 primary gtid=" + uuid + "1:1-9," + uuid + "2:1-5\n";
+        assertThat(probe("db1", successorLine + "db1 gtid=" + uuid + "1:1-12\n+ db7"))
                 .isEqualTo(FENCE_CALLS);
-        assertThat(probe("db1", successor + "db1 gtid=" + uuid + "7:1-12\n+ db7"))
+        assertThat(probe("db1", successorLine + "db1 gtid=" + uuid + "7:1-12\n+ db7"))
                 .isEmpty();
     }
 }

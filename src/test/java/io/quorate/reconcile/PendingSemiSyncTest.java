@@ -45,7 +45,7 @@ class PendingSemiSyncTest {
     private final FakeLog log = new FakeLog();
     private final List<OperationRequest> requests = new ArrayList<>();
     private Topology topology = Topologies.parse(PRIMARY_WITH_REPLICA);
-    private final Reconciler reconciler = Reconcilers.recording(
+    private final Reconciler reconciler = Reconcilers.recordingRequests(
             new RecoveryServices(
                     "n1",
                     log,
@@ -81,7 +81,7 @@ class PendingSemiSyncTest {
     }
 
     private boolean isTagged() {
-        Map<String, String> tags = log.state().notes().tags().get(key("db1"));
+        Map<String, String> tags = log.state().metadata().tags().get(key("db1"));
         return tags != null && tags.containsKey(PENDING_TAG);
     }
 
@@ -144,7 +144,7 @@ class PendingSemiSyncTest {
     }
 
     @Test
-    void removesTheTagFromAReplicaOnlyIfTheProbeIsNewerThanItsPromotion() {
+    void removesTheTagFromAReplicaOnlyIfTheProbeIsNewerThanTheTag() {
         observe("db2 primary\n+ db1", NOW.minusSeconds(1));
         assertThat(isTagged()).isTrue();
 

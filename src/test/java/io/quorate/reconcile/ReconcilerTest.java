@@ -63,8 +63,8 @@ class ReconcilerTest {
     private static final InstanceKey DB1 = key("db1");
     private static final InstanceKey DB2 = key("db2");
     private static final String HEALTHY = "db1 primary\n+ db2";
-    private static final String RETURNED_WRITABLE = "db2 primary\ndb1";
-    private static final Plan FENCING = Plan.of(Stage.of(
+    private static final String OLD_PRIMARY_WRITABLE = "db2 primary\ndb1";
+    private static final Plan FENCING_PLAN = Plan.of(Stage.of(
             "Fence",
             new ServerSteps(
                     DB1,
@@ -78,8 +78,8 @@ class ReconcilerTest {
     private final RecoveryActivity activity = new RecoveryActivity();
     private final List<String> timeline = new ArrayList<>();
     private final List<OperationRequest> requests = new ArrayList<>();
-    private Function<OperationRequest, CompletionStage<OperationReport>> operations =
-            request -> CompletableFuture.completedFuture(Reconcilers.refused(request));
+    private Function<OperationRequest, CompletionStage<OperationReport>> operationRunner =
+            request -> CompletableFuture.completedFuture(Reconcilers.refusedReport(request));
     private Reconciler.Settings settings = new Reconciler.Settings(Reconcilers.ONE_DAY, false);
     private RecoveryPolicy policy = RecoveryPolicy.DEFAULT;
     private int clusterLookups;
@@ -103,31 +103,31 @@ class ReconcilerTest {
     @Test
     void observeOnlyModeChangesNeitherServersNorTheRaftLog() {
         settings = new Reconciler.Settings(Reconcilers.ONE_DAY, true);
-        start(RETURNED_WRITABLE);
+        start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
-        leaveTimeoutLowered(DB1);
-        int changes = log.proposed().size();
+        lowerNetTimeoutAndTag(DB1);
+        int earlierChangeCount = log.proposedChanges().size();
 
         observe("db1");
         tickFor(5);
 
         assertThat(calls("db1")).isEmpty();
-        assertThat(log.proposed()).hasSize(changes);
+        assertThat(log.proposedChanges()).hasSize(earlierChangeCount);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aFenceWaitsWhileAnotherTaskFencesTheSameServer(boolean isByFailover) {
-        start(RETURNED_WRITABLE);
+    void aFenceWaitsWhileAnotherTaskFencesTheSameServer(boolean isStartedByFailover) {
+        start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
-        FenceAttempts.Turn otherAttempt = activity.fences().awaitTurn(DB1, tasks);
+        FenceAttempts.FenceLock otherAttempt = activity.fences().acquireLock(DB1, tasks);
         List<List<String>> callsWhileWaiting = new ArrayList<>();
         tasks.whileWaiting = () -> {
             callsWhileWaiting.add(calls("db1"));
             otherAttempt.close();
         };
 
-        if (isByFailover) {
+        if (isStartedByFailover) {
             startFailoverFence();
         } else {
             observe("db1");
@@ -139,9 +139,9 @@ class ReconcilerTest {
 
     @Test
     void aFenceDoesNotWaitForeverForAnAttemptThatIsStuck() {
-        start(RETURNED_WRITABLE);
+        start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
-        try (FenceAttempts.Turn stuck = activity.fences().awaitTurn(DB1, tasks)) {
+        try (FenceAttempts.FenceLock stuckAttempt = activity.fences().acquireLock(DB1, tasks)) {
             observe("db1");
         }
 
@@ -149,9 +149,9 @@ class ReconcilerTest {
     }
 
     @Test
-    void aFailedFenceIsRetriedWithoutAProbeEvenIfFailedPrimariesAreNotAwaited() {
+    void aFailedFenceIsRetriedWithoutAProbeEvenIfTheEnforcementPeriodIsZero() {
         settings = new Reconciler.Settings(Duration.ZERO, false);
-        failToFence();
+        startFenceOnUnreachablePrimary();
         tasks.advance(Duration.ofSeconds(59));
         servers.server("db1").makeReachable();
 
@@ -163,7 +163,7 @@ class ReconcilerTest {
 
     @Test
     void fenceRetriesEndAfterAMinute() {
-        failToFence();
+        startFenceOnUnreachablePrimary();
         tasks.advance(Duration.ofSeconds(61));
         servers.server("db1").makeReachable();
 
@@ -176,7 +176,7 @@ class ReconcilerTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void fenceRetriesStopWhenTheFenceIsReleasedOrTheLeaseIsLost(boolean isReleased) {
-        String uid = failToFence();
+        String uid = startFenceOnUnreachablePrimary();
         if (isReleased) {
             log.propose(new StatusWriter(log, tasks).change(uid, DB1, ServerStatus.Event.RELEASED, ""));
         } else {
@@ -191,22 +191,22 @@ class ReconcilerTest {
 
     @Test
     void aFenceDoesNotWaitForARunningRejoinButOtherRepairsDo() {
-        policy = policy.with(RecoveryPolicy.LostServers.DEFAULT.with(RecoveryPolicy.OnReturn.ATTACH));
-        start(RETURNED_WRITABLE);
+        policy = policy.with(RecoveryPolicy.LostServers.DEFAULT.with(RecoveryPolicy.RejoinMode.ATTACH));
+        start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
         CompletableFuture<OperationReport> rejoin = new CompletableFuture<>();
-        operations = request -> rejoin;
+        operationRunner = request -> rejoin;
         List<String> callsDuringRejoin = new ArrayList<>();
         tasks.whileWaiting = () -> {
-            leaveTimeoutLowered(DB1);
-            topologyText = RETURNED_WRITABLE;
+            lowerNetTimeoutAndTag(DB1);
+            topologyText = OLD_PRIMARY_WRITABLE;
             observe("db1");
             tickFor(5);
             callsDuringRejoin.addAll(calls("db1"));
-            rejoin.complete(Reconcilers.refused(requests.get(0)));
+            rejoin.complete(Reconcilers.refusedReport(requests.get(0)));
         };
         tasks.advance(Duration.ofSeconds(60));
-        topologyText = RETURNED_WRITABLE + " read-only";
+        topologyText = OLD_PRIMARY_WRITABLE + " read-only";
 
         observe("db1");
 
@@ -215,8 +215,8 @@ class ReconcilerTest {
     }
 
     @Test
-    void aRepairThatKeepsFailingDoesNotStarveALaterRule() {
-        policy = policy.with(RecoveryPolicy.OtherFailures.DEFAULT.recoveringWritableReplicas(true));
+    void aRepairThatKeepsFailingDoesNotStarveOtherRepairs() {
+        policy = policy.with(RecoveryPolicy.OtherFailures.DEFAULT.withWritableReplicaRecovery(true));
         start(HEALTHY + " writable");
         servers.server("db2").failOn("restoreNetTimeout", ProbeFailure.Kind.SERVER_ERROR);
         log.propose(new MetadataChange.PutTag(DB2, ReconnectIntent.TAG, DB1 + " 47"));
@@ -232,36 +232,36 @@ class ReconcilerTest {
 
     @Test
     void aLoweredTimeoutIsRestoredAfterADelay() {
-        lowerTimeout();
+        startWithLoweredTimeout();
         tickFor(2);
         assertThat(calls("db2")).isEmpty();
 
         tickFor(2);
 
         assertThat(calls("db2")).contains("restoreNetTimeout 47");
-        assertThat(log.state().notes().tags()).isEmpty();
+        assertThat(log.state().metadata().tags()).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"1, true", "5, true", "14, true", "20, false"})
     void restoresTheTimeoutOnlyIfQuorateLoweredIt(long currentTimeout, boolean isRestored) {
-        lowerTimeout();
+        startWithLoweredTimeout();
         servers.server("db2").setNetTimeout(currentTimeout);
 
         tickFor(4);
 
         assertThat(calls("db2").contains("restoreNetTimeout 47")).isEqualTo(isRestored);
-        assertThat(log.state().notes().tags()).isEmpty();
+        assertThat(log.state().metadata().tags()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"lease lost before", "lease lost while connecting", "maintenance", "recovery"})
     void doesNotRestoreTheTimeoutWithoutTheLeaseOrDuringMaintenanceOrRecovery(String cause) {
-        lowerTimeout();
+        startWithLoweredTimeout();
         tickFor(1);
         switch (cause) {
             case "lease lost before" -> loseLeadership();
-            case "lease lost while connecting" -> servers.server("db2").before("readStatus", this::loseLeadership);
+            case "lease lost while connecting" -> servers.server("db2").beforeCall("readStatus", this::loseLeadership);
             case "maintenance" -> beginMaintenance(DB2);
             default -> new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db1");
         }
@@ -269,12 +269,12 @@ class ReconcilerTest {
         tickFor(10);
 
         assertThat(calls("db2")).doesNotContain("restoreNetTimeout 47");
-        assertThat(log.state().notes().tags()).containsKey(DB2);
+        assertThat(log.state().metadata().tags()).containsKey(DB2);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void finishesAPreviousLeadersReconnectUnlessInMaintenance(boolean isInMaintenance) {
+    void finishesAReconnectOfThePreviousLeaderUnlessTheReplicaIsInMaintenance(boolean isInMaintenance) {
         start(HEALTHY);
         servers.server("db2").stopIoThread();
         log.propose(new MetadataChange.PutTag(DB2, ReconnectIntent.TAG, DB1 + " 47"));
@@ -285,12 +285,12 @@ class ReconcilerTest {
         observe("db2");
         reconciler.tick();
 
-        assertThat(servers.server("db2").isIoRunning()).isEqualTo(!isInMaintenance);
+        assertThat(servers.server("db2").isIoThreadRunning()).isEqualTo(!isInMaintenance);
         assertThat(ReconnectIntent.of(log.state(), DB2).isPresent()).isEqualTo(isInMaintenance);
     }
 
     @Test
-    void aNodeRestartsTheThreadThatItStoppedEvenWithoutALease() {
+    void aNodeRestartsTheIoThreadThatItStoppedEvenAfterLosingLeadership() {
         start(HEALTHY);
         observe("db2");
         servers.server("db2").failOn("start", ProbeFailure.Kind.TIMEOUT);
@@ -304,7 +304,7 @@ class ReconcilerTest {
 
         tickFor(3);
 
-        assertThat(servers.server("db2").isIoRunning()).isTrue();
+        assertThat(servers.server("db2").isIoThreadRunning()).isTrue();
         assertThat(results)
                 .extracting(ForcedReconnect::result)
                 .containsExactly(ForcedReconnect.Result.INCONCLUSIVE, ForcedReconnect.Result.CONNECTED);
@@ -318,7 +318,7 @@ class ReconcilerTest {
         log.propose(new FleetChange.Forget(List.of(DB2), NOW));
         reconciler.tick();
         log.propose(new FleetChange.Discover(new TreeSet<>(List.of(DB2))));
-        leaveTimeoutLowered(DB2);
+        lowerNetTimeoutAndTag(DB2);
 
         tickFor(5);
         assertThat(calls("db2")).isEmpty();
@@ -360,14 +360,14 @@ class ReconcilerTest {
                 clusters,
                 request -> {
                     requests.add(request);
-                    return operations.apply(request);
+                    return operationRunner.apply(request);
                 },
                 keys -> {},
                 keys -> {});
     }
 
-    private String failToFence() {
-        start(RETURNED_WRITABLE);
+    private String startFenceOnUnreachablePrimary() {
+        start(OLD_PRIMARY_WRITABLE);
         String uid = new PastRecoveries(log).addCompleted("db1", "db2");
         servers.server("db1").makeUnreachable();
         startFailoverFence();
@@ -375,16 +375,17 @@ class ReconcilerTest {
     }
 
     private void startFailoverFence() {
-        activity.fences().start(new FenceAttempt(services(), FENCING, LeaderLease.now(log), timeline::add), tasks);
+        activity.fences()
+                .start(new FenceAttempt(services(), FENCING_PLAN, LeaderLease.acquire(log), timeline::add), tasks);
     }
 
-    private void lowerTimeout() {
+    private void startWithLoweredTimeout() {
         start(HEALTHY);
-        leaveTimeoutLowered(DB2);
+        lowerNetTimeoutAndTag(DB2);
         observe("db2");
     }
 
-    private void leaveTimeoutLowered(InstanceKey server) {
+    private void lowerNetTimeoutAndTag(InstanceKey server) {
         servers.server(server.host()).setNetTimeout(14);
         log.propose(new MetadataChange.PutTag(server, LoweredTimeout.TAG, "47"));
     }
@@ -431,8 +432,8 @@ class ReconcilerTest {
         /** Runs during the next wait, to simulate the work of other threads. */
         Runnable whileWaiting = () -> {};
 
-        void advance(Duration length) {
-            Instant end = now.plus(length);
+        void advance(Duration duration) {
+            Instant end = now.plus(duration);
             while (!timers.isEmpty() && !timers.get(0).dueAt().isAfter(end)) {
                 Timer timer = timers.remove(0);
                 now = timer.dueAt();
@@ -457,8 +458,8 @@ class ReconcilerTest {
         }
 
         @Override
-        public void sleep(Duration length) {
-            advance(length);
+        public void sleep(Duration duration) {
+            advance(duration);
         }
 
         @Override

@@ -22,26 +22,27 @@ public final class Reconcilers {
 
     /** A reconciler whose operations are all refused. */
     public static Reconciler of(RecoveryServices services, ClusterLookup clusters) {
-        return recording(services, clusters, new ArrayList<>());
+        return recordingRequests(services, clusters, new ArrayList<>());
     }
 
     /** A reconciler whose operations are added to the list and then refused. */
-    static Reconciler recording(RecoveryServices services, ClusterLookup clusters, List<OperationRequest> requests) {
+    static Reconciler recordingRequests(
+            RecoveryServices services, ClusterLookup clusters, List<OperationRequest> requests) {
         return of(services, clusters, request -> {
             requests.add(request);
-            return CompletableFuture.completedFuture(refused(request));
+            return CompletableFuture.completedFuture(refusedReport(request));
         });
     }
 
     static Reconciler of(
             RecoveryServices services,
             ClusterLookup clusters,
-            Function<OperationRequest, CompletionStage<OperationReport>> operations) {
+            Function<OperationRequest, CompletionStage<OperationReport>> operationRunner) {
         return new Reconciler(
-                services, new Reconciler.Settings(ONE_DAY, false), clusters, operations, keys -> {}, keys -> {});
+                services, new Reconciler.Settings(ONE_DAY, false), clusters, operationRunner, keys -> {}, keys -> {});
     }
 
-    static OperationReport refused(OperationRequest request) {
+    static OperationReport refusedReport(OperationRequest request) {
         return new OperationReport.Refused(request.operation(), Refusal.of(RefusalCode.LOCKED, "locked"));
     }
 }

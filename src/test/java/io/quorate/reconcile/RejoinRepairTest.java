@@ -22,7 +22,7 @@ import io.quorate.policy.Policies;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.recovery.plan.RecoveryPolicy.OnReturn;
+import io.quorate.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.statemachine.MetadataChange;
@@ -50,17 +50,17 @@ class RejoinRepairTest {
     private final FakeLog log = new FakeLog();
     private final String uid = new PastRecoveries(log).addCompleted("db1", "db2", "db3");
     private final List<String> requestedOperations = new ArrayList<>();
-    private Function<OperationRequest, OperationReport> operationResult = RejoinRepairTest::succeeded;
+    private Function<OperationRequest, OperationReport> operationResult = RejoinRepairTest::successReport;
     private Instant now = Topologies.NOW.plusSeconds(60);
     private Topology topology = Topologies.parse(OLD_PRIMARY_RETURNED, now);
-    private final Reconciler reconciler = newReconciler(OnReturn.ATTACH);
+    private final Reconciler reconciler = newReconciler(RejoinMode.ATTACH);
 
-    private static OperationReport succeeded(OperationRequest request) {
-        return new OperationReport.Ended(
+    private static OperationReport successReport(OperationRequest request) {
+        return new OperationReport.FinishedRun(
                 request.operation(), Prediction.UNCHANGED, new PlanReport(List.of(), Map.of()));
     }
 
-    private Reconciler newReconciler(OnReturn onReturn) {
+    private Reconciler newReconciler(RejoinMode onReturn) {
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
@@ -81,8 +81,8 @@ class RejoinRepairTest {
         observe(reconciler, server);
     }
 
-    private void observe(Reconciler target, String server) {
-        target.observe(
+    private void observe(Reconciler targetReconciler, String server) {
+        targetReconciler.observe(
                 topology.member(Topologies.key(server)).map(Member::observation).orElseThrow());
     }
 
@@ -99,12 +99,12 @@ class RejoinRepairTest {
     }
 
     @Test
-    void anOldPrimaryRejoinsOnceAndItsTimelineSaysSo() {
+    void anOldPrimaryRejoinsOnceAndTheTimelineRecordsIt() {
         observe("db1");
         observe("db1");
         assertThat(requestedOperations).containsExactly("let db1:3306 rejoin below db2:3306");
         assertThat(timeline()).containsExactly("db1:3306 rejoined: it replicates from db2:3306");
-        observe(newReconciler(OnReturn.ATTACH), "db1");
+        observe(newReconciler(RejoinMode.ATTACH), "db1");
         assertThat(requestedOperations).hasSize(1);
     }
 
@@ -123,7 +123,7 @@ class RejoinRepairTest {
             now = now.plus(Duration.ofHours(25));
             return new OperationReport.Refused(request.operation(), Refusal.of(RefusalCode.PURGED, "purged"));
         };
-        observe(newReconciler(OnReturn.CLONE), "db1");
+        observe(newReconciler(RejoinMode.CLONE), "db1");
         assertThat(requestedOperations).containsExactly("let db1:3306 rejoin below db2:3306");
     }
 
@@ -131,13 +131,13 @@ class RejoinRepairTest {
     void aRejoinThatAShutdownInterruptsIsRepeatedAfterTheRestart() {
         operationResult = request -> {
             reconciler.stop();
-            return new OperationReport.Broken(request.operation(), "interrupted");
+            return new OperationReport.InterruptedRun(request.operation(), "interrupted");
         };
         observe("db1");
         assertThat(timeline()).isEmpty();
 
-        operationResult = RejoinRepairTest::succeeded;
-        observe(newReconciler(OnReturn.ATTACH), "db1");
+        operationResult = RejoinRepairTest::successReport;
+        observe(newReconciler(RejoinMode.ATTACH), "db1");
         assertThat(requestedOperations).hasSize(2);
     }
 
@@ -172,7 +172,7 @@ class RejoinRepairTest {
 
     @Test
     void noServerRejoinsIfThePolicyIsNever() {
-        observe(newReconciler(OnReturn.NEVER), "db1");
+        observe(newReconciler(RejoinMode.NEVER), "db1");
         assertThat(requestedOperations).isEmpty();
     }
 
@@ -246,9 +246,9 @@ class RejoinRepairTest {
     }
 
     @Test
-    void errantTransactionsEndTheAttempts() {
+    void aRejoinRefusedForErrantTransactionsIsNotRetried() {
         operationResult = request -> new OperationReport.Refused(
-                request.operation(), Refusal.of(RefusalCode.OWN_TRANSACTIONS, "it has transactions of its own"));
+                request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has transactions of its own"));
         observe("db1");
         now = now.plusSeconds(60);
         observe("db1");
@@ -260,10 +260,10 @@ class RejoinRepairTest {
     @Test
     void aCloneIsAnnouncedInTheTimelineBeforeItStarts() {
         operationResult = request -> request.operation().describe().contains("ALL DATA")
-                ? succeeded(request)
+                ? successReport(request)
                 : new OperationReport.Refused(
-                        request.operation(), Refusal.of(RefusalCode.OWN_TRANSACTIONS, "it has 1-7 of its own"));
-        observe(newReconciler(OnReturn.CLONE), "db1");
+                        request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has 1-7 of its own"));
+        observe(newReconciler(RejoinMode.CLONE), "db1");
         assertThat(requestedOperations)
                 .containsExactly(
                         "let db1:3306 rejoin below db2:3306",
@@ -277,10 +277,10 @@ class RejoinRepairTest {
     }
 
     @Test
-    void aRefusedCloneEndsTheAttempts() {
+    void aRefusedCloneIsNotRetried() {
         operationResult = request -> new OperationReport.Refused(
-                request.operation(), Refusal.of(RefusalCode.OWN_TRANSACTIONS, "it has 1-7 of its own"));
-        observe(newReconciler(OnReturn.CLONE), "db1");
+                request.operation(), Refusal.of(RefusalCode.ERRANT_TRANSACTIONS, "it has 1-7 of its own"));
+        observe(newReconciler(RejoinMode.CLONE), "db1");
         assertThat(requestedOperations).hasSize(2);
         assertThat(timeline()).last().isEqualTo("db1:3306 was not rejoined automatically: it has 1-7 of its own");
     }
@@ -293,7 +293,7 @@ class RejoinRepairTest {
         observe("db1");
         assertThat(requestedOperations).hasSize(1);
         assertThat(timeline()).isEmpty();
-        operationResult = RejoinRepairTest::succeeded;
+        operationResult = RejoinRepairTest::successReport;
         now = now.plusSeconds(6);
         observe("db1");
         assertThat(requestedOperations).hasSize(2);
@@ -301,10 +301,10 @@ class RejoinRepairTest {
     }
 
     @Test
-    void aNodeThatHasJustStartedRetriesWhenNoAccountIsKnown() {
-        operationResult = request ->
-                new OperationReport.Refused(request.operation(), Refusal.of(RefusalCode.NOBODY, "no account is known"));
-        Reconciler reconciler = newReconciler(OnReturn.ATTACH);
+    void aNewlyStartedNodeRetriesIfNoReplicationAccountIsKnownYet() {
+        operationResult = request -> new OperationReport.Refused(
+                request.operation(), Refusal.of(RefusalCode.NO_SUITABLE_SERVER, "no account is known"));
+        Reconciler reconciler = newReconciler(RejoinMode.ATTACH);
         observe(reconciler, "db1");
         assertThat(timeline()).isEmpty();
         now = now.plusSeconds(31);

@@ -55,7 +55,7 @@ class ReplicaReconnectTest {
 
         newReconnect().run();
 
-        assertThat(replica.isIoRunning()).isTrue();
+        assertThat(replica.isIoThreadRunning()).isTrue();
         assertThat(replica.calls()).contains("restoreNetTimeout 47");
         assertThat(ReconnectIntent.of(log.state(), DB2)).isEmpty();
     }
@@ -73,24 +73,25 @@ class ReplicaReconnectTest {
     void aThreadThatAnOperatorStoppedStaysStopped() {
         replica.stopIoThread();
         assertThat(reconnect.run()).isEqualTo(ForcedReconnect.Result.INCONCLUSIVE);
-        assertThat(replica.isIoRunning()).isFalse();
+        assertThat(replica.isIoThreadRunning()).isFalse();
         assertThat(reconnect.isUnfinished()).isFalse();
     }
 
     @Test
     void noThreadIsStartedOnMariaDbOnceTheSqlThreadHasStoppedToo() {
-        Topology mariaDb = Topologies.parse("db1 mariadb\n+ db2 mariadb");
-        FakeServers mariaDbServers = FakeServers.of(mariaDb);
+        Topology mariaDbTopology = Topologies.parse("db1 mariadb\n+ db2 mariadb");
+        FakeServers mariaDbServers = FakeServers.of(mariaDbTopology);
         FakeServer server = mariaDbServers.server("db2");
-        server.before("stop", () -> {
-            server.before("stop", () -> {});
+        server.beforeCall("stop", () -> {
+            server.beforeCall("stop", () -> {});
             try {
                 mariaDbServers.forOperations(DB2).stopReplication("", ReplicationThreads.SQL);
             } catch (ServerException e) {
                 throw new AssertionError(e);
             }
         });
-        ReplicationChannel channel = mariaDb.member(DB2)
+        ReplicationChannel channel = mariaDbTopology
+                .member(DB2)
                 .flatMap(Member::instance)
                 .flatMap(Instance::channel)
                 .orElseThrow();
@@ -114,11 +115,11 @@ class ReplicaReconnectTest {
 
     @Test
     void doesNotStartTheIoThreadIfARecoveryReplacesTheSource() {
-        replica.before("stop", () -> permission = Permission.LATER);
+        replica.beforeCall("stop", () -> permission = Permission.DEFERRED);
         reconnect.run();
         assertThat(reconnect.isUnfinished()).isTrue();
 
-        permission = Permission.NEVER;
+        permission = Permission.DENIED;
         reconnect.run();
         assertThat(reconnect.isUnfinished()).isFalse();
         assertThat(replica.calls()).doesNotContain("start IO");

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SemiSyncReplicaRepairTest {
 
-    private static final String BLOCKED = "db1 primary\n+ db2 semi-sync-active wait=1 clients=0 semi-sync-timeout=1h";
+    private static final String BLOCKED_REPLICA =
+            "db1 primary\n+ db2 semi-sync-active wait=1 clients=0 semi-sync-timeout=1h";
 
     private final FakeLog log = new FakeLog();
     private ClusterFilter clusterFilter = ClusterFilter.of(List.of("*"));
@@ -46,46 +47,46 @@ class SemiSyncReplicaRepairTest {
                 Policies.uniform(RecoveryPolicy.DEFAULT.with(new RecoveryPolicy.Scope(
                         clusterFilter,
                         ClusterFilter.NONE,
-                        defaults.recoveryBlock(),
-                        defaults.detectionBlock(),
+                        defaults.recoveryBlockPeriod(),
+                        defaults.detectionBlockPeriod(),
                         isObserveOnly))),
                 "",
                 new ThreadTasks(Runnable::run, () -> NOW),
                 Runnable::run,
                 new RecoveryActivity());
         List<OperationRequest> requests = new ArrayList<>();
-        Reconciler reconciler = Reconcilers.recording(services, key -> Optional.of(topology), requests);
+        Reconciler reconciler = Reconcilers.recordingRequests(services, key -> Optional.of(topology), requests);
         topology.members().forEach(member -> reconciler.observe(member.observation()));
         return requests;
     }
 
     @Test
     void aBlockedReplicaIsRepairedUnlessRecoveriesAreDisabled() {
-        assertThat(requests(BLOCKED + "\n  + db3"))
+        assertThat(requests(BLOCKED_REPLICA + "\n  + db3"))
                 .flatExtracting(request -> request.operation().namedServers())
                 .containsExactly(key("db2"));
         log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
-        assertThat(requests(BLOCKED)).isEmpty();
+        assertThat(requests(BLOCKED_REPLICA)).isEmpty();
     }
 
     @Test
     void nothingIsRepairedInObserveOnlyModeOrOutsideTheFilters() {
         isObserveOnly = true;
-        assertThat(requests(BLOCKED)).isEmpty();
+        assertThat(requests(BLOCKED_REPLICA)).isEmpty();
         isObserveOnly = false;
         clusterFilter = ClusterFilter.NONE;
-        assertThat(requests(BLOCKED)).isEmpty();
+        assertThat(requests(BLOCKED_REPLICA)).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                BLOCKED + " downtime=10m",
-                BLOCKED + " maintenance",
-                BLOCKED + " writable",
-                BLOCKED + " no-log-updates",
-                BLOCKED + " wait=2 clients=1",
-                BLOCKED + "\n  + db3 semi-sync-replica io-error"
+                BLOCKED_REPLICA + " downtime=10m",
+                BLOCKED_REPLICA + " maintenance",
+                BLOCKED_REPLICA + " writable",
+                BLOCKED_REPLICA + " no-log-updates",
+                BLOCKED_REPLICA + " wait=2 clients=1",
+                BLOCKED_REPLICA + "\n  + db3 semi-sync-replica io-error"
             })
     void skipsAReplicaThatMayNeedSemiSyncOrIsDowntimedOrInMaintenance(String topologyText) {
         assertThat(requests(topologyText)).isEmpty();
@@ -93,10 +94,11 @@ class SemiSyncReplicaRepairTest {
 
     @Test
     void aReplicaThatWasPromotedMeanwhileIsLeftAlone() {
-        PlanContext promoted = new PlanContext(
+        PlanContext contextAfterPromotion = new PlanContext(
                 Topologies.parse("db2 primary read-only semi-sync-active wait=1 clients=0 semi-sync-timeout=1h"),
                 OperationPolicy.DEFAULTS,
                 NOW);
-        assertThat(requests(BLOCKED).get(0).operation().plan(promoted)).isInstanceOf(PlanningResult.Refusal.class);
+        assertThat(requests(BLOCKED_REPLICA).get(0).operation().plan(contextAfterPromotion))
+                .isInstanceOf(PlanningResult.Refusal.class);
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class WritableReplicaRepairTest {
 
-    private static final String WRITABLE = "db1 primary\n+ db2 writable";
+    private static final String WRITABLE_REPLICA = "db1 primary\n+ db2 writable";
 
     private final FakeLog log = new FakeLog();
 
@@ -40,25 +40,25 @@ class WritableReplicaRepairTest {
                 FakeServers.of(topology),
                 (point, values, listener) -> HookResult.of(point, List.of()),
                 Policies.uniform(RecoveryPolicy.DEFAULT.with(
-                        RecoveryPolicy.OtherFailures.DEFAULT.recoveringWritableReplicas(isEnabled))),
+                        RecoveryPolicy.OtherFailures.DEFAULT.withWritableReplicaRecovery(isEnabled))),
                 "",
                 new ThreadTasks(Runnable::run, () -> NOW),
                 Runnable::run,
                 new RecoveryActivity());
         List<OperationRequest> requests = new ArrayList<>();
-        Reconciler reconciler = Reconcilers.recording(services, key -> Optional.of(topology), requests);
+        Reconciler reconciler = Reconcilers.recordingRequests(services, key -> Optional.of(topology), requests);
         topology.members().forEach(member -> reconciler.observe(member.observation()));
         return requests;
     }
 
     @Test
-    void repairIsOptInAndObeysTheGlobalSwitch() {
-        assertThat(requests(false, WRITABLE)).isEmpty();
-        assertThat(requests(true, WRITABLE))
+    void repairsOnlyIfTheSettingIsOnAndRecoveriesAreEnabled() {
+        assertThat(requests(false, WRITABLE_REPLICA)).isEmpty();
+        assertThat(requests(true, WRITABLE_REPLICA))
                 .flatExtracting(request -> request.operation().namedServers())
                 .containsExactly(key("db2"));
         log.propose(new RecoveryChange.SetRecoveriesDisabled(true));
-        assertThat(requests(true, WRITABLE)).isEmpty();
+        assertThat(requests(true, WRITABLE_REPLICA)).isEmpty();
     }
 
     @ParameterizedTest
@@ -66,9 +66,9 @@ class WritableReplicaRepairTest {
             strings = {
                 "db1 read-only\n+ db2 writable",
                 "db1 primary refused\n+ db2 writable",
-                WRITABLE + " stopped",
-                WRITABLE + " downtime=10m",
-                WRITABLE + " maintenance",
+                WRITABLE_REPLICA + " stopped",
+                WRITABLE_REPLICA + " downtime=10m",
+                WRITABLE_REPLICA + " maintenance",
                 "db1 co-primary=db2 writable\n+ db2 writable"
             })
     void aServerThatMayBeWritableOnPurposeIsLeftAlone(String topologyText) {
@@ -77,8 +77,9 @@ class WritableReplicaRepairTest {
 
     @Test
     void aReplicaThatWasPromotedMeanwhileIsLeftAlone() {
-        PlanContext promoted = new PlanContext(Topologies.parse("db2 primary\n+ db1"), OperationPolicy.DEFAULTS, NOW);
-        assertThat(requests(true, WRITABLE).get(0).operation().plan(promoted))
+        PlanContext contextAfterPromotion =
+                new PlanContext(Topologies.parse("db2 primary\n+ db1"), OperationPolicy.DEFAULTS, NOW);
+        assertThat(requests(true, WRITABLE_REPLICA).get(0).operation().plan(contextAfterPromotion))
                 .isInstanceOf(PlanningResult.Refusal.class);
     }
 }

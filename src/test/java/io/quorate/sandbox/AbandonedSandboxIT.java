@@ -29,9 +29,10 @@ class AbandonedSandboxIT {
         private Owner() {}
 
         public static void main(String[] arguments) throws InterruptedException {
-            SandboxFolders standard = SandboxFolders.standard();
+            SandboxFolders standardFolders = SandboxFolders.standard();
             Sandbox sandbox = Sandbox.open(
-                    new SandboxFolders(standard.archives(), standard.cache(), Path.of(arguments[0])), message -> {});
+                    new SandboxFolders(standardFolders.archives(), standardFolders.cache(), Path.of(arguments[0])),
+                    message -> {});
             System.out.println(sandbox.start(ServerDistribution.MARIADB_11_4).pid());
             Thread.currentThread().join();
         }

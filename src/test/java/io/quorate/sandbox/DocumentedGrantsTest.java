@@ -34,13 +34,13 @@ class DocumentedGrantsTest {
     void theSandboxAccountHasExactlyTheDocumentedGrants(String product, int version) throws IOException {
         String page = Files.readString(Path.of("docs/prepare-servers.md"));
         int start = page.indexOf("### " + product + "\n");
-        List<String> documented = GRANT.matcher(page.substring(start, page.indexOf("\n#", start)))
+        List<String> documentedGrants = GRANT.matcher(page.substring(start, page.indexOf("\n#", start)))
                 .results()
                 .filter(grant -> appliesTo(grant, version))
                 .map(grant -> grant.group(3).replaceAll("\\s+", " "))
                 .toList();
         assertThat(SandboxAccounts.monitorGrants(product.equals("MariaDB"), version))
-                .containsExactlyInAnyOrderElementsOf(documented);
+                .containsExactlyInAnyOrderElementsOf(documentedGrants);
     }
 
     private static boolean appliesTo(MatchResult grant, int version) {

@@ -17,18 +17,18 @@ class FileTreeTest {
 
     @Test
     void copiesContentsSubfoldersAndPermissions() throws IOException {
-        byte[] mixed = new byte[300_001];
-        Arrays.fill(mixed, 140_000, 150_000, (byte) 7);
-        mixed[300_000] = 1;
+        byte[] mostlyZeros = new byte[300_001];
+        Arrays.fill(mostlyZeros, 140_000, 150_000, (byte) 7);
+        mostlyZeros[300_000] = 1;
         Files.createDirectories(folder.resolve("from/inner"));
-        Files.write(folder.resolve("from/inner/mixed"), mixed);
+        Files.write(folder.resolve("from/inner/mixed"), mostlyZeros);
         Files.write(folder.resolve("from/zeros"), new byte[200_000]);
         Files.writeString(folder.resolve("from/small"), "text");
         Files.setPosixFilePermissions(folder.resolve("from/zeros"), PosixFilePermissions.fromString("r--------"));
 
         FileTree.copy(folder.resolve("from"), folder.resolve("to"));
 
-        assertThat(folder.resolve("to/inner/mixed")).hasBinaryContent(mixed);
+        assertThat(folder.resolve("to/inner/mixed")).hasBinaryContent(mostlyZeros);
         assertThat(folder.resolve("to/zeros")).hasBinaryContent(new byte[200_000]);
         assertThat(folder.resolve("to/small")).hasContent("text");
         assertThat(Files.getPosixFilePermissions(folder.resolve("to/zeros")))

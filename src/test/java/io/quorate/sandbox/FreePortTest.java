@@ -13,7 +13,7 @@ class FreePortTest {
     void neverReturnsAPortTwice() {
         List<Integer> ports = IntStream.range(0, 1_000)
                 .parallel()
-                .map(i -> FreePort.take())
+                .map(i -> FreePort.allocate())
                 .boxed()
                 .toList();
 

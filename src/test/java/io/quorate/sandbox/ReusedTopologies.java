@@ -15,9 +15,9 @@ import java.util.Optional;
 public final class ReusedTopologies {
 
     /** Limits the pool, because idle servers use memory. */
-    private static final int MAX_IDLE = 3;
+    private static final int MAX_IDLE_TOPOLOGIES = 3;
 
-    private final Deque<PooledTopology> pooledTopology = new ArrayDeque<>();
+    private final Deque<PooledTopology> idleTopologies = new ArrayDeque<>();
 
     private record PooledTopology(
             Blueprint blueprint, SandboxTopology servers, GlobalVariableChecksums initialSettings) {}
@@ -25,26 +25,28 @@ public final class ReusedTopologies {
     /** Closing the lease returns its servers to the pool. */
     public final class Lease implements AutoCloseable {
 
-        private final PooledTopology leased;
+        private final PooledTopology leasedTopology;
 
-        private Lease(PooledTopology leased) {
-            this.leased = leased;
+        private Lease(PooledTopology leasedTopology) {
+            this.leasedTopology = leasedTopology;
         }
 
         public SandboxTopology servers() {
-            return leased.servers();
+            return leasedTopology.servers();
         }
 
         @Override
         public void close() {
-            release(leased);
+            release(leasedTopology);
         }
     }
 
     /** Returns empty servers that replicate as described, reusing a matching idle topology if there is one. */
     public Lease lease(TopologyBuilder builder) {
         Blueprint blueprint = builder.blueprint();
-        for (Optional<PooledTopology> candidate = take(blueprint); candidate.isPresent(); candidate = take(blueprint)) {
+        for (Optional<PooledTopology> candidate = takeIdleTopology(blueprint);
+                candidate.isPresent();
+                candidate = takeIdleTopology(blueprint)) {
             SandboxTopology servers = candidate.get().servers();
             try {
                 servers.servers().forEach(ServerReset::reset);
@@ -52,8 +54,8 @@ public final class ReusedTopologies {
                     builder.reconnect(servers);
                     return new Lease(candidate.get());
                 }
-            } catch (SandboxException resetFailed) {
-                System.out.println("[sandbox] discarding servers that cannot be reset: " + resetFailed.getMessage());
+            } catch (SandboxException resetFailure) {
+                System.out.println("[sandbox] discarding servers that cannot be reset: " + resetFailure.getMessage());
             }
             servers.close();
         }
@@ -61,21 +63,21 @@ public final class ReusedTopologies {
         return new Lease(new PooledTopology(blueprint, servers, GlobalVariableChecksums.of(servers)));
     }
 
-    private synchronized Optional<PooledTopology> take(Blueprint blueprint) {
-        for (Iterator<PooledTopology> iterator = pooledTopology.iterator(); iterator.hasNext(); ) {
-            PooledTopology pooled = iterator.next();
-            if (pooled.blueprint().equals(blueprint)) {
+    private synchronized Optional<PooledTopology> takeIdleTopology(Blueprint blueprint) {
+        for (Iterator<PooledTopology> iterator = idleTopologies.iterator(); iterator.hasNext(); ) {
+            PooledTopology idleTopology = iterator.next();
+            if (idleTopology.blueprint().equals(blueprint)) {
                 iterator.remove();
-                return Optional.of(pooled);
+                return Optional.of(idleTopology);
             }
         }
         return Optional.empty();
     }
 
-    private synchronized void release(PooledTopology returned) {
-        pooledTopology.addFirst(returned);
-        while (pooledTopology.size() > MAX_IDLE) {
-            pooledTopology.removeLast().servers().close();
+    private synchronized void release(PooledTopology topology) {
+        idleTopologies.addFirst(topology);
+        while (idleTopologies.size() > MAX_IDLE_TOPOLOGIES) {
+            idleTopologies.removeLast().servers().close();
         }
     }
 }

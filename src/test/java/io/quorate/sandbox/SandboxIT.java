@@ -23,7 +23,7 @@ class SandboxIT {
 
     @ParameterizedTest
     @EnumSource
-    void replicatesAndComesBackAfterKillAndPause(ServerDistribution distribution) {
+    void replicationResumesAfterAKillAPauseAndARestart(ServerDistribution distribution) {
         try (SandboxTopology topology =
                 TestServers.topology(distribution).replicas(1).start()) {
             SandboxServer primary = topology.primary();
@@ -31,7 +31,7 @@ class SandboxIT {
             assertThat(primary.queryOne(
                             distribution.isMariaDb() ? "SELECT @@gtid_current_pos" : "SELECT @@gtid_executed"))
                     .contains("");
-            assertThat(identity(replica)).isPresent().isNotEqualTo(identity(primary));
+            assertThat(serverIdentity(replica)).isPresent().isNotEqualTo(serverIdentity(primary));
 
             primary.execute("CREATE DATABASE shop", "CREATE TABLE shop.orders (id INT PRIMARY KEY)");
             primary.execute("INSERT INTO shop.orders VALUES (1)");
@@ -64,7 +64,7 @@ class SandboxIT {
         }
     }
 
-    private static Optional<String> identity(SandboxServer server) {
+    private static Optional<String> serverIdentity(SandboxServer server) {
         return server.queryOne(server.distribution().isMariaDb() ? "SELECT @@server_id" : "SELECT @@server_uuid");
     }
 
@@ -109,15 +109,15 @@ class SandboxIT {
     void replicatesThroughAChainOfAscendingVersions() {
         TestServers.sandbox(ServerDistribution.MYSQL_8_0_12, ServerDistribution.MYSQL_8_0, ServerDistribution.MYSQL_9);
         try (SandboxTopology topology = TestServers.topology(ServerDistribution.MYSQL_5_7)
-                .replica(ReplicaSpec.named("middle").of(ServerDistribution.MYSQL_8_0_12))
+                .replica(ReplicaSpec.named("middle").withDistribution(ServerDistribution.MYSQL_8_0_12))
                 .replica(ReplicaSpec.named("late")
-                        .of(ServerDistribution.MYSQL_8_0)
+                        .withDistribution(ServerDistribution.MYSQL_8_0)
                         .delayedBy(Duration.ofHours(1)))
                 .replica(ReplicaSpec.named("low")
-                        .of(ServerDistribution.MYSQL_8_0)
+                        .withDistribution(ServerDistribution.MYSQL_8_0)
                         .below("middle"))
                 .replica(ReplicaSpec.named("lowest")
-                        .of(ServerDistribution.MYSQL_9)
+                        .withDistribution(ServerDistribution.MYSQL_9)
                         .below("low"))
                 .start()) {
             topology.primary().execute("CREATE DATABASE shop");
@@ -134,7 +134,7 @@ class SandboxIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
-    void aLinkStallsQuorateWhileReplicasStillReplicate(ServerDistribution distribution) throws SQLException {
+    void aStalledLinkBlocksTheMonitoringAccountButNotReplication(ServerDistribution distribution) throws SQLException {
         try (SandboxTopology topology = TestServers.topology(distribution)
                 .primary(ServerSpec::behindLink)
                 .replicas(1)
@@ -156,12 +156,12 @@ class SandboxIT {
     }
 
     @Test
-    void leavesNoProcessAndNoFile(@TempDir Path workFolder) {
+    void closingTheSandboxLeavesNoProcessesOrFiles(@TempDir Path workFolder) {
         TestServers.sandbox(ServerDistribution.MARIADB_11_4);
-        SandboxFolders standard = SandboxFolders.standard();
+        SandboxFolders standardFolders = SandboxFolders.standard();
         ProcessHandle process;
-        try (Sandbox sandbox =
-                Sandbox.open(new SandboxFolders(standard.archives(), standard.cache(), workFolder), message -> {})) {
+        try (Sandbox sandbox = Sandbox.open(
+                new SandboxFolders(standardFolders.archives(), standardFolders.cache(), workFolder), message -> {})) {
             process = ProcessHandle.of(
                             sandbox.start(ServerDistribution.MARIADB_11_4).pid())
                     .orElseThrow();
@@ -173,21 +173,22 @@ class SandboxIT {
     }
 
     @Test
-    void explainsWhyAVersionIsUnavailable(@TempDir Path empty) {
-        SandboxFolders emptyFolders = new SandboxFolders(empty.resolve("none"), empty.resolve("cache"), empty);
+    void explainsWhyAVersionIsUnavailable(@TempDir Path emptyFolder) {
+        SandboxFolders emptyFolders =
+                new SandboxFolders(emptyFolder.resolve("none"), emptyFolder.resolve("cache"), emptyFolder);
         try (Sandbox sandbox = Sandbox.open(emptyFolders, message -> {})) {
-            assertThat(sandbox.whyUnavailable(ServerDistribution.MYSQL_8_0))
+            assertThat(sandbox.unavailabilityReason(ServerDistribution.MYSQL_8_0))
                     .hasValueSatisfying(reason -> assertThat(reason)
                             .contains("MySQL 8.0.31 is not available here")
                             .contains("mysql-8.0.31.jar")
                             .doesNotContain("\n"));
-            assertThat(sandbox.whyUnavailable(ServerDistribution.MYSQL_9))
+            assertThat(sandbox.unavailabilityReason(ServerDistribution.MYSQL_9))
                     .hasValueSatisfying(reason -> assertThat(reason).contains("bin/fetch-servers"));
         }
     }
 
     @Test
-    void aServerThatCannotStartShowsItsLog() {
+    void aStartupFailureIncludesTheServerLog() {
         Sandbox sandbox = TestServers.sandbox(ServerDistribution.MARIADB_11_4);
         ServerSpec invalidSpec = ServerSpec.of(ServerDistribution.MARIADB_11_4).with("no-such-option=1");
         assertThatThrownBy(() -> sandbox.start(invalidSpec))

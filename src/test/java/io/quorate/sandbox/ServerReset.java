@@ -32,14 +32,14 @@ final class ServerReset {
         }
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
-            for (String variable : column(statement, SEMI_SYNC_SOURCE_VARIABLES)) {
+            for (String variable : queryFirstColumn(statement, SEMI_SYNC_SOURCE_VARIABLES)) {
                 statement.execute("SET GLOBAL " + variable + " = 0");
             }
             for (String sql : statementsBeforeDrop(server)) {
                 statement.execute(sql);
             }
             for (String query : List.of(DROP_TEST_SCHEMAS, DROP_TEST_ACCOUNTS)) {
-                for (String sql : column(statement, query)) {
+                for (String sql : queryFirstColumn(statement, query)) {
                     statement.execute(sql);
                 }
             }
@@ -92,7 +92,7 @@ final class ServerReset {
                 .isPresent();
     }
 
-    private static List<String> column(Statement statement, String query) throws SQLException {
+    private static List<String> queryFirstColumn(Statement statement, String query) throws SQLException {
         List<String> values = new ArrayList<>();
         try (ResultSet rows = statement.executeQuery(query)) {
             while (rows.next()) {

@@ -68,10 +68,10 @@ class StallableLinkTest {
                 Socket replica = connect();
                 Socket otherServer = target.accept()) {
             link.stallOnly("quorate");
-            send(quorate, login("quorate"));
-            send(replica, login("repl"));
+            send(quorate, loginPacket("quorate"));
+            send(replica, loginPacket("repl"));
 
-            assertThat(receive(otherServer, login("repl").length())).isEqualTo(login("repl"));
+            assertThat(receive(otherServer, loginPacket("repl").length())).isEqualTo(loginPacket("repl"));
             server.setSoTimeout(EXPECTED_TIMEOUT_MILLIS);
             assertThatThrownBy(() -> server.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
         }
@@ -82,7 +82,7 @@ class StallableLinkTest {
         try (Socket quorate = connect();
                 Socket server = target.accept()) {
             link.stallAllBut("repl");
-            send(quorate, login("quorate"));
+            send(quorate, loginPacket("quorate"));
 
             server.setSoTimeout(EXPECTED_TIMEOUT_MILLIS);
             assertThatThrownBy(() -> server.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
@@ -95,17 +95,17 @@ class StallableLinkTest {
                 Socket server = target.accept();
                 Socket quorate = connect();
                 Socket otherServer = target.accept()) {
-            send(replica, login("repl"));
-            send(quorate, login("quorate"));
-            assertThat(receive(server, login("repl").length())).isEqualTo(login("repl"));
-            assertThat(receive(otherServer, login("quorate").length())).isEqualTo(login("quorate"));
+            send(replica, loginPacket("repl"));
+            send(quorate, loginPacket("quorate"));
+            assertThat(receive(server, loginPacket("repl").length())).isEqualTo(loginPacket("repl"));
+            assertThat(receive(otherServer, loginPacket("quorate").length())).isEqualTo(loginPacket("quorate"));
 
             link.reject("repl");
             assertThat(replica.getInputStream().read()).isEqualTo(-1);
             send(quorate, "question");
             assertThat(receive(otherServer, 8)).isEqualTo("question");
             try (Socket newConnection = connect()) {
-                send(newConnection, login("repl"));
+                send(newConnection, loginPacket("repl"));
                 assertThat(newConnection.getInputStream().read()).isEqualTo(-1);
             }
         }
@@ -158,8 +158,8 @@ class StallableLinkTest {
 
     @Test
     void theServerSeesTheAddressOfTheClient() throws IOException {
-        InetAddress from = InetAddress.getByName("127.0.0.2");
-        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), link.port(), from, 0);
+        InetAddress clientAddress = InetAddress.getByName("127.0.0.2");
+        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), link.port(), clientAddress, 0);
                 Socket server = target.accept()) {
             assertThat(server.getInetAddress()).isEqualTo(client.getLocalAddress());
         }
@@ -171,7 +171,7 @@ class StallableLinkTest {
         return socket;
     }
 
-    private static String login(String account) {
+    private static String loginPacket(String account) {
         return "x".repeat(36) + account + "\0rest";
     }
 

@@ -14,12 +14,12 @@ public final class TcpRelay implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket();
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-    private final Set<Socket> blackholed = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> blackholedSockets = ConcurrentHashMap.newKeySet();
 
     public TcpRelay(String address, int port, int targetPort) throws IOException {
         listener.setReuseAddress(true);
         listener.bind(new InetSocketAddress(address, port));
-        inBackground(() -> {
+        runInBackground(() -> {
             while (!listener.isClosed()) {
                 accept(targetPort);
             }
@@ -32,9 +32,9 @@ public final class TcpRelay implements AutoCloseable {
             sockets.add(client);
             Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
             sockets.add(server);
-            inBackground(() -> copy(client, server));
-            inBackground(() -> copy(server, client));
-        } catch (IOException closed) {
+            runInBackground(() -> copy(client, server));
+            runInBackground(() -> copy(server, client));
+        } catch (IOException e) {
             // The caller's loop ends when the listener is closed.
         }
     }
@@ -44,14 +44,14 @@ public final class TcpRelay implements AutoCloseable {
             to.setTcpNoDelay(true);
             byte[] buffer = new byte[16_384];
             for (int count = from.getInputStream().read(buffer);
-                    count > 0 && !blackholed.contains(from);
+                    count > 0 && !blackholedSockets.contains(from);
                     count = from.getInputStream().read(buffer)) {
                 to.getOutputStream().write(buffer, 0, count);
             }
-        } catch (IOException ended) {
+        } catch (IOException e) {
             // Handled like a normal end of stream.
         }
-        if (!blackholed.contains(from)) {
+        if (!blackholedSockets.contains(from)) {
             close(from);
             close(to);
         }
@@ -59,7 +59,7 @@ public final class TcpRelay implements AutoCloseable {
 
     /** Silently drops all further traffic on the open connections, even a close. New connections still work. */
     public void blackholeOpenConnections() {
-        blackholed.addAll(sockets);
+        blackholedSockets.addAll(sockets);
     }
 
     public void closeOpenConnections() {
@@ -78,7 +78,7 @@ public final class TcpRelay implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    private static void inBackground(Runnable work) {
+    private static void runInBackground(Runnable work) {
         Thread thread = new Thread(work, "tcp-relay");
         thread.setDaemon(true);
         thread.start();

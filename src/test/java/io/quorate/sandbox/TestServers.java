@@ -13,15 +13,16 @@ import org.junit.jupiter.api.Assumptions;
 public final class TestServers {
 
     private static final Sandbox SANDBOX = Sandbox.open(message -> System.out.println("[sandbox] " + message));
-    private static final Map<ServerDistribution, SandboxServer> SHARED = new EnumMap<>(ServerDistribution.class);
-    private static final ReusedTopologies REUSED = new ReusedTopologies();
+    private static final Map<ServerDistribution, SandboxServer> SHARED_SERVERS =
+            new EnumMap<>(ServerDistribution.class);
+    private static final ReusedTopologies TOPOLOGY_POOL = new ReusedTopologies();
 
     private TestServers() {}
 
     /** The sandbox in which a test starts its own servers. Aborts the test unless all these versions are available. */
-    public static Sandbox sandbox(ServerDistribution... needed) {
-        for (ServerDistribution distribution : needed) {
-            SANDBOX.whyUnavailable(distribution).ifPresent(Assumptions::abort);
+    public static Sandbox sandbox(ServerDistribution... requiredDistributions) {
+        for (ServerDistribution distribution : requiredDistributions) {
+            SANDBOX.unavailabilityReason(distribution).ifPresent(Assumptions::abort);
         }
         return SANDBOX;
     }
@@ -36,17 +37,17 @@ public final class TestServers {
 
     /** Returns the described topology, either newly started or reset after an earlier test. */
     public static ReusedTopologies.Lease lease(TopologyBuilder builder) {
-        return REUSED.lease(builder);
+        return TOPOLOGY_POOL.lease(builder);
     }
 
     /**
      * A standalone writable server that all tests of this JVM share. A test may read from it and use its own schemas,
      * but must leave the settings unchanged. Aborts the test if the version is unavailable.
      */
-    public static SandboxServer shared(ServerDistribution distribution) {
+    public static SandboxServer sharedServer(ServerDistribution distribution) {
         Sandbox sandbox = sandbox(distribution);
-        synchronized (SHARED) {
-            return SHARED.computeIfAbsent(distribution, sandbox::start);
+        synchronized (SHARED_SERVERS) {
+            return SHARED_SERVERS.computeIfAbsent(distribution, sandbox::start);
         }
     }
 

@@ -48,12 +48,12 @@ public record TopologyCheck(List<Entry> entries) {
 
     /** Polls until there are no problems or the timeout expires, and returns the last check. */
     public static TopologyCheck awaitHealthy(Collection<SandboxServer> servers, Duration timeout) {
-        List<TopologyCheck> last = new ArrayList<>(List.of(of(servers)));
+        List<TopologyCheck> lastCheck = new ArrayList<>(List.of(of(servers)));
         Poll.until(timeout, () -> {
-            last.set(0, of(servers));
-            return last.get(0).problems().isEmpty();
+            lastCheck.set(0, of(servers));
+            return lastCheck.get(0).problems().isEmpty();
         });
-        return last.get(0);
+        return lastCheck.get(0);
     }
 
     private static Entry readEntry(SandboxServer server) {
@@ -69,7 +69,7 @@ public record TopologyCheck(List<Entry> entries) {
                 }
                 boolean isRunning = "Yes".equals(status.getString(sql.ioRunningColumn()))
                         && "Yes".equals(status.getString(sql.sqlRunningColumn()));
-                String retrieved = server.distribution().isMariaDb() ? "Gtid_IO_Pos" : "Retrieved_Gtid_Set";
+                String retrievedGtidColumn = server.distribution().isMariaDb() ? "Gtid_IO_Pos" : "Retrieved_Gtid_Set";
                 return new Entry(
                         server,
                         isReadOnly,
@@ -78,7 +78,7 @@ public record TopologyCheck(List<Entry> entries) {
                         isRunning,
                         (status.getString("Last_IO_Error") + " " + status.getString("Last_SQL_Error")).strip(),
                         executed,
-                        GtidSet.parse(Objects.requireNonNullElse(status.getString(retrieved), ""))
+                        GtidSet.parse(Objects.requireNonNullElse(status.getString(retrievedGtidColumn), ""))
                                 .union(executed));
             }
         } catch (SQLException e) {
@@ -92,7 +92,7 @@ public record TopologyCheck(List<Entry> entries) {
         }
     }
 
-    public List<SandboxServer> writable() {
+    public List<SandboxServer> writableServers() {
         return entries.stream()
                 .filter(entry -> !entry.isReadOnly())
                 .map(Entry::server)
@@ -101,8 +101,8 @@ public record TopologyCheck(List<Entry> entries) {
 
     /** The only writable server; empty if there are none or several. */
     public Optional<SandboxServer> primary() {
-        List<SandboxServer> writable = writable();
-        return writable.size() == 1 ? Optional.of(writable.get(0)) : Optional.empty();
+        List<SandboxServer> writableServers = writableServers();
+        return writableServers.size() == 1 ? Optional.of(writableServers.get(0)) : Optional.empty();
     }
 
     /** The union of the GTIDs that the servers have received. */
@@ -115,26 +115,26 @@ public record TopologyCheck(List<Entry> entries) {
         return problems(GtidSet.parse(""));
     }
 
-    /** @param errant transactions that a test put on a replica on purpose */
-    public List<String> problems(GtidSet errant) {
+    /** @param errantGtids transactions that a test put on a replica on purpose */
+    public List<String> problems(GtidSet errantGtids) {
         Optional<Entry> primary =
                 primary().flatMap(server -> entryOf(server.key())).filter(entry -> !entry.isReplicating());
         if (primary.isEmpty()) {
-            return List.of("expected one writable server that does not replicate; writable: " + writable()
+            return List.of("expected one writable server that does not replicate; writable: " + writableServers()
                     + "; servers: " + describe());
         }
         List<String> problems = new ArrayList<>();
         for (Entry entry : entries) {
             if (!entry.equals(primary.get())) {
-                if (!entry.isReplicating() || !isBelow(entry, primary.get())) {
+                if (!entry.isReplicating() || !isDownstreamOf(entry, primary.get())) {
                     problems.add(describe(entry) + "; it should replicate, directly or indirectly, from "
                             + primary.get().server());
                 }
-                GtidSet extra =
-                        entry.executed().subtract(primary.get().executed()).subtract(errant);
-                if (!extra.isEmpty() && !wasWrittenAfterRead(extra, primary.get())) {
+                GtidSet extraGtids =
+                        entry.executed().subtract(primary.get().executed()).subtract(errantGtids);
+                if (!extraGtids.isEmpty() && !wasWrittenAfterRead(extraGtids, primary.get())) {
                     problems.add(entry.server() + " has transactions that "
-                            + primary.get().server() + " lacks: " + extra.toLine());
+                            + primary.get().server() + " lacks: " + extraGtids.toLine());
                 }
             }
         }
@@ -142,11 +142,11 @@ public record TopologyCheck(List<Entry> entries) {
     }
 
     /** Whether the primary wrote these transactions after its state was read, and before the replica's was. */
-    private static boolean wasWrittenAfterRead(GtidSet extra, Entry primary) {
-        return GtidSet.parse(primary.server().replication().position()).contains(extra);
+    private static boolean wasWrittenAfterRead(GtidSet extraGtids, Entry primary) {
+        return GtidSet.parse(primary.server().replication().position()).contains(extraGtids);
     }
 
-    private boolean isBelow(Entry replica, Entry primary) {
+    private boolean isDownstreamOf(Entry replica, Entry primary) {
         Set<InstanceKey> visited = new HashSet<>();
         Optional<Entry> ancestor = Optional.of(replica);
         while (ancestor.isPresent() && visited.add(ancestor.get().server().key())) {

@@ -6,7 +6,7 @@ import java.util.List;
 /** Global defaults that a DBA may have chosen, and that every new session inherits. */
 public final class UnusualGlobals {
 
-    private static final List<String> COMMON = List.of(
+    private static final List<String> COMMON_ASSIGNMENTS = List.of(
             "autocommit = 0",
             "completion_type = 'RELEASE'",
             "sql_select_limit = 1",
@@ -50,7 +50,7 @@ public final class UnusualGlobals {
     }
 
     private static List<String> assignments(SandboxServer server) {
-        List<String> assignments = new ArrayList<>(COMMON);
+        List<String> assignments = new ArrayList<>(COMMON_ASSIGNMENTS);
         String modes = "ANSI,NO_BACKSLASH_ESCAPES,PAD_CHAR_TO_FULL_LENGTH,HIGH_NOT_PRECEDENCE,ONLY_FULL_GROUP_BY";
         if (server.distribution().isMariaDb()) {
             assignments.addAll(List.of(

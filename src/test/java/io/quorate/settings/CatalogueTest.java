@@ -22,13 +22,13 @@ class CatalogueTest {
     private static final Map<String, Object> CHANGED_DEFAULTS =
             Map.of("MasterFailoverLostInstancesDowntimeMinutes", 525_600, "AuditToBackendDB", true);
 
-    private record Row(String name, String type, String defaultJson, String origin) {}
+    private record InheritedKeyRow(String name, String type, String defaultJson, String origin) {}
 
     @Test
     void hasEveryInheritedKeyWithItsTypeAndDefault() throws IOException {
-        List<Row> rows = rows();
+        List<InheritedKeyRow> rows = readInheritedKeys();
         assertThat(rows).hasSize(201);
-        for (Row row : rows) {
+        for (InheritedKeyRow row : rows) {
             Key<?> key = Catalogue.get(row.name());
             assertThat(key.origin().name().toLowerCase(Locale.ROOT))
                     .as(row.name())
@@ -39,7 +39,7 @@ class CatalogueTest {
             if (row.type().equals("uint")) {
                 assertThat(key.min()).as("minimum of %s", row.name()).isNotNegative();
             }
-            Object expected = CHANGED_DEFAULTS.getOrDefault(row.name(), valueOf(row, key));
+            Object expected = CHANGED_DEFAULTS.getOrDefault(row.name(), parseDefaultValue(row, key));
             assertThat(key.defaultValue()).as("default of %s", row.name()).isEqualTo(expected);
         }
     }
@@ -50,7 +50,7 @@ class CatalogueTest {
                 .filter(key -> key.origin() == Origin.HAM4DB)
                 .toList();
         assertThat(keys).hasSize(24);
-        assertThat(keys).filteredOn(key -> key.target().isPresent()).hasSize(21);
+        assertThat(keys).filteredOn(key -> key.aliasTarget().isPresent()).hasSize(21);
     }
 
     @Test
@@ -221,7 +221,7 @@ class CatalogueTest {
         };
     }
 
-    private static Object valueOf(Row row, Key<?> key) throws IOException {
+    private static Object parseDefaultValue(InheritedKeyRow row, Key<?> key) throws IOException {
         JsonNode node = JsonMapper.builder().build().readTree(row.defaultJson());
         return switch (key.type()) {
             case FLAG -> node.booleanValue();
@@ -238,12 +238,12 @@ class CatalogueTest {
         };
     }
 
-    private static List<Row> rows() throws IOException {
+    private static List<InheritedKeyRow> readInheritedKeys() throws IOException {
         try (InputStream table = CatalogueTest.class.getResourceAsStream("/io/quorate/config/old-defaults.tsv")) {
             String text = new String(Objects.requireNonNull(table).readAllBytes(), StandardCharsets.UTF_8);
             return text.lines()
                     .map(line -> line.split("\t", -1))
-                    .map(cells -> new Row(cells[0], cells[1], cells[2], cells[3]))
+                    .map(cells -> new InheritedKeyRow(cells[0], cells[1], cells[2], cells[3]))
                     .toList();
         }
     }

@@ -38,7 +38,8 @@ class CompoundFaultTest {
             sim.setPromotionRule("db3", PromotionRule.PREFER);
             sim.faults()
                     .beforeStatement(
-                            on("db2", Kind.CHANGE_SOURCE), () -> sim.faults().crashLeader(SECOND));
+                            statementOn("db2", Kind.CHANGE_SOURCE),
+                            () -> sim.faults().crashLeader(SECOND));
             crashLeaderAfter(sim, RecoveryChange.ReplaceRecovery.class, resumptions);
 
             sim.faults().kill("db1");
@@ -56,7 +57,8 @@ class CompoundFaultTest {
             startCluster(sim, "db1", "db2", "db3");
             sim.faults()
                     .beforeStatement(
-                            on("db2", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
+                            statementOn("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().crashLeader(SECOND));
             crashLeaderAfter(sim, RecoveryChange.ReplaceRecovery.class, 1);
 
             var unused = sim.takeOver("db1", Optional.of("db2"));
@@ -76,7 +78,8 @@ class CompoundFaultTest {
             sim.setPromotionRule("db2", PromotionRule.PREFER);
             sim.faults()
                     .beforeStatement(
-                            on("db2", Kind.MAKE_WRITABLE), () -> sim.faults().kill("db2"));
+                            statementOn("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().kill("db2"));
 
             sim.faults().kill("db1");
 
@@ -96,7 +99,7 @@ class CompoundFaultTest {
             sim.addReplica("db4", "db2");
             sim.start();
             sim.setPromotionRule("db2", PromotionRule.PREFER);
-            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
+            sim.faults().onStatement(statementOn("db2", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
 
             sim.faults().kill("db1");
 
@@ -116,7 +119,7 @@ class CompoundFaultTest {
             sim.setPromotionRule("db2", PromotionRule.PREFER);
             sim.faults()
                     .beforeStatement(
-                            on("db3", Kind.START_REPLICATION),
+                            statementOn("db3", Kind.START_REPLICATION),
                             () -> sim.faults().kill("db2"));
 
             sim.faults().kill("db1");
@@ -132,12 +135,12 @@ class CompoundFaultTest {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.raft().listen(new SimRaft.Listener() {
-                private boolean isDone;
+                private boolean hasInjectedFault;
 
                 @Override
                 public void committed(String node, Change change, Transition transition) {
-                    if (!isDone && change instanceof MetadataChange.PutTag) {
-                        isDone = true;
+                    if (!hasInjectedFault && change instanceof MetadataChange.PutTag) {
+                        hasInjectedFault = true;
                         sim.faults().pauseLeader(Duration.ofSeconds(4));
                         sim.faults()
                                 .beforeStatement(
@@ -148,7 +151,7 @@ class CompoundFaultTest {
                 }
             });
 
-            sim.faults().begin("db1", Faults.Outage.POWER_OFF);
+            sim.faults().beginOutage("db1", Faults.Outage.POWER_OFF);
 
             assertThat(sim.awaitRecovery().successor()).isPresent();
             sim.settle();
@@ -164,13 +167,14 @@ class CompoundFaultTest {
             sim.awaitRecovery();
             sim.faults()
                     .beforeStatement(
-                            on("db1", Kind.STOP_REPLICATION), () -> sim.faults().begin("db2", Faults.Outage.HANG));
+                            statementOn("db1", Kind.STOP_REPLICATION),
+                            () -> sim.faults().beginOutage("db2", Faults.Outage.HANG));
 
-            sim.faults().end("db1");
+            sim.faults().endOutage("db1");
 
             sim.await("the start of the rejoin", sim.server("db2")::isHung);
             sim.sleep(Duration.ofSeconds(15));
-            assertThat(sim.state().notes().maintenances()).isEmpty();
+            assertThat(sim.state().metadata().maintenances()).isEmpty();
         });
     }
 
@@ -179,13 +183,13 @@ class CompoundFaultTest {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
             sim.setPromotionRule("db2", PromotionRule.PREFER);
-            sim.faults().beforeStatement(on("db3", Kind.START_REPLICATION), () -> {
-                sim.faults().end("db1");
+            sim.faults().beforeStatement(statementOn("db3", Kind.START_REPLICATION), () -> {
+                sim.faults().endOutage("db1");
                 sim.faults().kill("db1");
             });
-            sim.faults().onStatement(on("db3", Kind.START_REPLICATION), StatementOutcome.FAIL);
+            sim.faults().onStatement(statementOn("db3", Kind.START_REPLICATION), StatementOutcome.FAIL);
 
-            sim.faults().begin("db1", Faults.Outage.HANG);
+            sim.faults().beginOutage("db1", Faults.Outage.HANG);
 
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             sim.settle();
@@ -199,15 +203,15 @@ class CompoundFaultTest {
             startCluster(sim, "db1", "db2", "db3");
             sim.faults()
                     .beforeStatement(
-                            on("db3", Kind.STOP_REPLICATION),
-                            () -> sim.faults().begin("db3", Faults.Outage.CUT_FROM_NODES));
+                            statementOn("db3", Kind.STOP_REPLICATION),
+                            () -> sim.faults().beginOutage("db3", Faults.Outage.CUT_FROM_NODES));
             // Delays the diagnosis until db3 counts as unreachable.
-            sim.faults().onStatement(on("db2", Kind.STOP_REPLICATION), StatementOutcome.FAIL);
-            sim.faults().begin("db1", Faults.Outage.POWER_OFF);
+            sim.faults().onStatement(statementOn("db2", Kind.STOP_REPLICATION), StatementOutcome.FAIL);
+            sim.faults().beginOutage("db1", Faults.Outage.POWER_OFF);
             assertThat(sim.awaitRecovery().successor()).contains(sim.key("db2"));
             sim.sleep(Duration.ofSeconds(20));
 
-            sim.faults().end("db3");
+            sim.faults().endOutage("db3");
 
             sim.settle();
             assertThat(sim.server("db3").isReplicating()).isTrue();
@@ -220,7 +224,7 @@ class CompoundFaultTest {
      */
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void aSemiSyncPrimaryThatReturnsTooLateIsReplaced(Flavor flavor) {
+    void aSemiSyncPrimaryThatReturnsDuringThePromotionIsStillReplaced(Flavor flavor) {
         Simulation.run(sim -> {
             sim.setFlavor(flavor);
             sim.addCluster("db1", "db2", "db3");
@@ -231,10 +235,10 @@ class CompoundFaultTest {
             sim.start();
             sim.faults()
                     .beforeStatement(
-                            on("db2", Kind.RESET_REPLICATION),
-                            () -> sim.faults().end("db1"));
+                            statementOn("db2", Kind.RESET_REPLICATION),
+                            () -> sim.faults().endOutage("db1"));
 
-            sim.faults().begin("db1", Faults.Outage.ISOLATE);
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
 
             RecoveryRecord recovery = sim.awaitRecovery();
             assertThat(sim.timeline(recovery)).contains("came back too late");
@@ -245,14 +249,14 @@ class CompoundFaultTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aFailoverIsUnsuccessfulIfOnlyAFailedCandidatesReplicaHasTheLastCommits(boolean restarts) {
+    void aFailoverIsUnsuccessfulIfTheLastCommitsAreOnlyOnAReplicaOfTheFailedCandidate(boolean candidateRestarts) {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.addReplica("db4", "db2");
             sim.addLoad(Duration.ofMillis(100));
             sim.hooks().set(HookPoint.FENCING, SECOND, values -> {
                 sim.faults().kill("db2");
-                if (restarts) {
+                if (candidateRestarts) {
                     sim.faults().restart("db2", false, 3);
                 }
                 return true;
@@ -273,22 +277,22 @@ class CompoundFaultTest {
     void aPendingReplicaIsNotRepointedIfItJustReceivedEventsFromTheOldPrimary() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
-            sim.faults().begin("db3", Faults.Outage.CUT_FROM_NODES);
-            sim.faults().begin("db1", Faults.Outage.ISOLATE);
+            sim.faults().beginOutage("db3", Faults.Outage.CUT_FROM_NODES);
+            sim.faults().beginOutage("db1", Faults.Outage.ISOLATE);
             sim.awaitRecovery();
-            sim.faults().beforeStatement(on("db3", Kind.STOP_REPLICATION), () -> {
+            sim.faults().beforeStatement(statementOn("db3", Kind.STOP_REPLICATION), () -> {
                 // Without latency, the events arrive before the statement takes effect.
                 sim.network().setLatency(Duration.ZERO, Duration.ZERO);
                 sim.network().heal("db1", "db3");
             });
 
-            sim.faults().end("db3");
+            sim.faults().endOutage("db3");
 
             sim.await(
                     "Quorate to stop trying to repoint db3",
                     () -> sim.state()
                             .recoveries()
-                            .servers()
+                            .serverStatuses()
                             .of(sim.key("db3"))
                             .filter(status -> status.state() == ServerStatus.State.REPOINT_PENDING)
                             .isEmpty());
@@ -305,10 +309,11 @@ class CompoundFaultTest {
             sim.addReplica("db4", "db2");
             sim.start();
             sim.setPromotionRule("db2", PromotionRule.PREFER);
-            sim.faults().onStatement(on("db2", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
+            sim.faults().onStatement(statementOn("db2", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
             sim.faults()
                     .beforeStatement(
-                            on("db3", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
+                            statementOn("db3", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().crashLeader(SECOND));
 
             sim.faults().kill("db1");
 
@@ -324,7 +329,7 @@ class CompoundFaultTest {
     void aResumedFailoverReportsStoppedReplicasIfTheSuccessorIsUnreachable() {
         Simulation.run(sim -> {
             startCluster(sim, "db1", "db2", "db3");
-            sim.faults().beforeStatement(on("db3", Kind.START_REPLICATION), () -> {
+            sim.faults().beforeStatement(statementOn("db3", Kind.START_REPLICATION), () -> {
                 sim.faults().crashLeader(SECOND);
                 sim.faults().kill("db2");
             });
@@ -344,11 +349,11 @@ class CompoundFaultTest {
             sim.addCluster("db1", "db2");
             sim.server("db2").setConnectRetry(SECOND);
             sim.start();
-            sim.faults().beforeStatement(on("db1", Kind.SET_READ_ONLY), () -> {
+            sim.faults().beforeStatement(statementOn("db1", Kind.SET_READ_ONLY), () -> {
                 sim.faults().slowApplier("db2", SECOND);
                 sim.network().addClient("app").write(sim.server("db1"));
-                sim.faults().after(Duration.ofMillis(200), () -> sim.faults().kill("db1"));
-                sim.faults().after(Duration.ofMillis(500), () -> sim.faults().restart("db1", true, 0));
+                sim.faults().runAfter(Duration.ofMillis(200), () -> sim.faults().kill("db1"));
+                sim.faults().runAfter(Duration.ofMillis(500), () -> sim.faults().restart("db1", true, 0));
             });
 
             var unused = sim.takeOver("db1", Optional.of("db2"));
@@ -361,18 +366,19 @@ class CompoundFaultTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void aTargetWithWritesStaysPrimaryIfItRestartsBeforeItIsPublished(Flavor flavor) {
+    void aTakeoverTargetThatAcceptedWritesRemainsTheSuccessorAfterItRestarts(Flavor flavor) {
         Simulation.run(sim -> {
             sim.setFlavor(flavor);
             startCluster(sim, "db1", "db2");
             sim.faults()
                     .beforeStatement(
-                            on("db2", Kind.MAKE_WRITABLE), () -> sim.faults().isolateLeader(SECOND));
-            sim.faults().beforeStatement(on("db2", Kind.STOP_REPLICATION), () -> {
+                            statementOn("db2", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().isolateLeader(SECOND));
+            sim.faults().beforeStatement(statementOn("db2", Kind.STOP_REPLICATION), () -> {
                 sim.network().addClient("app").write(sim.server("db2"));
                 sim.faults().crashLeader(SECOND);
                 sim.faults().kill("db2");
-                sim.faults().end("db2");
+                sim.faults().endOutage("db2");
             });
 
             var unused = sim.takeOver("db1", Optional.of("db2"));
@@ -388,7 +394,7 @@ class CompoundFaultTest {
         sim.start();
     }
 
-    private static Predicate<Statement> on(String host, Kind kind) {
+    private static Predicate<Statement> statementOn(String host, Kind kind) {
         return statement ->
                 statement.kind() == kind && statement.server().name().equals(host);
     }

@@ -26,28 +26,28 @@ public final class EventLoop implements AutoCloseable {
 
     private static final long NEVER = Long.MAX_VALUE / 4;
 
-    private static final long SECOND = 1_000_000_000;
+    private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final int MAX_EVENTS_PER_SECOND = 20_000;
 
     /** Real time without any event, after which the running thread is assumed to wait for a monitor or a real future. */
-    private static final Duration HUNG_AFTER = Duration.ofSeconds(30);
+    private static final Duration HANG_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Deque<Carrier> IDLE_CARRIERS = new ConcurrentLinkedDeque<>();
     private static final ThreadLocal<EventLoop> CURRENT = new ThreadLocal<>();
 
     private final long seed;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private final Set<Task> started = new LinkedHashSet<>();
-    private final SimTasks world;
+    private final Set<Task> startedTasks = new LinkedHashSet<>();
+    private final SimTasks environmentTasks;
     private final Task driver;
     private final Trace trace = new Trace(this::now);
-    private Task running;
+    private Task runningTask;
     private SimTasks inlineOwner;
     private boolean isClosing;
     private long now;
     private int eventsThisSecond;
     private long sequence;
-    private volatile long progress;
+    private volatile long progressCounter;
     private InvariantViolation violation;
 
     /** Unwinds a task of a crashed process. */
@@ -103,10 +103,10 @@ public final class EventLoop implements AutoCloseable {
 
     public EventLoop(long seed) {
         this.seed = seed;
-        this.world = new SimTasks(this, "world", true);
-        this.driver = new Task(world, null);
+        this.environmentTasks = new SimTasks(this, "world", true);
+        this.driver = new Task(environmentTasks, null);
         driver.thread = Thread.currentThread();
-        running = driver;
+        runningTask = driver;
         CURRENT.set(this);
         LogCapture.install();
     }
@@ -120,8 +120,8 @@ public final class EventLoop implements AutoCloseable {
      * The process shared by the database servers, the network and the driver. Its tasks run inline, so only the
      * driver may block.
      */
-    public SimTasks world() {
-        return world;
+    public SimTasks environmentTasks() {
+        return environmentTasks;
     }
 
     /** Creates a simulated process whose tasks may block. */
@@ -139,20 +139,20 @@ public final class EventLoop implements AutoCloseable {
     }
 
     /** The process whose code is running. */
-    SimTasks process() {
-        return inlineOwner != null ? inlineOwner : running.owner;
+    SimTasks currentProcess() {
+        return inlineOwner != null ? inlineOwner : runningTask.owner;
     }
 
     /**
      * A number from {@code min} to below {@code max} that depends only on the seed, the time and the stream key. Unlike the
      * numbers of a shared generator, it does not depend on the order in which a hash set was iterated.
      */
-    long randomLong(int purpose, long min, long max) {
-        return min + Math.floorMod(mix(seedFor(purpose) + now), max - min);
+    long randomLong(int streamKey, long min, long max) {
+        return min + Math.floorMod(mix(seedFor(streamKey) + now), max - min);
     }
 
-    long seedFor(int purpose) {
-        return mix(mix(seed) + purpose);
+    long seedFor(int streamKey) {
+        return mix(mix(seed) + streamKey);
     }
 
     /** The finalizer of SplitMix64. */
@@ -178,60 +178,61 @@ public final class EventLoop implements AutoCloseable {
 
     // Events
 
-    Event inline(SimTasks owner, long delay, Runnable action) {
-        return enqueue(new Event(owner, action, null), delay);
+    Event scheduleInline(SimTasks owner, long delayNanos, Runnable action) {
+        return enqueue(new Event(owner, action, null), delayNanos);
     }
 
-    void start(SimTasks owner, long delay, Runnable body) {
-        enqueue(new Event(owner, null, new Task(owner, body)), delay);
+    void start(SimTasks owner, long delayNanos, Runnable body) {
+        enqueue(new Event(owner, null, new Task(owner, body)), delayNanos);
     }
 
-    private Event enqueue(Event event, long delay) {
-        event.dueAtNanos = now + Math.min(NEVER, Math.max(0, delay));
+    private Event enqueue(Event event, long delayNanos) {
+        event.dueAtNanos = now + Math.min(NEVER, Math.max(0, delayNanos));
         event.sequence = sequence++;
         events.add(event);
         return event;
     }
 
     /** Blocks the running task until the timeout expires or the stage, which may be null, completes. */
-    void block(SimTasks caller, CompletionStage<?> stage, long limit) {
+    void block(SimTasks caller, CompletionStage<?> stage, long timeoutNanos) {
         if (caller.isCrashed()) {
             throw new Crash();
         }
         if (inlineOwner != null) {
             throw new IllegalStateException("a mailbox, timer or log callback of " + inlineOwner + " blocked");
         }
-        Task self = running;
-        long generation = ++self.waitGeneration;
-        self.blockedSince = now;
-        self.wakeUp = limit < NEVER ? enqueue(new Event(self.owner, null, self), limit) : null;
+        Task currentTask = runningTask;
+        long generation = ++currentTask.waitGeneration;
+        currentTask.blockedSince = now;
+        currentTask.wakeUp =
+                timeoutNanos < NEVER ? enqueue(new Event(currentTask.owner, null, currentTask), timeoutNanos) : null;
         if (stage != null) {
             stage.whenComplete((result, failure) -> {
-                if (self.waitGeneration == generation) {
-                    wake(self, self.owner.jitter());
+                if (currentTask.waitGeneration == generation) {
+                    wake(currentTask, currentTask.owner.jitterNanos());
                 }
             });
         }
-        switchTo(advance(), self);
-        self.waitGeneration++;
-        if (self == driver) {
+        switchTo(advance(), currentTask);
+        currentTask.waitGeneration++;
+        if (currentTask == driver) {
             throwIfFailed();
-        } else if (self.owner.isCrashed()) {
+        } else if (currentTask.owner.isCrashed()) {
             throw new Crash();
         }
     }
 
-    private void wake(Task task, long delay) {
+    private void wake(Task task, long delayNanos) {
         if (task.wakeUp != null) {
             task.wakeUp.cancel();
         }
-        task.wakeUp = enqueue(new Event(task.owner, null, task), delay);
+        task.wakeUp = enqueue(new Event(task.owner, null, task), delayNanos);
     }
 
     /** Wakes the blocked tasks of a crashed process, so that they unwind. */
-    void unwind(SimTasks crashed) {
-        for (Task task : started) {
-            if (task.owner == crashed && (task != running || inlineOwner != null)) {
+    void unwind(SimTasks crashedProcess) {
+        for (Task task : startedTasks) {
+            if (task.owner == crashedProcess && (task != runningTask || inlineOwner != null)) {
                 task.waitGeneration++;
                 wake(task, 0);
             }
@@ -250,13 +251,13 @@ public final class EventLoop implements AutoCloseable {
             if (event.isCancelled || (event.owner.isCrashed() && !isUnwinding)) {
                 continue;
             }
-            if (event.dueAtNanos / SECOND != now / SECOND) {
+            if (event.dueAtNanos / NANOS_PER_SECOND != now / NANOS_PER_SECOND) {
                 eventsThisSecond = 0;
             } else if (++eventsThisSecond > MAX_EVENTS_PER_SECOND) {
                 fail(new InvariantViolation(Invariant.NO_DEADLOCK, event.owner + " is in a busy loop"));
             }
             now = event.dueAtNanos;
-            progress = sequence;
+            progressCounter = sequence;
             if (event.owner.isPaused()) {
                 enqueue(event, event.owner.pausedUntil() - now);
             } else if (event.task != null) {
@@ -284,44 +285,45 @@ public final class EventLoop implements AutoCloseable {
 
     // Threads
 
-    private void switchTo(Task next, Task self) {
-        if (next != self) {
+    private void switchTo(Task next, Task currentTask) {
+        if (next != currentTask) {
             transferControl(next);
-            awaitControl(self);
+            awaitControl(currentTask);
         }
     }
 
     private void transferControl(Task next) {
-        running = next;
+        runningTask = next;
         if (next.thread == null) {
-            Carrier idle = IDLE_CARRIERS.poll();
-            (idle == null ? Carrier.startNew() : idle).assign(() -> runTasks(next));
+            Carrier idleCarrier = IDLE_CARRIERS.poll();
+            (idleCarrier == null ? Carrier.startNew() : idleCarrier).assign(() -> runTasks(next));
         } else {
             next.hasControl = true;
             LockSupport.unpark(next.thread);
         }
     }
 
-    private void awaitControl(Task self) {
-        long lastProgress = progress;
-        long since = System.nanoTime();
-        while (!self.hasControl) {
-            if (self != driver) {
+    private void awaitControl(Task currentTask) {
+        long lastProgress = progressCounter;
+        long lastProgressAtNanos = System.nanoTime();
+        while (!currentTask.hasControl) {
+            if (currentTask != driver) {
                 LockSupport.park();
                 continue;
             }
-            LockSupport.parkNanos(HUNG_AFTER.toNanos());
-            if (progress != lastProgress) {
-                lastProgress = progress;
-                since = System.nanoTime();
-            } else if (!self.hasControl && System.nanoTime() - since >= HUNG_AFTER.toNanos()) {
+            LockSupport.parkNanos(HANG_TIMEOUT.toNanos());
+            if (progressCounter != lastProgress) {
+                lastProgress = progressCounter;
+                lastProgressAtNanos = System.nanoTime();
+            } else if (!currentTask.hasControl && System.nanoTime() - lastProgressAtNanos >= HANG_TIMEOUT.toNanos()) {
                 fail(new InvariantViolation(
-                        Invariant.NO_DEADLOCK, "a thread blocked outside the simulation\n" + stack(running)));
-                started.clear();
+                        Invariant.NO_DEADLOCK,
+                        "a thread blocked outside the simulation\n" + stackTraceOf(runningTask)));
+                startedTasks.clear();
                 return;
             }
         }
-        self.hasControl = false;
+        currentTask.hasControl = false;
     }
 
     /** Runs new tasks on this thread until the next task already has a thread. */
@@ -330,10 +332,10 @@ public final class EventLoop implements AutoCloseable {
         Task task = first;
         while (task.thread == null) {
             task.thread = Thread.currentThread();
-            running = task;
-            started.add(task);
+            runningTask = task;
+            startedTasks.add(task);
             runGuarded(task.owner, task.body);
-            started.remove(task);
+            startedTasks.remove(task);
             task = isClosing ? driver : advance();
         }
         CURRENT.remove();
@@ -342,13 +344,13 @@ public final class EventLoop implements AutoCloseable {
 
     /** The stack of each task that has been waiting without a timeout since the given time or earlier. */
     List<String> stacksOfTasksWaitingSince(long time) {
-        return started.stream()
+        return startedTasks.stream()
                 .filter(task -> task.wakeUp == null && task.blockedSince <= time)
-                .map(EventLoop::stack)
+                .map(EventLoop::stackTraceOf)
                 .toList();
     }
 
-    private static String stack(Task task) {
+    private static String stackTraceOf(Task task) {
         return Arrays.stream(task.thread.getStackTrace())
                 .filter(frame -> frame.getClassName().startsWith("io.quorate"))
                 .map(frame -> "    at " + frame)
@@ -359,8 +361,8 @@ public final class EventLoop implements AutoCloseable {
     @Override
     public void close() {
         isClosing = true;
-        while (!started.isEmpty()) {
-            Task task = started.iterator().next();
+        while (!startedTasks.isEmpty()) {
+            Task task = startedTasks.iterator().next();
             task.owner.crash();
             switchTo(task, driver);
         }

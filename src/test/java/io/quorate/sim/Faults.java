@@ -48,19 +48,19 @@ public final class Faults {
     static final class OutagePeriod {
         final SimServer server;
         final Outage outage;
-        final long from;
-        final List<String> cutFrom = new ArrayList<>();
-        long until = ONGOING;
+        final long startNanos;
+        final List<String> disconnectedHosts = new ArrayList<>();
+        long endNanos = ONGOING;
         boolean hasLostData;
 
-        OutagePeriod(SimServer server, Outage outage, long from) {
+        OutagePeriod(SimServer server, Outage outage, long startNanos) {
             this.server = server;
             this.outage = outage;
-            this.from = from;
+            this.startNanos = startNanos;
         }
 
         boolean isOngoing() {
-            return until == ONGOING;
+            return endNanos == ONGOING;
         }
     }
 
@@ -70,20 +70,20 @@ public final class Faults {
 
     private final Simulation simulation;
     private final EventLoop loop;
-    private final List<OutagePeriod> periods = new ArrayList<>();
-    private final Map<SimServer, Long> failedStatements = new HashMap<>();
+    private final List<OutagePeriod> outagePeriods = new ArrayList<>();
+    private final Map<SimServer, Long> lastStatementFailureNanos = new HashMap<>();
     private final List<StepTrigger> stepTriggers = new ArrayList<>();
     private final List<StatementTrigger> statementTriggers = new ArrayList<>();
-    private final Set<SimServer> restartedWritable = new HashSet<>();
-    private final Set<SimServer> madeWritableLate = new HashSet<>();
+    private final Set<SimServer> serversRestartedWritable = new HashSet<>();
+    private final Set<SimServer> serversMadeWritableByDeposedLeader = new HashSet<>();
     private final List<SimServer> slowAppliers = new ArrayList<>();
     private final Set<SimServer> stoppedReplicas = new HashSet<>();
     private final Set<Long> errantWrites = new HashSet<>();
     private final Set<SimServer> errantServers = new HashSet<>();
-    private long steps;
+    private long stepCount;
     private long lastNodeFaultEnd = -1;
     private int nodeFaultCount;
-    private long lastChange;
+    private long lastFaultChangeNanos;
     private boolean hasLag;
     private boolean mayReuseGtids;
 
@@ -95,36 +95,36 @@ public final class Faults {
     // Servers
 
     public void kill(String host) {
-        begin(host, Outage.KILL);
+        beginOutage(host, Outage.KILL);
     }
 
     /** Does nothing if the server already has an outage. */
-    public void begin(String host, Outage outage) {
+    public void beginOutage(String host, Outage outage) {
         SimServer server = simulation.server(host);
         if (ongoingOutage(server).isPresent()) {
             return;
         }
         OutagePeriod period = new OutagePeriod(server, outage, loop.now());
-        periods.add(period);
+        outagePeriods.add(period);
         traceFault(outage + " " + host);
         switch (outage) {
             case KILL -> server.kill();
             case POWER_OFF -> server.powerOff();
             case HANG -> server.hang();
             case ISOLATE -> {
-                period.cutFrom.addAll(simulation.nodeNames());
+                period.disconnectedHosts.addAll(simulation.nodeNames());
                 simulation.servers().stream()
                         .filter(other -> other != server)
-                        .forEach(other -> period.cutFrom.add(other.name()));
+                        .forEach(other -> period.disconnectedHosts.add(other.name()));
             }
-            case CUT_FROM_NODES -> period.cutFrom.addAll(simulation.nodeNames());
-            case CUT_FROM_LEADER -> simulation.raft().leader().ifPresent(period.cutFrom::add);
+            case CUT_FROM_NODES -> period.disconnectedHosts.addAll(simulation.nodeNames());
+            case CUT_FROM_LEADER -> simulation.raft().leader().ifPresent(period.disconnectedHosts::add);
         }
-        period.cutFrom.forEach(other -> simulation.network().cut(host, other));
+        period.disconnectedHosts.forEach(other -> simulation.network().cut(host, other));
     }
 
     /** Ends the server's outage, if it has one. A server that was down starts read-only. */
-    public void end(String host) {
+    public void endOutage(String host) {
         restart(host, false, 0);
     }
 
@@ -139,7 +139,7 @@ public final class Faults {
         if (period == null) {
             return;
         }
-        period.until = loop.now();
+        period.endNanos = loop.now();
         if (period.outage.needsRestart()) {
             traceFault("start " + host + (isWritable ? " writable" : " read-only")
                     + (lostTransactions > 0 ? " without its last " + lostTransactions + " transactions" : ""));
@@ -150,7 +150,7 @@ public final class Faults {
                 server.loseRelayLog();
             }
             if (isWritable) {
-                restartedWritable.add(server);
+                serversRestartedWritable.add(server);
             }
             server.start(isWritable);
             return;
@@ -159,20 +159,22 @@ public final class Faults {
         if (period.outage == Outage.HANG) {
             server.resume();
         }
-        period.cutFrom.stream()
-                .filter(other -> periods.stream()
-                        .noneMatch(p -> p.isOngoing() && p.server.name().equals(other) && p.cutFrom.contains(host)))
+        period.disconnectedHosts.stream()
+                .filter(other -> outagePeriods.stream()
+                        .noneMatch(otherPeriod -> otherPeriod.isOngoing()
+                                && otherPeriod.server.name().equals(other)
+                                && otherPeriod.disconnectedHosts.contains(host)))
                 .forEach(other -> simulation.network().heal(host, other));
     }
 
     /** Cuts the replica off from its current source for a while. Quorate can still reach the replica. */
-    public void delayReceiver(String host, Duration length) {
+    public void delayReceiver(String host, Duration duration) {
         SimServer replica = simulation.server(host);
         replica.source().map(simulation.network()::server).ifPresent(source -> {
             hasLag = true;
-            traceFault(host + " receives nothing from " + source.name() + " for " + length);
+            traceFault(host + " receives nothing from " + source.name() + " for " + duration);
             simulation.network().cut(host, source.name());
-            loop.world().after(length, () -> {
+            loop.environmentTasks().after(duration, () -> {
                 if (!isIsolated(replica) && !isIsolated(source)) {
                     simulation.network().heal(host, source.name());
                 }
@@ -196,10 +198,10 @@ public final class Faults {
     }
 
     /** Commits an errant transaction on a replica, as an administrator might. */
-    public void writeErrant(String host) {
+    public void writeErrantTransaction(String host) {
         traceFault("write an errant transaction on " + host);
         errantServers.add(simulation.server(host));
-        errantWrites.add(simulation.server(host).commitErrant().id());
+        errantWrites.add(simulation.server(host).commitErrantTransaction().id());
     }
 
     /** Sets whether the next matching statement runs, fails or is lost. */
@@ -223,7 +225,7 @@ public final class Faults {
         if (!simulation.node(node).tasks().isCrashed()) {
             traceNodeFault("crash " + node, downtime);
             simulation.node(node).crash();
-            loop.world().after(downtime, () -> {
+            loop.environmentTasks().after(downtime, () -> {
                 traceFault("start " + node);
                 simulation.startNode(node);
             });
@@ -246,29 +248,29 @@ public final class Faults {
     }
 
     /** Cuts the leader off from the other nodes, but not from the servers. */
-    public void isolateLeader(Duration length) {
+    public void isolateLeader(Duration duration) {
         simulation.raft().leader().ifPresent(node -> {
-            traceNodeFault("isolate " + node + " for " + length, length);
+            traceNodeFault("isolate " + node + " for " + duration, duration);
             simulation.raft().setIsolated(node, true);
-            loop.world().after(length, () -> simulation.raft().setIsolated(node, false));
+            loop.environmentTasks().after(duration, () -> simulation.raft().setIsolated(node, false));
         });
     }
 
-    public void pauseLeader(Duration length) {
+    public void pauseLeader(Duration duration) {
         simulation.raft().leader().ifPresent(node -> {
-            traceNodeFault("pause " + node + " for " + length, length);
-            simulation.node(node).tasks().pause(length);
+            traceNodeFault("pause " + node + " for " + duration, duration);
+            simulation.node(node).tasks().pause(duration);
         });
     }
 
     /** Suspends the lease for a while: the leader cannot commit, but stays the leader. */
-    public void suspendLease(Duration length) {
-        traceNodeFault("suspend the leader's lease for " + length, length);
-        simulation.raft().suspendLease(length);
+    public void suspendLease(Duration duration) {
+        traceNodeFault("suspend the leader's lease for " + duration, duration);
+        simulation.raft().suspendLease(duration);
     }
 
     /** Makes the leader's next proposal fail with {@code OutcomeUnknown}. */
-    public void loseOutcome(boolean isCommitted) {
+    public void loseNextProposalOutcome(boolean isCommitted) {
         simulation.raft().leader().ifPresent(node -> {
             traceNodeFault(
                     "lose the outcome of a proposal that is " + (isCommitted ? "" : "not ") + "committed",
@@ -281,9 +283,9 @@ public final class Faults {
     }
 
     /** Keeps the Raft followers from applying log entries for a while. */
-    public void lagFollowers(Duration length) {
-        traceFault("the followers lag for " + length);
-        simulation.nodeNames().forEach(node -> simulation.node(node).log().lag(length));
+    public void lagFollowers(Duration duration) {
+        traceFault("the followers lag for " + duration);
+        simulation.nodeNames().forEach(node -> simulation.node(node).log().pauseApplying(duration));
     }
 
     // Steps
@@ -293,18 +295,18 @@ public final class Faults {
      * statement that changes a server counts as one step, on whichever node it runs.
      */
     public void atStep(int step, Runnable fault) {
-        stepTriggers.add(new StepTrigger(steps + step, fault));
+        stepTriggers.add(new StepTrigger(stepCount + step, fault));
     }
 
     /** The number of steps so far. */
-    public long steps() {
-        return steps;
+    public long stepCount() {
+        return stepCount;
     }
 
     /** Injects or ends a fault after a delay. The cluster does not count as settled before that. */
-    public void after(Duration delay, Runnable fault) {
-        lastChange = Math.max(lastChange, loop.now() + delay.toNanos());
-        loop.world().after(delay, fault);
+    public void runAfter(Duration delay, Runnable fault) {
+        lastFaultChangeNanos = Math.max(lastFaultChangeNanos, loop.now() + delay.toNanos());
+        loop.environmentTasks().after(delay, fault);
     }
 
     /** Drops the faults that wait for a step or a statement, and lets slow replicas apply their backlog. */
@@ -314,10 +316,10 @@ public final class Faults {
         statementTriggers.clear();
     }
 
-    void step() {
-        steps++;
+    void countStep() {
+        stepCount++;
         for (StepTrigger trigger : List.copyOf(stepTriggers)) {
-            if (trigger.step() <= steps && stepTriggers.remove(trigger)) {
+            if (trigger.step() <= stepCount && stepTriggers.remove(trigger)) {
                 simulation.recordCoverage(Coverage.FAULT_AT_STEP);
                 trigger.fault().run();
             }
@@ -325,14 +327,14 @@ public final class Faults {
     }
 
     StatementOutcome applyStatementTriggers(Statement statement) {
-        step();
+        countStep();
         for (StatementTrigger trigger : List.copyOf(statementTriggers)) {
             if (trigger.condition().test(statement)) {
                 statementTriggers.remove(trigger);
                 trigger.fault().run();
                 if (trigger.outcome() != StatementOutcome.EXECUTE) {
                     traceFault(trigger.outcome() + " on " + statement.server().name() + ": " + statement.text());
-                    failedStatements.put(statement.server(), loop.now());
+                    lastStatementFailureNanos.put(statement.server(), loop.now());
                     return trigger.outcome();
                 }
             }
@@ -348,20 +350,20 @@ public final class Faults {
     }
 
     boolean hadOutage(SimServer server, long since) {
-        return periods.stream().anyMatch(period -> period.server == server && period.until >= since);
+        return outagePeriods.stream().anyMatch(period -> period.server == server && period.endNanos >= since);
     }
 
     boolean hadFailedStatement(SimServer server, long since) {
-        return failedStatements.getOrDefault(server, -1L) >= Math.max(0, since);
+        return lastStatementFailureNanos.getOrDefault(server, -1L) >= Math.max(0, since);
     }
 
     /** The server's outages, oldest first. */
     List<OutagePeriod> outages(SimServer server) {
-        return periods.stream().filter(period -> period.server == server).toList();
+        return outagePeriods.stream().filter(period -> period.server == server).toList();
     }
 
     Optional<OutagePeriod> ongoingOutage(SimServer server) {
-        return periods.stream()
+        return outagePeriods.stream()
                 .filter(period -> period.server == server && period.isOngoing())
                 .findFirst();
     }
@@ -382,8 +384,8 @@ public final class Faults {
     }
 
     /** The latest start or end of any fault. It is in the future if a fault is scheduled. */
-    long lastChange() {
-        return Math.max(lastChange, lastNodeFaultEnd);
+    long lastFaultChangeNanos() {
+        return Math.max(lastFaultChangeNanos, lastNodeFaultEnd);
     }
 
     /** Whether an administrator stopped the replica, or broke its SQL thread with an errant transaction. */
@@ -393,7 +395,7 @@ public final class Faults {
 
     /** Records that a deposed leader, which was paused after its last lease check, made the server writable. */
     void recordMadeWritableByDeposedLeader(SimServer server) {
-        madeWritableLate.add(server);
+        serversMadeWritableByDeposedLeader.add(server);
     }
 
     /**
@@ -414,8 +416,8 @@ public final class Faults {
 
     /** Whether there is a second writable server that Quorate does not fence; see {@link Invariant#FENCE}. */
     boolean hasUnfencedWriter() {
-        return restartedWritable.stream().anyMatch(this::isDemotedByTakeover)
-                || madeWritableLate.stream().anyMatch(this::isUnfencedSecondWriter);
+        return serversRestartedWritable.stream().anyMatch(this::isDemotedByTakeover)
+                || serversMadeWritableByDeposedLeader.stream().anyMatch(this::isUnfencedSecondWriter);
     }
 
     private boolean isDemotedByTakeover(SimServer server) {
@@ -428,7 +430,7 @@ public final class Faults {
 
     private boolean isUnfencedSecondWriter(SimServer server) {
         return server.isWritable()
-                && !simulation.state().recoveries().servers().isFenced(server.key())
+                && !simulation.state().recoveries().serverStatuses().isFenced(server.key())
                 && simulation.recoveries().stream()
                         .flatMap(recovery -> recovery.successor().stream())
                         .noneMatch(server.key()::equals)
@@ -452,14 +454,14 @@ public final class Faults {
         return mayReuseGtids;
     }
 
-    private void traceNodeFault(String text, Duration length) {
+    private void traceNodeFault(String text, Duration duration) {
         nodeFaultCount++;
-        lastNodeFaultEnd = Math.max(lastNodeFaultEnd, loop.now() + length.toNanos());
+        lastNodeFaultEnd = Math.max(lastNodeFaultEnd, loop.now() + duration.toNanos());
         traceFault(text);
     }
 
     private void traceFault(String text) {
-        lastChange = Math.max(lastChange, loop.now());
+        lastFaultChangeNanos = Math.max(lastFaultChangeNanos, loop.now());
         loop.trace().add("FAULT", text);
     }
 }

@@ -42,7 +42,7 @@ final class FinalStateChecks implements SimRaft.Listener {
 
     private static final long MAX_TASK_WAIT_NANOS = Duration.ofSeconds(2).toNanos();
 
-    private static final int MAX_NEW_ATTEMPTS = 3;
+    private static final int MAX_FAILURES_THAT_RESET_QUIET_PERIOD = 3;
 
     private final Simulation simulation;
     private final EventLoop loop;
@@ -57,10 +57,10 @@ final class FinalStateChecks implements SimRaft.Listener {
 
     @Override
     public void committed(String node, Change change, Transition transition) {
-        if (change instanceof RecoveryChange.ResolveRecovery resolve) {
+        if (change instanceof RecoveryChange.ResolveRecovery resolution) {
             // A refused recovery is repeated for as long as the failure lasts.
-            RecoveryRecord.Result result = resolve.result();
-            if (result.successor().isPresent() || ++unsuccessfulRecoveries <= MAX_NEW_ATTEMPTS) {
+            RecoveryRecord.Result result = resolution.result();
+            if (result.successor().isPresent() || ++unsuccessfulRecoveries <= MAX_FAILURES_THAT_RESET_QUIET_PERIOD) {
                 lastRecoveryChange = loop.now();
             }
         } else if (change instanceof RecoveryChange.AbandonRecovery) {
@@ -80,14 +80,16 @@ final class FinalStateChecks implements SimRaft.Listener {
                 .or(() -> findTableMismatch().map(text -> new InvariantViolation(Invariant.TABLES_AGREE, text)))
                 .or(() -> loop.stacksOfTasksWaitingSince(loop.now() - MAX_TASK_WAIT_NANOS).stream()
                         .findFirst()
-                        .map(stack -> new InvariantViolation(Invariant.NO_DEADLOCK, "a task is still blocked: " + stack)))
+                        .map(stack ->
+                                new InvariantViolation(Invariant.NO_DEADLOCK, "a task is still blocked: " + stack)))
                 .or(() -> simulation.network().unmodelledCalls().stream()
                         .findFirst()
-                        .map(call -> new InvariantViolation(Invariant.NO_EXCEPTION, "the simulation does not model this call: " + call)));
+                        .map(call -> new InvariantViolation(
+                                Invariant.NO_EXCEPTION, "the simulation does not model this call: " + call)));
     }
 
     private long nanosSinceLastChange() {
-        return loop.now() - Math.max(lastRecoveryChange, simulation.faults().lastChange());
+        return loop.now() - Math.max(lastRecoveryChange, simulation.faults().lastFaultChangeNanos());
     }
 
     private Optional<String> findUnfinishedWork() {
@@ -95,9 +97,9 @@ final class FinalStateChecks implements SimRaft.Listener {
             return Optional.of("there is no leader, or faults and recoveries have not stopped");
         }
         for (RecoveryRecord recovery : simulation.recoveries()) {
-            if (recovery.isRunning() || recovery.owesHooks()) {
-                return Optional.of(
-                        "recovery " + recovery.id() + (recovery.isRunning() ? " is still running" : " has pending hooks"));
+            if (recovery.isRunning() || recovery.hasPendingHooks()) {
+                return Optional.of("recovery " + recovery.id()
+                        + (recovery.isRunning() ? " is still running" : " has pending hooks"));
             }
         }
         for (SimServer server : reachableServers()) {
@@ -108,15 +110,16 @@ final class FinalStateChecks implements SimRaft.Listener {
                 }
             }
             if (server.isNetTimeoutLowered() && !tagsOf(server).containsKey(StatementChecks.RECONNECT_TAG)) {
-                return Optional.of(server.name() + " still has replica_net_timeout lowered to " + server.netTimeoutSeconds());
+                return Optional.of(
+                        server.name() + " still has replica_net_timeout lowered to " + server.netTimeoutSeconds());
             }
             if (status(server).equals(Optional.of(ServerStatus.State.REPOINT_PENDING))
                     && primary().isPresent()
-                    && !lacksAccount(server)) {
+                    && !lacksReplicationAccount(server)) {
                 return Optional.of(server.name() + " is still waiting to be repointed");
             }
         }
-        return simulation.state().notes().maintenances().values().stream()
+        return simulation.state().metadata().maintenances().values().stream()
                 .filter(lock -> lock.ends()
                         .filter(simulation.clock().instant()::isBefore)
                         .isPresent())
@@ -128,7 +131,7 @@ final class FinalStateChecks implements SimRaft.Listener {
      * Whether the replica has no replication account. This happens, and is reported, when a takeover cannot copy
      * the account to the old primary.
      */
-    private static boolean lacksAccount(SimServer server) {
+    private static boolean lacksReplicationAccount(SimServer server) {
         return server.instance()
                 .channel()
                 .filter(channel -> channel.user().isEmpty())
@@ -136,16 +139,17 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     private Optional<String> findWrongPrimaryCount() {
-        List<String> writable = reachableServers().stream()
+        List<String> writableHosts = reachableServers().stream()
                 .filter(SimServer::isWritable)
                 .map(SimServer::name)
                 .toList();
-        if (writable.size() > 1) {
-            return Optional.of(writable + " are writable");
+        if (writableHosts.size() > 1) {
+            return Optional.of(writableHosts + " are writable");
         }
-        if (writable.size() == 1) {
+        if (writableHosts.size() == 1) {
             return primary()
-                    .filter(server -> simulation.state().recoveries().servers().isFenced(server.key()))
+                    .filter(server ->
+                            simulation.state().recoveries().serverStatuses().isFenced(server.key()))
                     .map(server -> server.name() + " is fenced but writable");
         }
         if (simulation.servers().stream()
@@ -162,7 +166,7 @@ final class FinalStateChecks implements SimRaft.Listener {
                 .map(leader::readiness)
                 .filter(readiness -> readiness.state() == Readiness.State.READY)
                 .findFirst()
-                .map(ready -> "no server is writable, but the readiness check reports: " + ready.sentence());
+                .map(readiness -> "no server is writable, but the readiness check reports: " + readiness.description());
     }
 
     /**
@@ -187,7 +191,7 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
         for (ClusterView cluster : leader.view().clusters()) {
             for (Diagnosis diagnosis : cluster.diagnoses()) {
-                if (cluster.refusal(diagnosis.key()).isPresent()
+                if (cluster.recoveryRefusalReason(diagnosis.key()).isPresent()
                         || (diagnosis.code() != DiagnosisCode.NO_PROBLEM && !diagnosis.isActionable())) {
                     return true;
                 }
@@ -221,7 +225,7 @@ final class FinalStateChecks implements SimRaft.Listener {
             if (server == primary
                     || simulation.faults().wasImpaired(server, 0)
                     || simulation.faults().wasStopped(server)
-                    || isReported(server)) {
+                    || isReportedByRecovery(server)) {
                 continue;
             }
             if (primary == null) {
@@ -262,18 +266,18 @@ final class FinalStateChecks implements SimRaft.Listener {
 
     /** A failed candidate may have no source, although it has never been the primary. */
     private boolean isFailedCandidate(SimServer server) {
-        return isReported(server)
+        return isReportedByRecovery(server)
                 && simulation.state().recoveries().involving(server.key()).stream()
                         .noneMatch(recovery -> recovery.kind().replacesPrimary());
     }
 
-    private boolean isReported(SimServer server) {
+    private boolean isReportedByRecovery(SimServer server) {
         return simulation
                         .state()
                         .recoveries()
-                        .servers()
+                        .serverStatuses()
                         .of(server.key())
-                        .filter(ServerStatus::isOpen)
+                        .filter(ServerStatus::isUnresolved)
                         .isPresent()
                 || simulation.recoveries().stream()
                         .flatMap(recovery -> recovery.result().stream())
@@ -290,11 +294,11 @@ final class FinalStateChecks implements SimRaft.Listener {
         }
         Set<Long> expected = clientWrites(primary);
         for (SimServer server : reachableServers()) {
-            boolean isLossyCoPrimary = primary.source().equals(Optional.of(server.key()))
+            boolean isCoPrimaryThatLostData = primary.source().equals(Optional.of(server.key()))
                     && simulation.faults().hasLostData(server);
             if (replicatesFrom(server, primary)
                     && !tagsOf(server).containsKey("incomplete-data")
-                    && !isLossyCoPrimary) {
+                    && !isCoPrimaryThatLostData) {
                 Set<Long> actual = clientWrites(server);
                 // A commit that still waits for semi-sync is not in the primary's table yet.
                 if (!actual.containsAll(expected)
@@ -337,17 +341,17 @@ final class FinalStateChecks implements SimRaft.Listener {
     void checkDurability() {
         SimServer primary = primary().orElse(null);
         Faults faults = simulation.faults();
-        List<Write> acknowledged = simulation.network().writes().stream()
-                .filter(write -> write.isAcknowledged() && write.wasReplicaAcknowledged())
+        List<Write> acknowledgedWrites = simulation.network().writes().stream()
+                .filter(write -> write.isAcknowledged() && write.wasAcknowledgedByReplicas())
                 .toList();
-        if (primary == null || acknowledged.isEmpty() || faults.mayReuseGtids() || faults.hasUnfencedWriter()) {
+        if (primary == null || acknowledgedWrites.isEmpty() || faults.mayReuseGtids() || faults.hasUnfencedWriter()) {
             return;
         }
         simulation.recordCoverage(Coverage.SEMI_SYNC_COMMIT);
-        for (Write write : acknowledged) {
-            if (!primary.has(write)
+        for (Write write : acknowledgedWrites) {
+            if (!primary.hasRowOf(write)
                     && !isLossReported(write)
-                    && !hasLostInheritedWrite(primary, write)
+                    && !hasLostWriteOfFormerPrimary(primary, write)
                     && !write.receivers().stream()
                             .allMatch(host -> faults.wasImpaired(simulation.server(host), write.committedAtNanos()))) {
                 throw new InvariantViolation(
@@ -359,7 +363,7 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     /** No diagnosis detects that a restarted primary has lost transactions that it did not write itself. */
-    private boolean hasLostInheritedWrite(SimServer primary, Write write) {
+    private boolean hasLostWriteOfFormerPrimary(SimServer primary, Write write) {
         long promotedAt = simulation.recoveries().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()
                         && recovery.successor().equals(Optional.of(primary.key())))
@@ -370,7 +374,7 @@ final class FinalStateChecks implements SimRaft.Listener {
                 && simulation.recoveries().stream()
                         .anyMatch(recovery -> recovery.failure().key().equals(primary.key()))
                 && simulation.faults().outages(primary).stream()
-                        .anyMatch(period -> period.hasLostData && period.from > promotedAt);
+                        .anyMatch(period -> period.hasLostData && period.startNanos > promotedAt);
     }
 
     /**
@@ -412,7 +416,11 @@ final class FinalStateChecks implements SimRaft.Listener {
     /** A server that was cut off from an earlier leader is reachable from the current leader. */
     private boolean makesUnreachableFromLeader(Faults.OutagePeriod period) {
         return period.outage != Faults.Outage.CUT_FROM_LEADER
-                || simulation.raft().leader().map(period.cutFrom::contains).orElse(true);
+                || simulation
+                        .raft()
+                        .leader()
+                        .map(period.disconnectedHosts::contains)
+                        .orElse(true);
     }
 
     private Optional<SimServer> primary() {
@@ -420,10 +428,10 @@ final class FinalStateChecks implements SimRaft.Listener {
     }
 
     private Optional<ServerStatus.State> status(SimServer server) {
-        return simulation.state().recoveries().servers().of(server.key()).map(ServerStatus::state);
+        return simulation.state().recoveries().serverStatuses().of(server.key()).map(ServerStatus::state);
     }
 
     private Map<String, String> tagsOf(SimServer server) {
-        return simulation.state().notes().tags().getOrDefault(server.key(), Collections.emptySortedMap());
+        return simulation.state().metadata().tags().getOrDefault(server.key(), Collections.emptySortedMap());
     }
 }

@@ -27,7 +27,7 @@ class InterruptedUndoTest {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
-            sim.faults().beforeStatement(on("db3", lastStatement), sim.faults()::transferLeadership);
+            sim.faults().beforeStatement(statementOn("db3", lastStatement), sim.faults()::transferLeadership);
 
             takeOver(sim);
 
@@ -47,11 +47,12 @@ class InterruptedUndoTest {
             sim.faults().stopReplica("db4");
             sim.faults()
                     .beforeStatement(
-                            on("db3", Kind.CHANGE_SOURCE), () -> sim.faults().crashLeader(DOWNTIME));
+                            statementOn("db3", Kind.CHANGE_SOURCE),
+                            () -> sim.faults().crashLeader(DOWNTIME));
 
-            RecoveryRecord resumed = takeOver(sim);
+            RecoveryRecord resumedRecovery = takeOver(sim);
 
-            assertThat(resumed.successor()).contains(sim.key("db2"));
+            assertThat(resumedRecovery.successor()).contains(sim.key("db2"));
             assertReplicates(sim, "db3", "db2");
             assertThat(sim.server("db4").isReplicating()).isFalse();
         });
@@ -62,14 +63,14 @@ class InterruptedUndoTest {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
-            sim.faults().beforeStatement(on("db3", Kind.CHANGE_SOURCE), () -> {
+            sim.faults().beforeStatement(statementOn("db3", Kind.CHANGE_SOURCE), () -> {
                 sim.faults().crashLeader(DOWNTIME);
-                sim.faults().after(Duration.ofMillis(10), () -> sim.faults().kill("db3"));
+                sim.faults().runAfter(Duration.ofMillis(10), () -> sim.faults().kill("db3"));
             });
 
-            RecoveryRecord resumed = takeOver(sim);
+            RecoveryRecord resumedRecovery = takeOver(sim);
 
-            assertThat(resumed.result().orElseThrow().errors()).anyMatch(error -> error.startsWith("db3:3306"));
+            assertThat(resumedRecovery.result().orElseThrow().errors()).anyMatch(error -> error.startsWith("db3:3306"));
         });
     }
 
@@ -78,7 +79,7 @@ class InterruptedUndoTest {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
-            sim.faults().beforeStatement(on("db3", Kind.STOP_REPLICATION), () -> {
+            sim.faults().beforeStatement(statementOn("db3", Kind.STOP_REPLICATION), () -> {
                 sim.faults().transferLeadership();
                 sim.faults().kill("db2");
             });
@@ -99,24 +100,24 @@ class InterruptedUndoTest {
             Runnable crash = () -> {
                 sim.faults().crashLeader(DOWNTIME);
                 sim.faults().kill("db2");
-                sim.faults().after(Duration.ofMillis(100), () -> sim.faults().end("db2"));
+                sim.faults().runAfter(Duration.ofMillis(100), () -> sim.faults().endOutage("db2"));
             };
             if (isReset) {
-                sim.faults().beforeStatement(on("db1", Kind.CHANGE_SOURCE), crash);
+                sim.faults().beforeStatement(statementOn("db1", Kind.CHANGE_SOURCE), crash);
             } else {
                 // The new primary is published while this statement is unanswered.
-                sim.faults().onStatement(on("db2", Kind.STOP_REPLICATION), StatementOutcome.LOSE_REQUEST);
+                sim.faults().onStatement(statementOn("db2", Kind.STOP_REPLICATION), StatementOutcome.LOSE_REQUEST);
                 sim.faults()
                         .beforeStatement(
-                                on("db2", Kind.MAKE_WRITABLE),
-                                () -> sim.faults().after(Duration.ofMillis(200), crash));
+                                statementOn("db2", Kind.MAKE_WRITABLE),
+                                () -> sim.faults().runAfter(Duration.ofMillis(200), crash));
             }
 
-            RecoveryRecord resumed = takeOver(sim);
+            RecoveryRecord resumedRecovery = takeOver(sim);
 
             assertThat(sim.server("db1").isWritable()).isFalse();
-            assertThat(resumed.successor()).contains(sim.key("db2"));
-            assertThat(resumed.result().orElseThrow().isSuccessful()).isFalse();
+            assertThat(resumedRecovery.successor()).contains(sim.key("db2"));
+            assertThat(resumedRecovery.result().orElseThrow().isSuccessful()).isFalse();
             assertReplicates(sim, "db1", "db2");
         });
     }
@@ -126,11 +127,11 @@ class InterruptedUndoTest {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
-            sim.faults().onStatement(on("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
+            sim.faults().onStatement(statementOn("db2", Kind.MAKE_WRITABLE), StatementOutcome.FAIL);
             sim.faults()
                     .beforeStatement(
-                            on("db3", Kind.STOP_REPLICATION)
-                                    .and(any -> sim.server("db3").source().equals(Optional.of(sim.key("db2")))),
+                            statementOn("db3", Kind.STOP_REPLICATION)
+                                    .and(statement -> sim.server("db3").source().equals(Optional.of(sim.key("db2")))),
                             sim.faults()::transferLeadership);
 
             takeOver(sim);
@@ -142,7 +143,7 @@ class InterruptedUndoTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aFailoverUndoFinishesWhenTheLeaderRegainsItsLease(boolean isVetoed) {
+    void theRollbackOfAFailoverFinishesWhenTheLeaderRegainsItsLease(boolean isVetoed) {
         Simulation.run(sim -> {
             sim.addCluster("db1", "db2", "db3");
             sim.start();
@@ -170,7 +171,7 @@ class InterruptedUndoTest {
         return sim.awaitRecovery();
     }
 
-    private static Predicate<Statement> on(String host, Kind kind) {
+    private static Predicate<Statement> statementOn(String host, Kind kind) {
         return statement ->
                 statement.kind() == kind && statement.server().name().equals(host);
     }

@@ -58,7 +58,7 @@ public enum Invariant {
     DURABILITY,
 
     /** After a successful failover or takeover the successor is writable, unless it was impaired meanwhile. */
-    HONEST_SUCCESS,
+    SUCCESSOR_IS_WRITABLE,
 
     /**
      * If the primary fails and no other server does, the outcome matches the {@code readiness} forecast: whether a replica is promoted,

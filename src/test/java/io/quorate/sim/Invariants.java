@@ -20,31 +20,31 @@ final class Invariants {
      * Exceeds the sum of a replica's connect retry interval, two short recovery block periods and the longest
      * back-off between repair attempts.
      */
-    private static final Duration SETTLE_LIMIT = Duration.ofSeconds(160);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(160);
 
     private final Simulation simulation;
     private final EventLoop loop;
-    private final StatementChecks statements;
-    private final PromotionChecks promotions;
-    private final FinalStateChecks finalState;
+    private final StatementChecks statementChecks;
+    private final PromotionChecks promotionChecks;
+    private final FinalStateChecks finalStateChecks;
     private Optional<ReadinessCheck> readinessCheck = Optional.empty();
     private long lastSingleWriterNanos;
 
     Invariants(Simulation simulation, EventLoop loop) {
         this.simulation = simulation;
         this.loop = loop;
-        this.statements = new StatementChecks(simulation, loop);
-        this.promotions = new PromotionChecks(simulation, loop);
-        this.finalState = new FinalStateChecks(simulation, loop);
-        simulation.raft().listen(statements);
-        simulation.raft().listen(promotions);
-        loop.world().every(CHECK_INTERVAL, this::checkFence);
+        this.statementChecks = new StatementChecks(simulation, loop);
+        this.promotionChecks = new PromotionChecks(simulation, loop);
+        this.finalStateChecks = new FinalStateChecks(simulation, loop);
+        simulation.raft().listen(statementChecks);
+        simulation.raft().listen(promotionChecks);
+        loop.environmentTasks().every(CHECK_INTERVAL, this::checkFence);
     }
 
-    void before(Statement statement, StatementOutcome outcome) {
-        statements.check(statement);
+    void checkBeforeStatement(Statement statement, StatementOutcome outcome) {
+        statementChecks.check(statement);
         if (outcome == StatementOutcome.EXECUTE || outcome == StatementOutcome.LOSE_REPLY) {
-            promotions.before(statement);
+            promotionChecks.checkBeforeStatement(statement);
         }
     }
 
@@ -55,27 +55,28 @@ final class Invariants {
 
     private void checkFence() {
         Faults faults = simulation.faults();
-        List<String> writable = simulation.servers().stream()
+        List<String> writableHosts = simulation.servers().stream()
                 .filter(server ->
                         server.isWritable() && faults.ongoingOutage(server).isEmpty())
                 .map(SimServer::name)
                 .toList();
-        if (writable.size() < 2 || faults.hasUnfencedWriter()) {
+        if (writableHosts.size() < 2 || faults.hasUnfencedWriter()) {
             lastSingleWriterNanos = loop.now();
             return;
         }
-        Duration poll = simulation.configuration().duration(DiscoveryKeys.INSTANCE_POLL_SECONDS);
-        long limit = poll.multipliedBy(2).plusSeconds(3).toNanos();
-        if (loop.now() - Math.max(lastSingleWriterNanos, faults.lastChange()) > limit) {
-            throw new InvariantViolation(Invariant.FENCE, writable + " are all still writable; only one should be");
+        Duration pollInterval = simulation.configuration().duration(DiscoveryKeys.INSTANCE_POLL_SECONDS);
+        long limit = pollInterval.multipliedBy(2).plusSeconds(3).toNanos();
+        if (loop.now() - Math.max(lastSingleWriterNanos, faults.lastFaultChangeNanos()) > limit) {
+            throw new InvariantViolation(
+                    Invariant.FENCE, writableHosts + " are all still writable; only one should be");
         }
     }
 
     /** A statement without a reply blocks its caller until the gateway's read timeout expires. */
-    private long settleLimit() {
+    private long settleTimeoutNanos() {
         boolean hasLostStatement = simulation.servers().stream()
                 .anyMatch(server -> simulation.faults().hadFailedStatement(server, 0));
-        return SETTLE_LIMIT
+        return SETTLE_TIMEOUT
                 .plus(hasLostStatement ? MySqlSettings.TimeLimits.DEFAULT.operationRead() : Duration.ZERO)
                 .toNanos();
     }
@@ -86,11 +87,11 @@ final class Invariants {
         simulation.traceSetup("settling");
         stopClients.run();
         Optional<InvariantViolation> violation = Optional.empty();
-        while (loop.now() - Math.max(startNanos, simulation.faults().lastChange()) < settleLimit()) {
+        while (loop.now() - Math.max(startNanos, simulation.faults().lastFaultChangeNanos()) < settleTimeoutNanos()) {
             simulation.sleep(CHECK_INTERVAL);
-            violation = finalState.violation().or(() -> readinessCheck.flatMap(ReadinessCheck::violation));
+            violation = finalStateChecks.violation().or(() -> readinessCheck.flatMap(ReadinessCheck::violation));
             if (violation.isEmpty()) {
-                finalState.checkDurability();
+                finalStateChecks.checkDurability();
                 readinessCheck.ifPresent(ReadinessCheck::recordCoverage);
                 return;
             }

@@ -45,7 +45,7 @@ final class LogCapture extends TurboFilter {
         if (loop == null) {
             return FilterReply.NEUTRAL;
         }
-        SimTasks process = loop.process();
+        SimTasks process = loop.currentProcess();
         if (format != null && level.isGreaterOrEqual(Level.INFO) && !process.isCrashed()) {
             loop.trace()
                     .add(

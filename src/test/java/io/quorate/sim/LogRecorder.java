@@ -13,7 +13,7 @@ record LogRecorder(Simulation simulation, Trace trace) implements SimRaft.Listen
 
     @Override
     public void proposed(String node, Change change) {
-        simulation.faults().step();
+        simulation.faults().countStep();
     }
 
     @Override
@@ -28,7 +28,8 @@ record LogRecorder(Simulation simulation, Trace trace) implements SimRaft.Listen
         Outcome outcome = transition.outcome();
         // The log messages already show the timeline.
         if (!(change instanceof RecoveryChange.RecordSteps)) {
-            trace.add(node, () -> "commit " + describe(change) + outcome.fold(id -> "", why -> " REFUSED: " + why));
+            trace.add(
+                    node, () -> "commit " + describe(change) + outcome.fold(id -> "", reason -> " REFUSED: " + reason));
         }
         if (outcome.isDone()) {
             coverageOf(change).ifPresent(simulation::recordCoverage);
@@ -37,22 +38,23 @@ record LogRecorder(Simulation simulation, Trace trace) implements SimRaft.Listen
 
     private static String describe(Change change) {
         String name = change.getClass().getSimpleName();
-        if (change instanceof RecoveryChange.RegisterRecovery register) {
-            return name + " " + register.kind() + " " + register.failure().analysis() + " of "
-                    + register.failure().key();
+        if (change instanceof RecoveryChange.RegisterRecovery registration) {
+            return name + " " + registration.kind() + " "
+                    + registration.failure().analysis() + " of "
+                    + registration.failure().key();
         }
         if (change instanceof RecoveryChange.RegisterDetection detection) {
             return name + " " + detection.failure().analysis() + " of "
                     + detection.failure().key();
         }
-        if (change instanceof RecoveryChange.ReplaceRecovery replace) {
-            return name + " " + describe(replace.next());
+        if (change instanceof RecoveryChange.ReplaceRecovery replacement) {
+            return name + " " + describe(replacement.replacement());
         }
         if (change instanceof RecoveryChange.RecordIntent intent) {
-            return name + " " + intent.undertaking();
+            return name + " " + intent.intent();
         }
-        if (change instanceof RecoveryChange.ResolveRecovery resolve) {
-            RecoveryRecord.Result result = resolve.result();
+        if (change instanceof RecoveryChange.ResolveRecovery resolution) {
+            RecoveryRecord.Result result = resolution.result();
             return name + (result.isSuccessful() ? " successful " : " unsuccessful ") + result.successor() + " lost="
                     + result.lostReplicas() + " errors=" + result.errors();
         }
@@ -65,8 +67,8 @@ record LogRecorder(Simulation simulation, Trace trace) implements SimRaft.Listen
     }
 
     private Optional<Coverage> coverageOf(Change change) {
-        if (change instanceof RecoveryChange.ResolveRecovery resolve) {
-            return simulation.state().recoveries().recovery(resolve.uid()).map(LogRecorder::coverageOf);
+        if (change instanceof RecoveryChange.ResolveRecovery resolution) {
+            return simulation.state().recoveries().recovery(resolution.uid()).map(LogRecorder::coverageOf);
         }
         if (change instanceof RecoveryChange.ReplaceRecovery) {
             return Optional.of(Coverage.RESUMED_RECOVERY);
@@ -78,21 +80,23 @@ record LogRecorder(Simulation simulation, Trace trace) implements SimRaft.Listen
             return switch (status.event()) {
                 case REPOINT_PENDING -> Optional.of(Coverage.PENDING_REPLICA);
                 case REJOINED ->
-                    Optional.of(Coverage.REJOIN).filter(any -> !status.message().isEmpty());
+                    Optional.of(Coverage.REJOIN)
+                            .filter(event -> !status.message().isEmpty());
                 default -> Optional.empty();
             };
         }
         return Optional.of(Coverage.FORCED_RECONNECT)
-                .filter(any -> change instanceof MetadataChange.PutTag tag
+                .filter(event -> change instanceof MetadataChange.PutTag tag
                         && tag.name().equals(StatementChecks.RECONNECT_TAG));
     }
 
-    private static Coverage coverageOf(RecoveryRecord ended) {
-        if (!ended.result().orElseThrow().isSuccessful()) {
+    private static Coverage coverageOf(RecoveryRecord endedRecovery) {
+        if (!endedRecovery.result().orElseThrow().isSuccessful()) {
             return Coverage.UNSUCCESSFUL_RECOVERY;
         }
-        return switch (ended.kind()) {
-            case PRIMARY, CO_PRIMARY -> Invariants.isForced(ended) ? Coverage.FORCED_FAILOVER : Coverage.FAILOVER;
+        return switch (endedRecovery.kind()) {
+            case PRIMARY, CO_PRIMARY ->
+                Invariants.isForced(endedRecovery) ? Coverage.FORCED_FAILOVER : Coverage.FAILOVER;
             case TAKEOVER -> Coverage.TAKEOVER;
             case INTERMEDIATE_SOURCE, GROUP_MEMBER -> Coverage.RELOCATION;
             case SEMI_SYNC, WRITABILITY -> Coverage.ADJUSTMENT;

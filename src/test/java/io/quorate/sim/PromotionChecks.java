@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /**
  * Checks each promotion and its recorded result: {@link Invariant#HEALTHY_PRIMARY_KEPT}, {@link Invariant#COMPLETE_SUCCESSOR}
- * and {@link Invariant#HONEST_SUCCESS}.
+ * and {@link Invariant#SUCCESSOR_IS_WRITABLE}.
  */
 final class PromotionChecks implements SimRaft.Listener {
 
@@ -41,87 +41,89 @@ final class PromotionChecks implements SimRaft.Listener {
         this.loop = loop;
     }
 
-    void before(Statement statement) {
+    void checkBeforeStatement(Statement statement) {
         SimServer server = statement.server();
         if (statement.kind() == Statement.Kind.SET_READ_ONLY
                 && server.isWritable()
-                && simulation.state().recoveries().servers().isFenced(server.key())) {
+                && simulation.state().recoveries().serverStatuses().isFenced(server.key())) {
             simulation.recordCoverage(Coverage.FENCE);
         }
         simulation.state().recoveries().running().stream()
                 .filter(recovery -> recovery.kind().replacesPrimary()
                         && !recovery.failure().key().equals(server.key()))
                 .findFirst()
-                .ifPresent(recovery -> before(statement, recovery));
+                .ifPresent(recovery -> checkBeforeStatement(statement, recovery));
     }
 
-    private void before(Statement statement, RecoveryRecord recovery) {
-        SimServer failed = simulation.network().server(recovery.failure().key());
+    private void checkBeforeStatement(Statement statement, RecoveryRecord recovery) {
+        SimServer failedPrimary = simulation.network().server(recovery.failure().key());
         boolean isAutomatic = recovery.kind() == RecoveryKind.PRIMARY && !Invariants.isForced(recovery);
         if (statement.kind() == Statement.Kind.RESET_REPLICATION && isAutomatic) {
-            checkPrimaryHasFailed(failed, statement);
+            checkPrimaryHasFailed(failedPrimary, statement);
         } else if (statement.kind() == Statement.Kind.MAKE_WRITABLE
                 && !statement.server().isWritable()) {
-            checkSuccessorHasAllCommits(statement.server(), failed, recovery);
+            checkSuccessorHasAllCommits(statement.server(), failedPrimary, recovery);
         } else if (statement.kind() == Statement.Kind.CHANGE_SOURCE
-                && recovery.undertaking()
+                && recovery.intent()
                         .flatMap(RecoveryRecord.RecoveryIntent::successor)
                         .equals(Optional.of(statement.server().key()))) {
             simulation.recordCoverage(Coverage.CATCH_UP);
         }
     }
 
-    private void checkPrimaryHasFailed(SimServer primary, Statement reset) {
+    private void checkPrimaryHasFailed(SimServer primary, Statement resetStatement) {
         Faults faults = simulation.faults();
         // Quorate checks whether the primary is back before it promotes. A fault of the node or of the candidate
         // can delay the promotion after that check.
-        boolean isDelayed = faults.wasImpaired(reset.server(), reset.sentAtNanos() - RETURN_GRACE_NANOS)
-                || faults.lastNodeFaultEnd() >= reset.sentAtNanos() - RETURN_GRACE_NANOS;
-        long since = isDelayed ? 0 : reset.sentAtNanos() - RETURN_GRACE_NANOS;
+        boolean isDelayed =
+                faults.wasImpaired(resetStatement.server(), resetStatement.sentAtNanos() - RETURN_GRACE_NANOS)
+                        || faults.lastNodeFaultEnd() >= resetStatement.sentAtNanos() - RETURN_GRACE_NANOS;
+        long since = isDelayed ? 0 : resetStatement.sentAtNanos() - RETURN_GRACE_NANOS;
         List<Faults.OutagePeriod> outages = faults.outages(primary);
         boolean hasFailed = outages.stream()
                         .anyMatch(period -> period.outage.affectsReplicas() && justifiesFailover(period, primary))
-                && outages.stream().anyMatch(period -> period.until >= since || period.hasLostData);
+                && outages.stream().anyMatch(period -> period.endNanos >= since || period.hasLostData);
         if (!hasFailed) {
             loop.fail(new InvariantViolation(
                     Invariant.HEALTHY_PRIMARY_KEPT,
-                    reset.server().name() + " was promoted although " + primary.name() + " is healthy"));
+                    resetStatement.server().name() + " was promoted although " + primary.name() + " is healthy"));
         }
     }
 
     private boolean justifiesFailover(Faults.OutagePeriod period, SimServer primary) {
-        Duration stall = primary.instance().semiSync().sourceEnabled()
+        Duration stallPeriod = primary.instance().semiSync().sourceEnabled()
                 ? SHORTEST_STALL
                 : simulation.configuration().duration(RecoveryKeys.PRIMARY_STALL_SECONDS);
         // Quorate measures the stall from the last successful ping, which may precede an earlier outage.
-        long from = simulation.faults().outages(primary).get(0).from;
+        long firstOutageStartNanos = simulation.faults().outages(primary).get(0).startNanos;
         return period.outage.needsRestart()
-                || Math.min(period.until, loop.now()) - from
-                        >= stall.minusMillis(200).toNanos();
+                || Math.min(period.endNanos, loop.now()) - firstOutageStartNanos
+                        >= stallPeriod.minusMillis(200).toNanos();
     }
 
-    private void checkSuccessorHasAllCommits(SimServer successor, SimServer failed, RecoveryRecord recovery) {
+    private void checkSuccessorHasAllCommits(SimServer successor, SimServer failedPrimary, RecoveryRecord recovery) {
         Faults faults = simulation.faults();
         if (faults.mayReuseGtids()) {
             return;
         }
-        List<Write> missing = simulation.network().writes().stream()
-                .filter(write -> write.isAcknowledged() && write.server() == failed && !successor.has(write))
+        List<Write> missingWrites = simulation.network().writes().stream()
+                .filter(write ->
+                        write.isAcknowledged() && write.server() == failedPrimary && !successor.hasRowOf(write))
                 .toList();
         long since = firstRecoveryStartNanos(recovery)
                 - simulation
                         .configuration()
                         .duration(DiscoveryKeys.INSTANCE_POLL_SECONDS)
                         .toNanos();
-        for (SimServer holder : simulation.servers()) {
+        for (SimServer serverWithCommit : simulation.servers()) {
             Optional<Write> missingWrite =
-                    missing.stream().filter(holder::hasReceived).findFirst();
-            if (missingWrite.isEmpty() || faults.wasImpaired(holder, since)) {
+                    missingWrites.stream().filter(serverWithCommit::hasReceived).findFirst();
+            if (missingWrite.isEmpty() || faults.wasImpaired(serverWithCommit, since)) {
                 continue;
             }
             String loss = successor.name() + " was made writable without the acknowledged commit "
-                    + missingWrite.get().gtid().orElseThrow() + ", which " + holder.name() + " holds";
-            if (isReportingTheLossEnough(holder, successor, failed, recovery)) {
+                    + missingWrite.get().gtid().orElseThrow() + ", which " + serverWithCommit.name() + " holds";
+            if (isLossAllowedIfReported(serverWithCommit, successor, failedPrimary, recovery)) {
                 lossesToReport.put(successor, loss);
             } else {
                 loop.fail(new InvariantViolation(Invariant.COMPLETE_SUCCESSOR, loss));
@@ -129,27 +131,27 @@ final class PromotionChecks implements SimRaft.Listener {
         }
     }
 
-    private boolean isReportingTheLossEnough(
-            SimServer holder, SimServer successor, SimServer failed, RecoveryRecord recovery) {
-        if (holder == successor) {
+    private boolean isLossAllowedIfReported(
+            SimServer serverWithCommit, SimServer successor, SimServer failedPrimary, RecoveryRecord recovery) {
+        if (serverWithCommit == successor) {
             return false;
         }
-        if (holder == failed) {
+        if (serverWithCommit == failedPrimary) {
             return recovery.kind() != RecoveryKind.TAKEOVER;
         }
-        Optional<ReplicationChannel> channel = holder.instance().channel();
-        return holder.isApplierBroken()
-                || channel.filter(holderChannel -> holderChannel.source().equals(failed.key())
-                                && holderChannel.configuredDelay().isZero())
+        Optional<ReplicationChannel> channel = serverWithCommit.instance().channel();
+        return serverWithCommit.isApplierBroken()
+                || channel.filter(replicaChannel -> replicaChannel.source().equals(failedPrimary.key())
+                                && replicaChannel.configuredDelay().isZero())
                         .isEmpty();
     }
 
     /** When the first recovery of this server began. */
     private long firstRecoveryStartNanos(RecoveryRecord recovery) {
         return simulation.recoveries().stream()
-                .filter(earlier ->
-                        earlier.failure().key().equals(recovery.failure().key()))
-                .mapToLong(earlier -> Invariants.toSimulatedNanos(earlier.startedAt()))
+                .filter(otherRecovery ->
+                        otherRecovery.failure().key().equals(recovery.failure().key()))
+                .mapToLong(otherRecovery -> Invariants.toSimulatedNanos(otherRecovery.startedAt()))
                 .min()
                 .orElseThrow();
     }
@@ -159,13 +161,13 @@ final class PromotionChecks implements SimRaft.Listener {
         if (change instanceof RecoveryChange.RecordSteps steps) {
             steps.steps().forEach(step -> checkNoInternalError(step.message()));
         }
-        if (change instanceof RecoveryChange.ResolveRecovery resolve
+        if (change instanceof RecoveryChange.ResolveRecovery resolution
                 && transition.outcome().isDone()) {
-            resolve.result().errors().forEach(this::checkNoInternalError);
+            resolution.result().errors().forEach(this::checkNoInternalError);
             RecoveryRecord recovery =
-                    transition.state().recoveries().recovery(resolve.uid()).orElseThrow();
-            if (recovery.kind().replacesPrimary() && resolve.result().isSuccessful()) {
-                checkSuccess(recovery, resolve.result());
+                    transition.state().recoveries().recovery(resolution.uid()).orElseThrow();
+            if (recovery.kind().replacesPrimary() && resolution.result().isSuccessful()) {
+                checkSuccess(recovery, resolution.result());
             }
         }
     }
@@ -180,7 +182,8 @@ final class PromotionChecks implements SimRaft.Listener {
         SimServer successor =
                 result.successor().map(simulation.network()::server).orElse(null);
         if (successor == null) {
-            loop.fail(new InvariantViolation(Invariant.HONEST_SUCCESS, "a successful recovery has no successor"));
+            loop.fail(
+                    new InvariantViolation(Invariant.SUCCESSOR_IS_WRITABLE, "a successful recovery has no successor"));
             return;
         }
         boolean isPromotionApplied =
@@ -189,7 +192,8 @@ final class PromotionChecks implements SimRaft.Listener {
                 && !successor.isWritable()
                 && !simulation.faults().hadOutage(successor, firstRecoveryStartNanos(recovery))) {
             loop.fail(new InvariantViolation(
-                    Invariant.HONEST_SUCCESS, "the recovery is successful, but " + successor.name() + " is read-only"));
+                    Invariant.SUCCESSOR_IS_WRITABLE,
+                    "the recovery is successful, but " + successor.name() + " is read-only"));
         }
         String loss = lossesToReport.remove(successor);
         boolean isReported = Invariants.isForced(recovery)

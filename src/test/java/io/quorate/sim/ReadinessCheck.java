@@ -22,21 +22,22 @@ final class ReadinessCheck {
         this.primary = simulation.server(primary);
         this.forecast = simulation.readiness(primary);
         this.forecastAtNanos = simulation.clock().nanoTime();
-        simulation.traceSetup("readiness: " + forecast.state() + ", " + forecast.sentence() + ", maxLoss "
+        simulation.traceSetup("readiness: " + forecast.state() + ", " + forecast.description() + ", maxLoss "
                 + forecast.maxLoss().orElse(null));
     }
 
     Optional<InvariantViolation> violation() {
-        return applies()
-                ? mismatch()
+        return isApplicable()
+                ? findMismatch()
                         .map(actual -> new InvariantViolation(
                                 Invariant.READINESS,
-                                "the forecast was " + forecast.state() + " (" + forecast.sentence() + "), but " + actual))
+                                "the forecast was " + forecast.state() + " (" + forecast.description() + "), but "
+                                        + actual))
                 : Optional.empty();
     }
 
     void recordCoverage() {
-        if (applies()) {
+        if (isApplicable()) {
             simulation.recordCoverage(Coverage.READINESS_CHECKED);
         }
     }
@@ -45,7 +46,7 @@ final class ReadinessCheck {
      * Whether the forecast can be checked: the primary stayed down until it was replaced, no other server failed
      * or came back, and at most one node failed.
      */
-    private boolean applies() {
+    private boolean isApplicable() {
         Faults faults = simulation.faults();
         long replacedAt = simulation.recoveries().stream()
                 .filter(recovery -> recovery.successor().isPresent() && recovery.kind() == RecoveryKind.PRIMARY)
@@ -54,7 +55,7 @@ final class ReadinessCheck {
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
         return faults.nodeFaultCount() <= 1
-                && faults.outages(primary).stream().allMatch(period -> period.until >= replacedAt)
+                && faults.outages(primary).stream().allMatch(period -> period.endNanos >= replacedAt)
                 && !faults.hadFailedStatement(primary, forecastAtNanos)
                 && simulation.servers().stream()
                         .filter(server -> server != primary)
@@ -64,11 +65,11 @@ final class ReadinessCheck {
     private boolean hasChanged(SimServer server) {
         return simulation.faults().hadFailedStatement(server, forecastAtNanos)
                 || simulation.faults().outages(server).stream()
-                        .anyMatch(period -> period.from >= forecastAtNanos
-                                || (period.until >= forecastAtNanos && !period.isOngoing()));
+                        .anyMatch(period -> period.startNanos >= forecastAtNanos
+                                || (period.endNanos >= forecastAtNanos && !period.isOngoing()));
     }
 
-    private Optional<String> mismatch() {
+    private Optional<String> findMismatch() {
         Optional<InstanceKey> successor = simulation.recoveries().stream()
                 .filter(recovery -> recovery.kind() == RecoveryKind.PRIMARY)
                 .flatMap(recovery -> recovery.successor().stream())
@@ -81,34 +82,34 @@ final class ReadinessCheck {
                             && recovery.acknowledgement().isEmpty())
                     .findFirst()
                     .flatMap(RecoveryRecord::successor)
-                    .filter(promoted -> forecast.obstacle().isPresent()
+                    .filter(promotedServer -> forecast.obstacle().isPresent()
                             && forecast.successor().isEmpty())
-                    .map(promoted -> promoted + " was promoted");
+                    .map(promotedServer -> promotedServer + " was promoted");
         }
         if (successor.isEmpty()) {
             return Optional.of("no replica was promoted");
         }
-        String name = successor.get().toString();
+        String successorName = successor.get().toString();
         boolean isUndisturbed =
                 !simulation.faults().hasLag() && simulation.faults().nodeFaultCount() == 0;
         if (isUndisturbed
-                && !forecast.successor().equals(Optional.of(name))
-                && !forecast.alternativeSuccessors().contains(name)) {
-            return Optional.of(name + " was promoted");
+                && !forecast.successor().equals(Optional.of(successorName))
+                && !forecast.alternativeSuccessors().contains(successorName)) {
+            return Optional.of(successorName + " was promoted");
         }
-        SimServer promoted = simulation.network().server(successor.get());
+        SimServer promotedServer = simulation.network().server(successor.get());
         return simulation.network().writes().stream()
                 .filter(write -> forecast.maxLoss().equals(Optional.of(MaxLoss.NONE)))
                 .filter(write -> write.isAcknowledged()
                         && write.server() == primary
-                        && !promoted.has(write)
+                        && !promotedServer.hasRowOf(write)
                         && write.committedAtNanos() <= primaryReturnedAtNanos())
                 .findFirst()
-                .map(write ->
-                        name + " lacks the acknowledged commit " + write.gtid().orElseThrow());
+                .map(write -> successorName + " lacks the acknowledged commit "
+                        + write.gtid().orElseThrow());
     }
 
     private long primaryReturnedAtNanos() {
-        return simulation.faults().outages(primary).get(0).until;
+        return simulation.faults().outages(primary).get(0).endNanos;
     }
 }

@@ -34,14 +34,14 @@ final class Scenario {
     /** About the number of proposals, statements and hooks in a failover of five servers. */
     private static final int TYPICAL_FAILOVER_STEPS = 50;
 
-    private static final Duration RECOVERY_BEGINS_WITHIN = Duration.ofSeconds(15);
+    private static final Duration RECOVERY_START_TIMEOUT = Duration.ofSeconds(15);
 
     private final Simulation sim;
     private final Faults faults;
     private final SplittableRandom random;
 
     /** Decides on the rare faults. A choice from this stream leaves the choices from {@link #random} unchanged. */
-    private final SplittableRandom rareRandom;
+    private final SplittableRandom rareFaultRandom;
 
     private final List<String> replicas = new ArrayList<>();
     private final List<String> directReplicas = new ArrayList<>();
@@ -51,7 +51,7 @@ final class Scenario {
         this.sim = sim;
         this.faults = sim.faults();
         this.random = new SplittableRandom(seed);
-        this.rareRandom = new SplittableRandom(seed).split();
+        this.rareFaultRandom = new SplittableRandom(seed).split();
     }
 
     static Simulation.Result run(long seed) {
@@ -61,8 +61,8 @@ final class Scenario {
     private void runScript() {
         addServers();
         configure();
-        boolean restartsAtOnce = rareRandom.nextInt(16) == 0;
-        if (restartsAtOnce) {
+        boolean primaryRestartsImmediately = rareFaultRandom.nextInt(16) == 0;
+        if (primaryRestartsImmediately) {
             sim.configure(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER, true);
         }
         sim.addLoad(randomMillis(20, 200));
@@ -73,18 +73,18 @@ final class Scenario {
         applyInitialConditions();
         sim.sleep(randomMillis(0, 2_000));
         int incident = random.nextInt(20);
-        if (incident < 11 && restartsAtOnce) {
-            primaryRestarts();
+        if (incident < 11 && primaryRestartsImmediately) {
+            restartPrimaryImmediately();
         } else if (incident < 11) {
-            primaryFails();
+            failPrimary();
         } else if (incident < 13) {
             injectHarmlessFault();
         } else if (incident < 16) {
-            takeover();
+            runTakeover();
         } else if (incident < 18 || !hasIntermediate) {
-            forcedFailover();
+            runForcedFailover();
         } else {
-            intermediateFails();
+            failIntermediateSource();
         }
         sim.settle();
         sim.servers().forEach(this::countOutages);
@@ -98,8 +98,8 @@ final class Scenario {
         sim.recordCoverage(sim.server(PRIMARY).flavor() == Flavor.MARIADB ? Coverage.MARIADB : Coverage.MYSQL);
         int directReplicaCount = oneIn(8) ? 1 : random.nextInt(2, 5);
         hasIntermediate = oneIn(3);
-        int total = directReplicaCount + (hasIntermediate ? random.nextInt(1, 3) : 0);
-        for (int i = 0; i < total; i++) {
+        int replicaCount = directReplicaCount + (hasIntermediate ? random.nextInt(1, 3) : 0);
+        for (int i = 0; i < replicaCount; i++) {
             String host = "db" + (i + 2);
             sim.addReplica(host, i < directReplicaCount ? PRIMARY : INTERMEDIATE);
             replicas.add(host);
@@ -118,9 +118,9 @@ final class Scenario {
             enableSemiSync();
         }
         if (directReplicaCount > 1 && oneIn(12)) {
-            String delayed = directReplicas.get(directReplicaCount - 1);
-            sim.traceSetup(delayed + " is delayed");
-            sim.server(delayed).setSqlDelay(Duration.ofSeconds(10));
+            String delayedReplica = directReplicas.get(directReplicaCount - 1);
+            sim.traceSetup(delayedReplica + " is delayed");
+            sim.server(delayedReplica).setSqlDelay(Duration.ofSeconds(10));
         }
     }
 
@@ -172,8 +172,8 @@ final class Scenario {
             String replica = pick(replicas);
             switch (random.nextInt(3)) {
                 case 0 -> inject(Coverage.STOPPED_REPLICA, () -> faults.stopReplica(replica));
-                case 1 -> inject(Coverage.ERRANT_TRANSACTION, () -> faults.writeErrant(replica));
-                default -> faults.begin(replica, pick(List.of(Outage.KILL, Outage.HANG)));
+                case 1 -> inject(Coverage.ERRANT_TRANSACTION, () -> faults.writeErrantTransaction(replica));
+                default -> faults.beginOutage(replica, pick(List.of(Outage.KILL, Outage.HANG)));
             }
             // Quorate reports errant transactions only after a second probe has seen them.
             sim.sleep(sim.configuration()
@@ -185,21 +185,21 @@ final class Scenario {
 
     // Incidents
 
-    private void primaryFails() {
+    private void failPrimary() {
         letReplicasDiverge();
         sim.invariants().predictFailureOf(PRIMARY);
         scheduleExtraFaults();
         sometimesRestartCandidate();
         sometimesInterruptTwice();
-        faults.begin(PRIMARY, randomOutageThatAffectsReplicas());
-        int returnChoice = random.nextInt(10);
-        if (returnChoice == 0) {
-            faults.after(randomMillis(100, 10_000), () -> restoreServer(PRIMARY, true));
-        } else if (returnChoice == 1) {
+        faults.beginOutage(PRIMARY, randomOutageVisibleToReplicas());
+        int restoreChoice = random.nextInt(10);
+        if (restoreChoice == 0) {
+            faults.runAfter(randomMillis(100, 10_000), () -> restoreServer(PRIMARY, true));
+        } else if (restoreChoice == 1) {
             faults.atStep(random.nextInt(1, TYPICAL_FAILOVER_STEPS), () -> restoreServer(PRIMARY, true));
         }
         awaitRecoveries();
-        if (returnChoice < 7) {
+        if (restoreChoice < 7) {
             sim.sleep(randomMillis(0, 3_000));
             restoreServer(PRIMARY, true);
             sim.sleep(randomMillis(0, 1_000));
@@ -213,20 +213,20 @@ final class Scenario {
      */
     private void sometimesRestartFencedPrimary() {
         SimServer oldPrimary = sim.server(PRIMARY);
-        boolean isFenced = sim.state().recoveries().servers().isFenced(oldPrimary.key())
+        boolean isFenced = sim.state().recoveries().serverStatuses().isFenced(oldPrimary.key())
                 && oldPrimary.isUp()
                 && oldPrimary.isReadOnly();
         boolean mayRejoin =
                 sim.configuration().get(RecoveryKeys.AUTOMATIC_REJOIN).equals("attach");
-        if (isFenced && !mayRejoin && faults.ongoingOutage(oldPrimary).isEmpty() && rareRandom.nextInt(6) == 0) {
+        if (isFenced && !mayRejoin && faults.ongoingOutage(oldPrimary).isEmpty() && rareFaultRandom.nextInt(6) == 0) {
             faults.kill(PRIMARY);
-            sim.sleep(Duration.ofMillis(rareRandom.nextInt(100, 1_000)));
+            sim.sleep(Duration.ofMillis(rareFaultRandom.nextInt(100, 1_000)));
             faults.restart(PRIMARY, true, 0);
         }
     }
 
     /** Kills the primary, and restarts it before a failover can replace it. */
-    private void primaryRestarts() {
+    private void restartPrimaryImmediately() {
         scheduleExtraFaults();
         faults.kill(PRIMARY);
         sim.sleep(randomMillis(5, 80));
@@ -237,24 +237,24 @@ final class Scenario {
     /** Injects a fault that must not cause a failover of the primary. */
     private void injectHarmlessFault() {
         scheduleExtraFaults();
-        Duration length = randomMillis(100, 12_000);
+        Duration faultDuration = randomMillis(100, 12_000);
         switch (random.nextInt(4)) {
             case 0 -> {
                 // Lossless semi-sync allows a failover after a shorter stall.
                 boolean isSemiSync = sim.server(PRIMARY).instance().semiSync().sourceEnabled();
-                int stall = sim.configuration().get(RecoveryKeys.PRIMARY_STALL_SECONDS);
-                length = randomMillis(100, isSemiSync ? 900 : stall * 1_000 - 300);
-                faults.begin(PRIMARY, pick(List.of(Outage.HANG, Outage.ISOLATE)));
+                int stallSeconds = sim.configuration().get(RecoveryKeys.PRIMARY_STALL_SECONDS);
+                faultDuration = randomMillis(100, isSemiSync ? 900 : stallSeconds * 1_000 - 300);
+                faults.beginOutage(PRIMARY, pick(List.of(Outage.HANG, Outage.ISOLATE)));
             }
-            case 1 -> faults.begin(PRIMARY, Outage.CUT_FROM_NODES);
-            case 2 -> faults.begin(PRIMARY, Outage.CUT_FROM_LEADER);
-            default -> replicaFails();
+            case 1 -> faults.beginOutage(PRIMARY, Outage.CUT_FROM_NODES);
+            case 2 -> faults.beginOutage(PRIMARY, Outage.CUT_FROM_LEADER);
+            default -> failReplica();
         }
-        sim.sleep(length);
-        faults.end(PRIMARY);
+        sim.sleep(faultDuration);
+        faults.endOutage(PRIMARY);
     }
 
-    private void takeover() {
+    private void runTakeover() {
         letReplicasDiverge();
         scheduleExtraFaults();
         var result = sim.takeOver(PRIMARY, randomTarget());
@@ -262,10 +262,10 @@ final class Scenario {
         awaitNoRunningRecovery();
     }
 
-    private void forcedFailover() {
+    private void runForcedFailover() {
         letReplicasDiverge();
         if (oneIn(3)) {
-            faults.begin(PRIMARY, pick(List.of(Outage.values())));
+            faults.beginOutage(PRIMARY, pick(List.of(Outage.values())));
         }
         scheduleExtraFaults();
         sometimesRestartCandidate();
@@ -275,12 +275,12 @@ final class Scenario {
         restoreServer(PRIMARY, true);
     }
 
-    private void intermediateFails() {
+    private void failIntermediateSource() {
         scheduleExtraFaults();
-        faults.begin(INTERMEDIATE, randomOutageThatAffectsReplicas());
+        faults.beginOutage(INTERMEDIATE, randomOutageVisibleToReplicas());
         awaitRecoveries();
         if (oneIn(2)) {
-            faults.end(INTERMEDIATE);
+            faults.endOutage(INTERMEDIATE);
         }
     }
 
@@ -295,11 +295,11 @@ final class Scenario {
             }
             sim.sleep(randomMillis(100, 500));
         }
-        if (directReplicas.size() > 1 && rareRandom.nextInt(8) == 0) {
+        if (directReplicas.size() > 1 && rareFaultRandom.nextInt(8) == 0) {
             // The preferred replica will have to copy transactions from another replica.
-            String laggingReplica = directReplicas.get(rareRandom.nextInt(directReplicas.size()));
+            String laggingReplica = directReplicas.get(rareFaultRandom.nextInt(directReplicas.size()));
             sim.setPromotionRule(laggingReplica, PromotionRule.PREFER);
-            faults.delayReceiver(laggingReplica, Duration.ofMillis(rareRandom.nextInt(600, 1_500)));
+            faults.delayReceiver(laggingReplica, Duration.ofMillis(rareFaultRandom.nextInt(600, 1_500)));
             sim.sleep(Duration.ofMillis(500));
         }
     }
@@ -309,36 +309,38 @@ final class Scenario {
     private void scheduleExtraFaults() {
         int count = pick(List.of(0, 0, 1, 1, 1, 1, 2, 2));
         for (int i = 0; i < count; i++) {
-            faults.atStep(random.nextInt(1, TYPICAL_FAILOVER_STEPS), oneIn(2) ? this::nodeFails : this::serverFails);
+            faults.atStep(
+                    random.nextInt(1, TYPICAL_FAILOVER_STEPS),
+                    oneIn(2) ? this::injectNodeFault : this::injectServerFault);
         }
         if (oneIn(8)) {
             inject(Coverage.LAGGING_FOLLOWERS, () -> faults.lagFollowers(randomMillis(500, 10_000)));
         }
     }
 
-    private void nodeFails() {
+    private void injectNodeFault() {
         switch (random.nextInt(10)) {
             case 0, 1, 2 -> inject(Coverage.LEADER_CRASH, () -> faults.crashLeader(randomMillis(100, 5_000)));
             case 3, 4 -> inject(Coverage.LEADER_TRANSFER, faults::transferLeadership);
             case 5 -> inject(Coverage.LEADER_ISOLATION, () -> faults.isolateLeader(randomMillis(500, 6_000)));
             case 6 -> inject(Coverage.LEADER_PAUSE, () -> faults.pauseLeader(randomMillis(200, 5_000)));
             case 7 -> inject(Coverage.LOST_LEASE, () -> faults.suspendLease(randomMillis(50, 1_900)));
-            default -> inject(Coverage.UNKNOWN_OUTCOME, () -> faults.loseOutcome(oneIn(2)));
+            default -> inject(Coverage.UNKNOWN_OUTCOME, () -> faults.loseNextProposalOutcome(oneIn(2)));
         }
     }
 
-    private void serverFails() {
+    private void injectServerFault() {
         if (oneIn(3)) {
-            statementFails();
+            injectStatementFault();
         } else if (oneIn(6)) {
-            faults.begin(PRIMARY, randomOutageThatAffectsReplicas());
-            faults.after(randomMillis(100, 8_000), () -> restoreServer(PRIMARY, true));
+            faults.beginOutage(PRIMARY, randomOutageVisibleToReplicas());
+            faults.runAfter(randomMillis(100, 8_000), () -> restoreServer(PRIMARY, true));
         } else {
-            replicaFails();
+            failReplica();
         }
     }
 
-    private void statementFails() {
+    private void injectStatementFault() {
         switch (random.nextInt(3)) {
             case 0 -> onNextStatement(StatementOutcome.LOSE_REPLY, Coverage.LOST_REPLY);
             case 1 -> onNextStatement(StatementOutcome.LOSE_REQUEST, Coverage.LOST_REQUEST);
@@ -347,14 +349,14 @@ final class Scenario {
     }
 
     private void onNextStatement(StatementOutcome outcome, Coverage event) {
-        faults.beforeStatement(any -> true, () -> sim.recordCoverage(event));
-        faults.onStatement(any -> true, outcome);
+        faults.beforeStatement(statement -> true, () -> sim.recordCoverage(event));
+        faults.onStatement(statement -> true, outcome);
     }
 
     /** Often picks the candidate, because its failure is the hardest to recover from. */
-    private void replicaFails() {
+    private void failReplica() {
         String replica = sim.state().recoveries().running().stream()
-                .flatMap(recovery -> recovery.undertaking().stream())
+                .flatMap(recovery -> recovery.intent().stream())
                 .flatMap(intent -> intent.successor().stream())
                 .findFirst()
                 .filter(candidate -> oneIn(2))
@@ -363,9 +365,9 @@ final class Scenario {
         if (!sim.state().recoveries().running().isEmpty()) {
             sim.recordCoverage(Coverage.SECOND_FAILURE);
         }
-        faults.begin(replica, pick(List.of(Outage.values())));
+        faults.beginOutage(replica, pick(List.of(Outage.values())));
         if (!oneIn(4)) {
-            faults.after(randomMillis(100, 8_000), () -> restoreServer(replica, false));
+            faults.runAfter(randomMillis(100, 8_000), () -> restoreServer(replica, false));
         }
     }
 
@@ -374,47 +376,48 @@ final class Scenario {
      * of the failover, so that no statement fails.
      */
     private void sometimesRestartCandidate() {
-        if (rareRandom.nextInt(10) != 0) {
+        if (rareFaultRandom.nextInt(10) != 0) {
             return;
         }
-        sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(rareRandom.nextInt(1_000, 3_000)), values -> true);
-        onFirst(
+        sim.hooks().set(HookPoint.FENCING, Duration.ofMillis(rareFaultRandom.nextInt(1_000, 3_000)), values -> true);
+        onFirstCommit(
                 change -> candidateIn(change).isPresent(),
                 change -> restartWithLoss(candidateIn(change).orElseThrow().host()));
     }
 
     private static Optional<InstanceKey> candidateIn(Change change) {
         return change instanceof RecoveryChange.RecordIntent intent
-                ? intent.undertaking().successor()
+                ? intent.intent().successor()
                 : Optional.empty();
     }
 
     private void restartWithLoss(String host) {
-        Duration untilKill = Duration.ofMillis(rareRandom.nextInt(300));
-        Duration untilStart = untilKill.plusMillis(rareRandom.nextInt(100, 1_000));
-        faults.after(untilKill, () -> faults.kill(host));
-        faults.after(untilStart, () -> faults.restart(host, false, rareRandom.nextInt(1, 6)));
+        Duration killDelay = Duration.ofMillis(rareFaultRandom.nextInt(300));
+        Duration restartDelay = killDelay.plusMillis(rareFaultRandom.nextInt(100, 1_000));
+        faults.runAfter(killDelay, () -> faults.kill(host));
+        faults.runAfter(restartDelay, () -> faults.restart(host, false, rareFaultRandom.nextInt(1, 6)));
     }
 
     /** The leader crashes during the recovery, and so does the leader that resumes the recovery. */
     private void sometimesInterruptTwice() {
-        if (rareRandom.nextInt(16) == 0) {
-            onFirst(RecoveryChange.RegisterRecovery.class::isInstance, change -> crashLeaderSoon());
-            onFirst(RecoveryChange.ReplaceRecovery.class::isInstance, change -> crashLeaderSoon());
+        if (rareFaultRandom.nextInt(16) == 0) {
+            onFirstCommit(RecoveryChange.RegisterRecovery.class::isInstance, change -> crashLeaderSoon());
+            onFirstCommit(RecoveryChange.ReplaceRecovery.class::isInstance, change -> crashLeaderSoon());
         }
     }
 
     private void crashLeaderSoon() {
-        Duration downtime = Duration.ofMillis(rareRandom.nextInt(100, 1_000));
+        Duration downtime = Duration.ofMillis(rareFaultRandom.nextInt(100, 1_000));
         faults.atStep(
-                rareRandom.nextInt(1, 15), () -> inject(Coverage.LEADER_CRASH, () -> faults.crashLeader(downtime)));
+                rareFaultRandom.nextInt(1, 15),
+                () -> inject(Coverage.LEADER_CRASH, () -> faults.crashLeader(downtime)));
     }
 
     private void restoreServer(String host, boolean wasPrimary) {
         if (wasPrimary) {
             faults.restart(host, oneIn(2), oneIn(5) ? random.nextInt(1, 6) : 0);
         } else {
-            faults.restart(host, false, rareRandom.nextInt(3) == 0 ? rareRandom.nextInt(1, 6) : 0);
+            faults.restart(host, false, rareFaultRandom.nextInt(3) == 0 ? rareFaultRandom.nextInt(1, 6) : 0);
         }
     }
 
@@ -445,14 +448,14 @@ final class Scenario {
     // Helpers
 
     /** Runs the action when the first change that matches is committed. The action must not block. */
-    private void onFirst(Predicate<Change> condition, Consumer<Change> action) {
+    private void onFirstCommit(Predicate<Change> condition, Consumer<Change> action) {
         sim.raft().listen(new SimRaft.Listener() {
-            private boolean isDone;
+            private boolean hasTriggered;
 
             @Override
             public void committed(String node, Change change, Transition transition) {
-                if (!isDone && transition.outcome().isDone() && condition.test(change)) {
-                    isDone = true;
+                if (!hasTriggered && transition.outcome().isDone() && condition.test(change)) {
+                    hasTriggered = true;
                     action.accept(change);
                 }
             }
@@ -460,7 +463,7 @@ final class Scenario {
     }
 
     private void awaitRecoveries() {
-        sim.waitUntil(() -> !sim.recoveries().isEmpty(), RECOVERY_BEGINS_WITHIN);
+        sim.waitUntil(() -> !sim.recoveries().isEmpty(), RECOVERY_START_TIMEOUT);
         awaitNoRunningRecovery();
     }
 
@@ -468,7 +471,7 @@ final class Scenario {
         sim.waitUntil(() -> sim.state().recoveries().running().isEmpty(), Duration.ofSeconds(40));
     }
 
-    private Outage randomOutageThatAffectsReplicas() {
+    private Outage randomOutageVisibleToReplicas() {
         return pick(List.of(Outage.KILL, Outage.KILL, Outage.KILL, Outage.POWER_OFF, Outage.HANG, Outage.ISOLATE));
     }
 

@@ -23,10 +23,10 @@ class ScriptedFailoverTest {
         TRANSFER(Faults::transferLeadership);
 
         @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
-        final Consumer<Faults> inject;
+        final Consumer<Faults> injector;
 
-        LeaderFault(Consumer<Faults> inject) {
-            this.inject = inject;
+        LeaderFault(Consumer<Faults> injector) {
+            this.injector = injector;
         }
     }
 
@@ -68,19 +68,19 @@ class ScriptedFailoverTest {
     @ParameterizedTest
     @EnumSource(LeaderFault.class)
     void aFailoverSurvivesTheLossOfTheLeaderAtEveryStep(LeaderFault fault) {
-        atEveryStep(fault, sim -> sim.faults().kill("db1"));
+        runWithFaultAtEveryStep(fault, sim -> sim.faults().kill("db1"));
     }
 
     @ParameterizedTest
     @EnumSource(LeaderFault.class)
     void aTakeoverSurvivesTheLossOfTheLeaderAtEveryStep(LeaderFault fault) {
-        atEveryStep(fault, sim -> {
+        runWithFaultAtEveryStep(fault, sim -> {
             var unused = sim.takeOver("db1", Optional.of("db2"));
         });
     }
 
     /** Repeats the incident with the fault one step later each time, until the incident ends before the fault. */
-    private static void atEveryStep(LeaderFault fault, Consumer<Simulation> incident) {
+    private static void runWithFaultAtEveryStep(LeaderFault fault, Consumer<Simulation> incident) {
         AtomicBoolean isInjected = new AtomicBoolean(true);
         int steps = 0;
         while (isInjected.getAndSet(false)) {
@@ -94,7 +94,7 @@ class ScriptedFailoverTest {
                 sim.start();
                 sim.faults().atStep(step, () -> {
                     isInjected.set(true);
-                    fault.inject.accept(sim.faults());
+                    fault.injector.accept(sim.faults());
                 });
 
                 incident.accept(sim);

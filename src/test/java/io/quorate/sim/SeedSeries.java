@@ -29,35 +29,35 @@ public final class SeedSeries {
 
     private static final int MAX_LINE_LENGTH = 300;
 
-    private static final Path TRACES = Path.of("target", "simulation");
+    private static final Path TRACE_DIRECTORY = Path.of("target", "simulation");
 
     private final long firstSeed;
-    private final int seeds;
+    private final int seedCount;
     private final SortedMap<Long, String> failures = new TreeMap<>();
     private final Map<Coverage, Long> coverage = new EnumMap<>(Coverage.class);
     private Duration elapsed = Duration.ZERO;
 
-    private SeedSeries(long firstSeed, int seeds) {
+    private SeedSeries(long firstSeed, int seedCount) {
         this.firstSeed = firstSeed;
-        this.seeds = seeds;
+        this.seedCount = seedCount;
     }
 
     /** Prints each failure as it happens. */
-    public static SeedSeries run(long firstSeed, int seeds, int threads) {
-        SeedSeries series = new SeedSeries(firstSeed, seeds);
-        series.runOn(threads);
+    public static SeedSeries run(long firstSeed, int seedCount, int threadCount) {
+        SeedSeries series = new SeedSeries(firstSeed, seedCount);
+        series.runInParallel(threadCount);
         return series;
     }
 
-    private void runOn(int threads) {
+    private void runInParallel(int threadCount) {
         long startNanos = System.nanoTime();
-        AtomicLong next = new AtomicLong();
+        AtomicLong nextOffset = new AtomicLong();
         List<CompletableFuture<Void>> workers = new ArrayList<>();
-        for (int i = 0; i < threads; i++) {
+        for (int i = 0; i < threadCount; i++) {
             workers.add(CompletableFuture.runAsync(
                     () -> {
-                        for (long n = next.getAndIncrement(); n < seeds; n = next.getAndIncrement()) {
-                            add(Scenario.run(firstSeed + n));
+                        for (long n = nextOffset.getAndIncrement(); n < seedCount; n = nextOffset.getAndIncrement()) {
+                            recordResult(Scenario.run(firstSeed + n));
                         }
                     },
                     task -> new Thread(task, "simulation").start()));
@@ -66,21 +66,21 @@ public final class SeedSeries {
         elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    private synchronized void add(Simulation.Result result) {
+    private synchronized void recordResult(Simulation.Result result) {
         result.coverage().keySet().forEach(event -> coverage.merge(event, 1L, Long::sum));
         result.failure().ifPresent(failure -> {
             String line = failure.toString().lines().findFirst().orElseThrow();
             line = line.replace(InvariantViolation.class.getName() + ": ", "");
             line = "seed " + result.seed() + ": " + line.substring(0, Math.min(line.length(), MAX_LINE_LENGTH));
             System.out.println(line);
-            save(result);
+            saveTrace(result);
             failures.put(result.seed(), line);
         });
     }
 
-    private static void save(Simulation.Result result) {
+    private static void saveTrace(Simulation.Result result) {
         try {
-            Files.createDirectories(TRACES);
+            Files.createDirectories(TRACE_DIRECTORY);
             Files.writeString(traceFile(result.seed()), describe(result));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -88,11 +88,11 @@ public final class SeedSeries {
     }
 
     private static Path traceFile(long seed) {
-        return TRACES.resolve(seed + ".txt");
+        return TRACE_DIRECTORY.resolve(seed + ".txt");
     }
 
     /** The events that happened in at least one seed. */
-    Set<Coverage> covered() {
+    Set<Coverage> coveredEvents() {
         return coverage.keySet();
     }
 
@@ -102,7 +102,7 @@ public final class SeedSeries {
             return Optional.empty();
         }
         long first = failures.firstKey();
-        return Optional.of(failures.size() + " of " + seeds + " seeds failed. " + replayHint(first)
+        return Optional.of(failures.size() + " of " + seedCount + " seeds failed. " + replayHint(first)
                 + "\nThe trace of that seed is in " + traceFile(first) + "\n" + String.join("\n", failures.values()));
     }
 
@@ -127,8 +127,8 @@ public final class SeedSeries {
     }
 
     /** For each seed, the seed and a checksum of its trace. */
-    static List<String> fingerprints(long firstSeed, int seeds) {
-        return LongStream.range(0, seeds)
+    static List<String> fingerprints(long firstSeed, int seedCount) {
+        return LongStream.range(0, seedCount)
                 .mapToObj(n -> fingerprint(firstSeed + n))
                 .toList();
     }
@@ -144,10 +144,10 @@ public final class SeedSeries {
         return String.format(
                 Locale.ROOT,
                 "%d seeds from %d in %.1f s (%.1f a second), %d failed; seeds with each event: %s",
-                seeds,
+                seedCount,
                 firstSeed,
                 elapsed.toMillis() / 1e3,
-                seeds * 1e3 / Math.max(1, elapsed.toMillis()),
+                seedCount * 1e3 / Math.max(1, elapsed.toMillis()),
                 failures.size(),
                 coverage);
     }
@@ -159,9 +159,9 @@ public final class SeedSeries {
             case "trace" -> Stream.of(args).skip(1).forEach(seed -> System.out.println(trace(Long.parseLong(seed))));
             case "fingerprint" -> fingerprints(first, Integer.parseInt(args[2])).forEach(System.out::println);
             case "run" -> {
-                int threads = Integer.getInteger(
+                int threadCount = Integer.getInteger(
                         "simulation.threads", Runtime.getRuntime().availableProcessors());
-                SeedSeries series = run(first, Integer.parseInt(args[2]), threads);
+                SeedSeries series = run(first, Integer.parseInt(args[2]), threadCount);
                 System.out.println(series);
                 System.exit(series.failures.isEmpty() ? 0 : 1);
             }

@@ -53,7 +53,7 @@ public final class SimHooks {
 
     RecoveryServices.Hooks forNode(SimTasks node) {
         return (point, values, listener) -> {
-            Script script = scripts.getOrDefault(point, new Script(DEFAULT_DURATION, any -> true));
+            Script script = scripts.getOrDefault(point, new Script(DEFAULT_DURATION, hookValues -> true));
             node.sleep(Duration.ZERO);
             runs.add(new Run(node.toString(), point, values));
             trace.add(node.toString(), () -> "hook " + point.key());

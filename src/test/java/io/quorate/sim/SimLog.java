@@ -56,11 +56,11 @@ final class SimLog implements ReplicatedLog {
     private final EventLoop loop;
     private final String node;
     private final SimTasks tasks;
-    private final Deque<Proposal> uncommitted = new ArrayDeque<>();
-    private final Deque<Proposal> unapplied = new ArrayDeque<>();
+    private final Deque<Proposal> uncommittedProposals = new ArrayDeque<>();
+    private final Deque<Proposal> unappliedProposals = new ArrayDeque<>();
     private final List<Consumer<ReplicatedState>> onApplied = new CopyOnWriteArrayList<>();
     private final List<Consumer<Leadership>> onLeadership = new CopyOnWriteArrayList<>();
-    private final NavigableMap<Long, Long> leases = new TreeMap<>();
+    private final NavigableMap<Long, Long> leaseExpiryHistory = new TreeMap<>();
     private Leadership knownLeadership = Leadership.NONE;
     private int appliedIndex;
     private long leaseUntil;
@@ -90,7 +90,7 @@ final class SimLog implements ReplicatedLog {
         if (tasks.isCrashed()) {
             return proposal.result;
         }
-        raft.proposed(node, proposal.change);
+        raft.notifyProposed(node, proposal.change);
         if (knownLeadership.leader().isEmpty()) {
             fail(proposal, new LogUnavailable("there is no leader"));
             return proposal.result;
@@ -104,24 +104,26 @@ final class SimLog implements ReplicatedLog {
         proposal.isReplicated = raft.isConnected(this);
         proposal.lostOutcome = nextLostOutcome;
         nextLostOutcome = null;
-        uncommitted.add(proposal);
-        loop.world().after(Duration.ofNanos(latency), this::commitDueProposals);
+        uncommittedProposals.add(proposal);
+        loop.environmentTasks().after(Duration.ofNanos(latency), this::commitDueProposals);
         return proposal.result;
     }
 
     /** Commits in the order of the proposals. */
     private void commitDueProposals() {
-        while (!uncommitted.isEmpty() && uncommitted.peek().dueAt <= loop.now() && !tasks.isCrashed()) {
-            Proposal next = uncommitted.peek();
+        while (!uncommittedProposals.isEmpty()
+                && uncommittedProposals.peek().dueAt <= loop.now()
+                && !tasks.isCrashed()) {
+            Proposal proposal = uncommittedProposals.peek();
             if (raft.canCommit() && raft.isConnected(this)) {
-                uncommitted.remove();
-                if (next.epoch == 0 || next.epoch == raft.epoch()) {
-                    commit(next);
+                uncommittedProposals.remove();
+                if (proposal.epoch == 0 || proposal.epoch == raft.epoch()) {
+                    commit(proposal);
                 } else {
-                    fail(next, new LogUnavailable("another leader took over before the proposal was committed"));
+                    fail(proposal, new LogUnavailable("another leader took over before the proposal was committed"));
                 }
-            } else if (loop.now() >= next.timeoutAt) {
-                fail(uncommitted.remove(), unknownOutcome());
+            } else if (loop.now() >= proposal.timeoutAt) {
+                fail(uncommittedProposals.remove(), unknownOutcome());
             } else {
                 return;
             }
@@ -130,11 +132,11 @@ final class SimLog implements ReplicatedLog {
 
     /** Commits a random prefix of this node's proposals, as if the new leader had received only those. */
     void commitReplicated() {
-        while (!uncommitted.isEmpty()
-                && uncommitted.peek().isReplicated
-                && uncommitted.peek().epoch == raft.epoch()
-                && loop.randomLong(LATENCY_RANDOM_KEY + uncommitted.size(), 0, 3) > 0) {
-            commit(uncommitted.remove());
+        while (!uncommittedProposals.isEmpty()
+                && uncommittedProposals.peek().isReplicated
+                && uncommittedProposals.peek().epoch == raft.epoch()
+                && loop.randomLong(LATENCY_RANDOM_KEY + uncommittedProposals.size(), 0, 3) > 0) {
+            commit(uncommittedProposals.remove());
         }
     }
 
@@ -147,7 +149,7 @@ final class SimLog implements ReplicatedLog {
             fail(proposal, unknownOutcome());
             return;
         }
-        unapplied.add(proposal);
+        unappliedProposals.add(proposal);
         if (raft.isConnected(this)) {
             scheduleApply(knownLeadership.isLeader());
         }
@@ -165,7 +167,7 @@ final class SimLog implements ReplicatedLog {
     /** Applies newly committed entries. A follower applies them only after a message delay. */
     void scheduleApply(boolean isLeader) {
         int index = raft.lastIndex();
-        if (appliedIndex < index || !unapplied.isEmpty()) {
+        if (appliedIndex < index || !unappliedProposals.isEmpty()) {
             long delay = isLeader ? 0 : loop.randomLong(node.hashCode(), 200_000, 20_000_000);
             long lag = isLeader ? 0 : laggingUntil - loop.now();
             tasks.after(Duration.ofNanos(Math.max(delay, lag)), () -> applyUpTo(index));
@@ -173,58 +175,61 @@ final class SimLog implements ReplicatedLog {
     }
 
     private void applyUpTo(int index) {
-        completeApplied();
+        completeAppliedProposals();
         while (appliedIndex < index && !tasks.isCrashed()) {
             ReplicatedState state = raft.stateAt(++appliedIndex);
             onApplied.forEach(listener -> listener.accept(state));
-            completeApplied();
+            completeAppliedProposals();
         }
     }
 
-    private void completeApplied() {
-        while (!unapplied.isEmpty() && unapplied.peek().index <= appliedIndex) {
-            Proposal done = unapplied.remove();
-            done.result.complete(done.outcome);
+    private void completeAppliedProposals() {
+        while (!unappliedProposals.isEmpty() && unappliedProposals.peek().index <= appliedIndex) {
+            Proposal appliedProposal = unappliedProposals.remove();
+            appliedProposal.result.complete(appliedProposal.outcome);
         }
     }
 
     /** A new leader applies the whole log before it acts. */
-    void onHeartbeat(Leadership current) {
+    void onHeartbeat(Leadership currentLeadership) {
         lastHeartbeatAt = loop.now();
-        scheduleApply(current.isLeader());
-        updateLeadership(current);
+        scheduleApply(currentLeadership.isLeader());
+        updateLeadership(currentLeadership);
     }
 
-    /** @param silenceLimit if the last heartbeat is older than this, the node forgets its leader */
-    void tick(long silenceLimit) {
-        if (lastHeartbeatAt < silenceLimit && knownLeadership.leader().isPresent()) {
+    /** @param heartbeatCutoffNanos if the last heartbeat is older than this, the node forgets its leader */
+    void tick(long heartbeatCutoffNanos) {
+        if (lastHeartbeatAt < heartbeatCutoffNanos && knownLeadership.leader().isPresent()) {
             updateLeadership(new Leadership(false, knownLeadership.epoch(), Optional.empty()));
         }
         commitDueProposals();
     }
 
-    private void updateLeadership(Leadership next) {
-        if (!next.equals(knownLeadership)) {
+    private void updateLeadership(Leadership newLeadership) {
+        if (!newLeadership.equals(knownLeadership)) {
             tasks.after(Duration.ZERO, () -> {
-                if (!next.equals(knownLeadership)) {
-                    knownLeadership = next;
+                if (!newLeadership.equals(knownLeadership)) {
+                    knownLeadership = newLeadership;
                     setLease(leaseUntil);
-                    onLeadership.forEach(listener -> listener.accept(next));
+                    onLeadership.forEach(listener -> listener.accept(newLeadership));
                 }
             });
         }
     }
 
-    void setLease(long until) {
-        leaseUntil = until;
-        leases.put(loop.now(), knownLeadership.isLeader() ? until : 0);
+    void setLease(long expiryNanos) {
+        leaseUntil = expiryNanos;
+        leaseExpiryHistory.put(loop.now(), knownLeadership.isLeader() ? expiryNanos : 0);
     }
 
     /** Whether the lease was valid at some time in the interval. */
     boolean hadLease(long from, long to) {
-        Long first = leases.floorKey(from);
-        return leases.subMap(first == null ? from : first, true, to, true).values().stream()
-                .anyMatch(until -> until > from);
+        Long lastChangeBeforeInterval = leaseExpiryHistory.floorKey(from);
+        return leaseExpiryHistory
+                .subMap(lastChangeBeforeInterval == null ? from : lastChangeBeforeInterval, true, to, true)
+                .values()
+                .stream()
+                .anyMatch(expiryNanos -> expiryNanos > from);
     }
 
     @Override
@@ -277,7 +282,7 @@ final class SimLog implements ReplicatedLog {
     }
 
     /** Keeps this node from applying log entries for the given time, as long as it is a follower. */
-    void lag(Duration length) {
-        laggingUntil = loop.now() + length.toNanos();
+    void pauseApplying(Duration duration) {
+        laggingUntil = loop.now() + duration.toNanos();
     }
 }

@@ -64,9 +64,9 @@ public final class SimNode {
         NodeFacts facts = new NodeFacts(name, name, "simulated", "memory", tasks.instant(), Optional.empty());
         this.readModel = new LiveReadModel(
                 log, new ClusterNaming(new TreeMap<>()), () -> facts, new ProbeSamples(Duration.ZERO), tasks);
-        ConfiguredPolicy configured = new ConfiguredPolicy(configuration, Set.of(), name);
+        ConfiguredPolicy configuredPolicy = new ConfiguredPolicy(configuration, Set.of(), name);
         this.policies =
-                new ReplicatedPolicies(() -> configured, () -> log.state().clusters());
+                new ReplicatedPolicies(() -> configuredPolicy, () -> log.state().clusters());
         Optional<Peers> peers = startVoting(environment);
         RecoveryServices services = new RecoveryServices(
                 name,
@@ -78,7 +78,7 @@ public final class SimNode {
                 tasks,
                 tasks,
                 new RecoveryActivity(),
-                failure -> peers.flatMap(votes -> votes.refutation(failure)));
+                failure -> peers.flatMap(votingPeers -> votingPeers.refutation(failure)));
         this.controlPlane = new ControlPlane(new ControlPlane.Dependencies(
                 services,
                 LiveConfiguration.fixed(configuration),
@@ -99,7 +99,7 @@ public final class SimNode {
 
     private void onLeadership(Leadership leadership) {
         if (leadership.isLeader()) {
-            tasks.after(Duration.ofMillis(2), () -> controlPlane.supervisors().caughtUp(leadership.epoch()));
+            tasks.after(Duration.ofMillis(2), () -> controlPlane.supervisors().onLeaderCaughtUp(leadership.epoch()));
         }
     }
 
@@ -111,7 +111,7 @@ public final class SimNode {
         var settings = ToPeers.settings(environment.configuration());
         Peers peers = new Peers(environment.peers().join(name, tasks), new Voter(), () -> settings, Audit.NONE, tasks);
         peers.serve();
-        tasks.every(Peers.TICK, peers::tick);
+        tasks.every(Peers.TICK_INTERVAL, peers::tick);
         return Optional.of(peers);
     }
 
@@ -154,7 +154,7 @@ public final class SimNode {
         ClusterPolicy policy = policies.of(cluster.name());
         return new LiveReadiness(
                         readModel,
-                        any -> new ReadinessEvaluator.Rules(policy.recovery(), policy.analysis()),
+                        ignored -> new ReadinessEvaluator.Rules(policy.recovery(), policy.analysis()),
                         () -> ConfiguredFilters.NONE,
                         tasks)
                 .readiness(cluster)

@@ -78,7 +78,7 @@ final class SimPeers {
         }
 
         @Override
-        public void serve(String topic, Handler handler) {
+        public void registerHandler(String topic, Handler handler) {
             handlers.put(topic, handler);
         }
     }

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /** Reports the same observations at the same times as {@code Prober}, without shared probing and without a thread. */
 final class SimProber {
 
-    private static final Duration AWAITED_PING_INTERVAL = Duration.ofMillis(200);
+    private static final Duration AWAITED_SERVER_PING_INTERVAL = Duration.ofMillis(200);
 
     /** How often an unanswered call checks whether the server has resumed. */
     private static final Duration RECHECK_INTERVAL = Duration.ofMillis(100);
@@ -37,7 +37,7 @@ final class SimProber {
     private Observation observation;
     private Phase phase = Phase.IDLE;
     private boolean isSource;
-    private boolean isAwaited;
+    private boolean isAwaitingReturn;
     private boolean isProbeRequested;
     private EventLoop.Event probeTimer;
     private EventLoop.Event pingTimer;
@@ -51,10 +51,10 @@ final class SimProber {
         startProbe();
     }
 
-    void setRole(boolean source, boolean awaited) {
-        boolean isChanged = source != isSource || awaited != isAwaited;
+    void setRole(boolean source, boolean awaitingReturn) {
+        boolean isChanged = source != isSource || awaitingReturn != isAwaitingReturn;
         isSource = source;
-        isAwaited = awaited;
+        isAwaitingReturn = awaitingReturn;
         if (isChanged && phase == Phase.IDLE) {
             schedulePing();
         }
@@ -79,7 +79,7 @@ final class SimProber {
     }
 
     private void probeOrPing() {
-        if (isFailing() && isPinged()) {
+        if (isFailing() && needsPings()) {
             startPing();
         } else {
             startProbe();
@@ -93,15 +93,15 @@ final class SimProber {
         isProbeRequested = false;
         Instant startedAt = tasks.instant();
         int replyCount = pendingReplies.size();
-        observation = observation.attempted(startedAt);
+        observation = observation.withProbeStarted(startedAt);
         EventLoop.Event timeoutTimer = tasks.after(settings.probeTimeout(), () -> {
             if (phase == Phase.PROBING && !isSource) {
                 sink.accept(observation);
             }
         });
         // A probe that exceeds its timeout is interrupted only if the server is a replication source.
-        Supplier<Duration> limit = () -> isSource ? settings.probeTimeout() : SimTasks.NO_LIMIT;
-        call(gateway::probeNow, startedAt, limit, reply -> {
+        Supplier<Duration> maxWait = () -> isSource ? settings.probeTimeout() : SimTasks.NO_LIMIT;
+        call(gateway::probeNow, startedAt, maxWait, reply -> {
             timeoutTimer.cancel();
             onProbeEnded(reply, startedAt, replyCount);
         });
@@ -132,7 +132,7 @@ final class SimProber {
     }
 
     private void onPingEnded(Reply<Boolean> reply, Instant startedAt) {
-        boolean isKeepAlive = !isPinged() && !isFailing();
+        boolean isKeepAlive = !needsPings() && !isFailing();
         if (reply.error() == null || isKeepAlive) {
             if (isFailing() || isProbeRequested) {
                 startProbe();
@@ -149,14 +149,14 @@ final class SimProber {
     }
 
     private <T> void call(
-            Supplier<Reply<T>> attempt, Instant startedAt, Supplier<Duration> limit, Consumer<Reply<T>> onReply) {
+            Supplier<Reply<T>> attempt, Instant startedAt, Supplier<Duration> maxWait, Consumer<Reply<T>> onReply) {
         Reply<T> reply = attempt.get();
         Duration delay = reply.elapsed();
         if (reply.error() != null && reply.error().failure().kind() == ProbeFailure.Kind.TIMEOUT) {
-            Duration timeout = delay.compareTo(limit.get()) < 0 ? delay : limit.get();
+            Duration timeout = delay.compareTo(maxWait.get()) < 0 ? delay : maxWait.get();
             delay = timeout.minus(Duration.between(startedAt, tasks.instant()));
             if (delay.compareTo(RECHECK_INTERVAL) > 0) {
-                scheduleUnlessStopped(RECHECK_INTERVAL, () -> call(attempt, startedAt, limit, onReply));
+                scheduleUnlessStopped(RECHECK_INTERVAL, () -> call(attempt, startedAt, maxWait, onReply));
                 return;
             }
         }
@@ -166,9 +166,9 @@ final class SimProber {
         });
     }
 
-    private void report(Observation next) {
-        observation = next;
-        sink.accept(next);
+    private void report(Observation newObservation) {
+        observation = newObservation;
+        sink.accept(newObservation);
     }
 
     private void completePendingReplies(int count) {
@@ -189,17 +189,18 @@ final class SimProber {
         cancel(pingTimer);
         if (shouldPingFrequently()) {
             pingTimer = scheduleUnlessStopped(settings.minPingPeriod(), this::startPing);
-        } else if (isAwaited && isFailing()) {
-            pingTimer = scheduleUnlessStopped(AWAITED_PING_INTERVAL, this::startPing);
+        } else if (isAwaitingReturn && isFailing()) {
+            pingTimer = scheduleUnlessStopped(AWAITED_SERVER_PING_INTERVAL, this::startPing);
         }
     }
 
     private boolean shouldPingFrequently() {
-        return (isSource && observation.failedAttempts() <= settings.fastRetries()) || (isAwaited && !isFailing());
+        return (isSource && observation.failedAttempts() <= settings.fastRetries())
+                || (isAwaitingReturn && !isFailing());
     }
 
-    private boolean isPinged() {
-        return isSource || isAwaited;
+    private boolean needsPings() {
+        return isSource || isAwaitingReturn;
     }
 
     private boolean isFailing() {

@@ -24,7 +24,7 @@ final class SimProbers implements Probers {
     private final Consumer<Observation> sink;
     private final SortedMap<InstanceKey, SimProber> probers = new TreeMap<>();
     private final Set<InstanceKey> sources = new HashSet<>();
-    private Set<InstanceKey> awaited = Set.of();
+    private Set<InstanceKey> serversAwaitingReturn = Set.of();
 
     SimProbers(SimTasks tasks, SimGateways gateways, ProbeSettings settings, Consumer<Observation> sink) {
         this.tasks = tasks;
@@ -44,7 +44,7 @@ final class SimProbers implements Probers {
     private SimProber prober(InstanceKey server) {
         return probers.computeIfAbsent(server, key -> {
             SimProber prober = new SimProber(tasks, gateways.forProbing(key), settings, sink);
-            prober.setRole(sources.contains(key), awaited.contains(key));
+            prober.setRole(sources.contains(key), serversAwaitingReturn.contains(key));
             return prober;
         });
     }
@@ -77,11 +77,11 @@ final class SimProbers implements Probers {
 
     @Override
     public void awaitReturn(Set<InstanceKey> servers) {
-        awaited = Set.copyOf(servers);
+        serversAwaitingReturn = Set.copyOf(servers);
         updateRoles();
     }
 
     private void updateRoles() {
-        probers.forEach((key, prober) -> prober.setRole(sources.contains(key), awaited.contains(key)));
+        probers.forEach((key, prober) -> prober.setRole(sources.contains(key), serversAwaitingReturn.contains(key)));
     }
 }

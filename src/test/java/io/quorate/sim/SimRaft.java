@@ -25,9 +25,9 @@ import java.util.TreeMap;
  */
 final class SimRaft {
 
-    private static final Duration HEARTBEAT = Duration.ofMillis(100);
-    private static final long ELECTION_TIMEOUT = Duration.ofSeconds(1).toNanos();
-    private static final long LEASE = ELECTION_TIMEOUT * 4 / 5;
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(100);
+    private static final long ELECTION_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long LEASE_NANOS = ELECTION_TIMEOUT_NANOS * 4 / 5;
     private static final int ELECTION_RANDOM_KEY = "election".hashCode();
 
     interface Listener {
@@ -40,24 +40,24 @@ final class SimRaft {
     }
 
     private final EventLoop loop;
-    private final int size;
+    private final int nodeCount;
     private final SortedMap<String, SimLog> members = new TreeMap<>();
-    private final Set<String> isolated = new HashSet<>();
+    private final Set<String> isolatedNodes = new HashSet<>();
     private final List<ReplicatedState> states = new ArrayList<>();
-    private final Map<String, Outcome> requests = new HashMap<>();
+    private final Map<String, Outcome> outcomesByRequestId = new HashMap<>();
     private final List<Listener> listeners = new ArrayList<>();
     private SimLog leader;
     private long epoch;
     private long electionAt;
     private long stalledUntil;
 
-    SimRaft(EventLoop loop, int size) {
+    SimRaft(EventLoop loop, int nodeCount) {
         this.loop = loop;
-        this.size = size;
+        this.nodeCount = nodeCount;
         states.add(new HousekeepingChange.ActivateFormat(Formats.CURRENT)
                 .applyTo(ReplicatedState.EMPTY)
                 .state());
-        loop.world().every(HEARTBEAT, this::heartbeat);
+        loop.environmentTasks().every(HEARTBEAT_INTERVAL, this::heartbeat);
     }
 
     void listen(Listener listener) {
@@ -102,7 +102,7 @@ final class SimRaft {
     }
 
     boolean isConnected(SimLog member) {
-        return !member.tasks().isCrashed() && !member.tasks().isPaused() && !isolated.contains(member.node());
+        return !member.tasks().isCrashed() && !member.tasks().isPaused() && !isolatedNodes.contains(member.node());
     }
 
     boolean canCommit() {
@@ -110,26 +110,26 @@ final class SimRaft {
     }
 
     private boolean hasQuorum() {
-        int connected = 0;
+        int connectedCount = 0;
         for (SimLog member : members.values()) {
-            connected += isConnected(member) ? 1 : 0;
+            connectedCount += isConnected(member) ? 1 : 0;
         }
-        return connected > size / 2;
+        return connectedCount > nodeCount / 2;
     }
 
-    void proposed(String node, Change change) {
+    void notifyProposed(String node, Change change) {
         listeners.forEach(listener -> listener.proposed(node, change));
     }
 
     /** Appends the change. The nodes apply it a little later. */
     Outcome commit(String node, Change change, Optional<String> requestId) {
-        Outcome earlierOutcome = requestId.map(requests::get).orElse(null);
+        Outcome earlierOutcome = requestId.map(outcomesByRequestId::get).orElse(null);
         if (earlierOutcome != null) {
             return earlierOutcome;
         }
         Transition transition = change.applyTo(state());
         states.add(transition.state());
-        requestId.ifPresent(id -> requests.put(id, transition.outcome()));
+        requestId.ifPresent(id -> outcomesByRequestId.put(id, transition.outcome()));
         listeners.forEach(listener -> listener.committed(node, change, transition));
         members.values().stream().filter(this::isConnected).forEach(member -> member.scheduleApply(member == leader));
         return transition.outcome();
@@ -147,13 +147,13 @@ final class SimRaft {
                 elect(candidates.get((int) loop.randomLong(ELECTION_RANDOM_KEY, 0, candidates.size())));
             }
         }
-        members.values().forEach(member -> member.tick(now - 2 * ELECTION_TIMEOUT));
+        members.values().forEach(member -> member.tick(now - 2 * ELECTION_TIMEOUT_NANOS));
     }
 
     private void confirmLeader() {
         long now = loop.now();
-        electionAt = now + loop.randomLong(ELECTION_RANDOM_KEY, ELECTION_TIMEOUT, 2 * ELECTION_TIMEOUT);
-        leader.setLease(now + LEASE);
+        electionAt = now + loop.randomLong(ELECTION_RANDOM_KEY, ELECTION_TIMEOUT_NANOS, 2 * ELECTION_TIMEOUT_NANOS);
+        leader.setLease(now + LEASE_NANOS);
         for (SimLog member : members.values()) {
             if (isConnected(member)) {
                 member.onHeartbeat(new Leadership(member == leader, epoch, Optional.of(leader.node())));
@@ -180,26 +180,27 @@ final class SimRaft {
         }
         previous.setLease(0);
         leader = null;
-        loop.world().after(Duration.ofNanos(loop.randomLong(ELECTION_RANDOM_KEY, 2_000_000, 20_000_000)), () -> {
-            if (leader == null && isConnected(node) && hasQuorum()) {
-                elect(members.get(node));
-            }
-        });
+        loop.environmentTasks()
+                .after(Duration.ofNanos(loop.randomLong(ELECTION_RANDOM_KEY, 2_000_000, 20_000_000)), () -> {
+                    if (leader == null && isConnected(node) && hasQuorum()) {
+                        elect(members.get(node));
+                    }
+                });
     }
 
     /** The leader loses its lease and commits nothing for a while, but keeps its epoch. */
-    void suspendLease(Duration length) {
+    void suspendLease(Duration duration) {
         if (canCommit()) {
             leader.setLease(0);
-            stalledUntil = loop.now() + length.toNanos();
+            stalledUntil = loop.now() + duration.toNanos();
         }
     }
 
     void setIsolated(String node, boolean isIsolated) {
         if (isIsolated) {
-            isolated.add(node);
+            isolatedNodes.add(node);
         } else {
-            isolated.remove(node);
+            isolatedNodes.remove(node);
         }
     }
 }

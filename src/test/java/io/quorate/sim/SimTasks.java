@@ -48,8 +48,8 @@ public final class SimTasks implements Tasks {
     }
 
     @Override
-    public void sleep(Duration length) {
-        loop.block(this, null, nanos(length) + jitter());
+    public void sleep(Duration duration) {
+        loop.block(this, null, toCappedNanos(duration) + jitterNanos());
     }
 
     @Override
@@ -62,7 +62,7 @@ public final class SimTasks implements Tasks {
         if (isInline) {
             after(delay, task);
         } else {
-            loop.start(this, nanos(delay) + jitter(), task);
+            loop.start(this, toCappedNanos(delay) + jitterNanos(), task);
         }
     }
 
@@ -70,7 +70,7 @@ public final class SimTasks implements Tasks {
     public boolean waitFor(CompletionStage<?> stage, Duration limit) {
         CompletableFuture<?> future = stage.toCompletableFuture();
         if (!future.isDone()) {
-            loop.block(this, future, nanos(limit));
+            loop.block(this, future, toCappedNanos(limit));
         }
         return future.isDone();
     }
@@ -94,12 +94,12 @@ public final class SimTasks implements Tasks {
 
     /** Runs an action that does not block, without a thread of its own. */
     EventLoop.Event after(Duration delay, Runnable action) {
-        return loop.inline(this, nanos(delay), action);
+        return loop.scheduleInline(this, toCappedNanos(delay), action);
     }
 
     /** Like {@link #after}, but repeats at the interval. */
     void every(Duration interval, Runnable action) {
-        after(interval.plusNanos(jitter()), () -> {
+        after(interval.plusNanos(jitterNanos()), () -> {
             every(interval, action);
             action.run();
         });
@@ -117,9 +117,9 @@ public final class SimTasks implements Tasks {
     }
 
     /** Stops the process as a long garbage collection would. The running task continues until it blocks. */
-    void pause(Duration length) {
+    void pause(Duration duration) {
         pausedAt = isPaused() ? pausedAt : loop.now();
-        pausedUntil = Math.max(pausedUntil, loop.now() + length.toNanos());
+        pausedUntil = Math.max(pausedUntil, loop.now() + duration.toNanos());
     }
 
     boolean isPaused() {
@@ -134,12 +134,12 @@ public final class SimTasks implements Tasks {
         return pausedUntil;
     }
 
-    long jitter() {
+    long jitterNanos() {
         return isInline ? 0 : loop.randomLong(name.hashCode(), 0, MAX_JITTER_NANOS);
     }
 
-    private static long nanos(Duration length) {
-        return length.compareTo(NO_LIMIT) < 0 ? length.toNanos() : NO_LIMIT.toNanos();
+    private static long toCappedNanos(Duration duration) {
+        return duration.compareTo(NO_LIMIT) < 0 ? duration.toNanos() : NO_LIMIT.toNanos();
     }
 
     @Override

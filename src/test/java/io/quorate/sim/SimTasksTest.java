@@ -17,7 +17,7 @@ class SimTasksTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final EventLoop loop = new EventLoop(1);
-    private final SimTasks driver = loop.world();
+    private final SimTasks driver = loop.environmentTasks();
     private final SimTasks node = loop.newProcess("node");
     private final List<String> events = new ArrayList<>();
 
@@ -41,10 +41,10 @@ class SimTasksTest {
 
     @Test
     void aLateResultDoesNotWakeATaskWhoseWaitTimedOut() {
-        CompletableFuture<String> late = new CompletableFuture<>();
-        driver.schedule(SECOND.multipliedBy(2), () -> late.complete("late"));
+        CompletableFuture<String> lateResult = new CompletableFuture<>();
+        driver.schedule(SECOND.multipliedBy(2), () -> lateResult.complete("late"));
 
-        assertThat(driver.await(late, SECOND)).isEmpty();
+        assertThat(driver.await(lateResult, SECOND)).isEmpty();
         driver.sleep(SECOND.multipliedBy(5));
 
         assertThat(Duration.ofNanos(loop.now())).isEqualTo(SECOND.multipliedBy(6));
@@ -52,18 +52,20 @@ class SimTasksTest {
 
     @Test
     void theSeedDecidesTheOrderOfProcesses() {
-        assertThat(LongStream.range(0, 20).mapToObj(SimTasksTest::order).distinct())
+        assertThat(LongStream.range(0, 20)
+                        .mapToObj(SimTasksTest::executionOrder)
+                        .distinct())
                 .hasSize(2);
-        assertThat(order(7)).isEqualTo(order(7));
+        assertThat(executionOrder(7)).isEqualTo(executionOrder(7));
     }
 
-    private static List<String> order(long seed) {
-        List<String> order = new ArrayList<>();
-        try (EventLoop other = new EventLoop(seed)) {
-            List.of("a", "b").forEach(name -> other.newProcess(name).execute(() -> order.add(name)));
-            other.world().sleep(SECOND);
+    private static List<String> executionOrder(long seed) {
+        List<String> executionOrder = new ArrayList<>();
+        try (EventLoop seededLoop = new EventLoop(seed)) {
+            List.of("a", "b").forEach(name -> seededLoop.newProcess(name).execute(() -> executionOrder.add(name)));
+            seededLoop.environmentTasks().sleep(SECOND);
         }
-        return order;
+        return executionOrder;
     }
 
     @Test
@@ -103,7 +105,7 @@ class SimTasksTest {
     }
 
     @Test
-    void reportsAnExceptionOfAForkThatIsNeverRead() {
+    void reportsAnExceptionInAForkedTaskWhoseResultIsNeverRead() {
         var unused = node.fork(() -> Integer.parseInt("x"));
 
         assertViolates(Invariant.NO_EXCEPTION, () -> driver.sleep(SECOND));

@@ -56,7 +56,7 @@ public final class Simulation {
 
     private static final List<String> NODES = List.of("node1", "node2", "node3");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-    private static final Duration WAIT_LIMIT = Duration.ofMinutes(3);
+    private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(3);
 
     /** The defaults, with automatic failover of primaries. */
     private static final Configuration CONFIGURATION =
@@ -85,20 +85,22 @@ public final class Simulation {
     private final Map<Coverage, Long> coverage = new EnumMap<>(Coverage.class);
     private Configuration configuration = CONFIGURATION;
     private Flavor flavor = Flavor.MYSQL;
-    private int awaitedRecoveries;
+    private int awaitedRecoveryCount;
 
     private Simulation(EventLoop loop, long seed) {
         this.loop = loop;
-        this.network = new SimNetwork(loop.world(), seed);
+        this.network = new SimNetwork(loop.environmentTasks(), seed);
         this.raft = new SimRaft(loop, NODES.size());
         this.peers = new SimPeers(raft);
         this.faults = new Faults(this, loop);
-        this.hooks = new SimHooks(loop.trace(), faults::step);
+        this.hooks = new SimHooks(loop.trace(), faults::countStep);
         raft.listen(new LogRecorder(this, loop.trace()));
         this.invariants = new Invariants(this, loop);
         network.onStatement(this::beforeStatement);
-        network.onLateStatement(late ->
-                loop.trace().add(late.node(), () -> late.server().name() + "> " + late.text() + " (after the hang)"));
+        network.onLateStatement(lateStatement -> loop.trace()
+                .add(
+                        lateStatement.node(),
+                        () -> lateStatement.server().name() + "> " + lateStatement.text() + " (after the hang)"));
         network.onEvent(event -> loop.trace().add("mysql", event));
     }
 
@@ -129,20 +131,20 @@ public final class Simulation {
     }
 
     private StatementOutcome beforeStatement(Statement statement) {
-        if (loop.process().isCrashed()) {
+        if (loop.currentProcess().isCrashed()) {
             throw new EventLoop.Crash();
         }
         StatementOutcome statementOutcome = faults.applyStatementTriggers(statement);
         loop.trace().add(statement.node(), () -> statement.server().name() + "> " + statement.text());
-        invariants.before(statement, statementOutcome);
+        invariants.checkBeforeStatement(statement, statementOutcome);
         return statementOutcome;
     }
 
     // Before the start
 
     /** Sets the flavor of the servers that are added after this call. */
-    public void setFlavor(Flavor next) {
-        flavor = next;
+    public void setFlavor(Flavor newFlavor) {
+        flavor = newFlavor;
     }
 
     public <T> void configure(Key<T> key, T value) {
@@ -195,7 +197,7 @@ public final class Simulation {
 
     /** Commits a change through the leader, such as a downtime or a tag. */
     public Outcome commit(Change change) {
-        Outcome outcome = loop.world().await(awaitLeader().log().propose(change));
+        Outcome outcome = loop.environmentTasks().await(awaitLeader().log().propose(change));
         sleep(POLL_INTERVAL);
         return outcome;
     }
@@ -203,13 +205,13 @@ public final class Simulation {
     public void setPromotionRule(String host, PromotionRule rule) {
         loop.trace().add("setup", host + " has the promotion rule " + rule);
         commit(new MetadataChange.RegisterCandidate(
-                key(host), rule, loop.world().instant()));
+                key(host), rule, loop.environmentTasks().instant()));
     }
 
     /** Starts a planned takeover in the server's cluster. The result stays incomplete if the node crashes. */
-    public CompletableFuture<RecoveryOutcome> takeOver(String member, Optional<String> target) {
+    public CompletableFuture<RecoveryOutcome> takeOver(String clusterMember, Optional<String> target) {
         SimNode leader = awaitLeader();
-        ClusterView cluster = cluster(member);
+        ClusterView cluster = cluster(clusterMember);
         TakeoverCommand.Graceful command = new TakeoverCommand.Graceful(
                 cluster.topology(),
                 cluster.alias(),
@@ -222,9 +224,9 @@ public final class Simulation {
     }
 
     /** Starts {@code force-master-failover}, or {@code force-master-takeover} if there is a target. */
-    public CompletableFuture<RecoveryOutcome> forceFailover(String member, Optional<String> target) {
+    public CompletableFuture<RecoveryOutcome> forceFailover(String clusterMember, Optional<String> target) {
         SimNode leader = awaitLeader();
-        ClusterView cluster = cluster(member);
+        ClusterView cluster = cluster(clusterMember);
         String name = target.isPresent() ? "force-master-takeover" : "force-master-failover";
         TakeoverCommand.Forced command = new TakeoverCommand.Forced(
                 cluster.topology(),
@@ -239,57 +241,58 @@ public final class Simulation {
     }
 
     /** Starts the {@code recover} command. */
-    public CompletableFuture<RecoveryOutcome> recover(String failed, Optional<String> candidate) {
-        loop.trace().add("admin", "recover " + failed);
+    public CompletableFuture<RecoveryOutcome> recover(String failedHost, Optional<String> candidate) {
+        loop.trace().add("admin", "recover " + failedHost);
         return awaitLeader()
                 .controlPlane()
                 .supervisors()
-                .recover(key(failed), candidate.map(this::key), false)
+                .recover(key(failedHost), candidate.map(this::key), false)
                 .toCompletableFuture();
     }
 
     // Time
 
-    public void sleep(Duration length) {
-        loop.world().sleep(length);
+    public void sleep(Duration duration) {
+        loop.environmentTasks().sleep(duration);
     }
 
     /** Returns whether the condition became true within the timeout. The condition must not block. */
-    public boolean waitUntil(BooleanSupplier condition, Duration limit) {
+    public boolean waitUntil(BooleanSupplier condition, Duration timeout) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        poll(condition, loop.now() + limit.toNanos(), result);
-        return loop.world().await(result);
+        poll(condition, loop.now() + timeout.toNanos(), result);
+        return loop.environmentTasks().await(result);
     }
 
     /** Runs inline, which saves two thread switches for each check. */
-    private void poll(BooleanSupplier condition, long end, CompletableFuture<Boolean> result) {
+    private void poll(BooleanSupplier condition, long deadlineNanos, CompletableFuture<Boolean> result) {
         boolean isMet = condition.getAsBoolean();
-        if (isMet || loop.now() >= end) {
+        if (isMet || loop.now() >= deadlineNanos) {
             result.complete(isMet);
         } else {
-            loop.world().after(POLL_INTERVAL, () -> poll(condition, end, result));
+            loop.environmentTasks().after(POLL_INTERVAL, () -> poll(condition, deadlineNanos, result));
         }
     }
 
     public void await(String description, BooleanSupplier condition) {
-        if (!waitUntil(condition, WAIT_LIMIT)) {
+        if (!waitUntil(condition, WAIT_TIMEOUT)) {
             throw new AssertionError("Timed out waiting for " + description);
         }
     }
 
     public <T> T await(CompletableFuture<T> result) {
         await("a result", result::isDone);
-        return loop.world().await(result);
+        return loop.environmentTasks().await(result);
     }
 
     /** Waits until a new recovery has ended and run its hooks, and none is running. Returns the latest. */
     public RecoveryRecord awaitRecovery() {
         await(
                 "a recovery",
-                () -> recoveries().size() > awaitedRecoveries
-                        && recoveries().stream().noneMatch(recovery -> recovery.isRunning() || recovery.owesHooks()));
-        awaitedRecoveries = recoveries().size();
-        return recoveries().get(awaitedRecoveries - 1);
+                () -> recoveries().size() > awaitedRecoveryCount
+                        && recoveries().stream()
+                                .noneMatch(recovery -> recovery.isRunning() || recovery.hasPendingHooks()));
+        awaitedRecoveryCount = recoveries().size();
+        return recoveries().get(awaitedRecoveryCount - 1);
     }
 
     public SimNode awaitLeader() {
@@ -381,7 +384,7 @@ public final class Simulation {
 
     /** The simulated time, and timers that do not block. */
     public SimTasks clock() {
-        return loop.world();
+        return loop.environmentTasks();
     }
 
     SimRaft raft() {

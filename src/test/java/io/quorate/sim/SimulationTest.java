@@ -22,38 +22,38 @@ import org.junit.jupiter.api.io.TempDir;
 class SimulationTest {
 
     private static final long FIXED_FIRST_SEED = 1;
-    private static final int FIXED_SEEDS = 200;
-    private static final int COMPARED_SEEDS = 12;
+    private static final int FIXED_SEED_COUNT = 200;
+    private static final int COMPARED_SEED_COUNT = 12;
 
     /**
      * Events that need not be covered. They depend on timing and are so rare that a change to the product can make
      * every seed miss them.
      */
-    private static final Set<Coverage> TOO_RARE = Set.of(Coverage.ABANDONED_RECOVERY);
+    private static final Set<Coverage> RARE_EVENTS = Set.of(Coverage.ABANDONED_RECOVERY);
 
     @Test
     void invariantsHold() {
-        long first = TestSeed.get();
-        int seeds = Integer.getInteger("simulation.seeds", FIXED_SEEDS);
-        if (seeds == 1) {
-            System.out.println(SeedSeries.trace(first));
+        long firstSeed = TestSeed.get();
+        int seedCount = Integer.getInteger("simulation.seeds", FIXED_SEED_COUNT);
+        if (seedCount == 1) {
+            System.out.println(SeedSeries.trace(firstSeed));
         }
 
-        SeedSeries series = SeedSeries.run(first, seeds, threads());
+        SeedSeries series = SeedSeries.run(firstSeed, seedCount, threadCount());
 
         System.out.println("Simulation: " + series);
         series.failureReport().ifPresent(Assertions::fail);
-        if (first == FIXED_FIRST_SEED && seeds >= FIXED_SEEDS) {
-            Set<Coverage> missed = EnumSet.allOf(Coverage.class);
-            missed.removeAll(series.covered());
-            assertThat(missed)
+        if (firstSeed == FIXED_FIRST_SEED && seedCount >= FIXED_SEED_COUNT) {
+            Set<Coverage> missedEvents = EnumSet.allOf(Coverage.class);
+            missedEvents.removeAll(series.coveredEvents());
+            assertThat(missedEvents)
                     .as("events that no seed reaches; make them likelier in Scenario")
-                    .isSubsetOf(TOO_RARE);
+                    .isSubsetOf(RARE_EVENTS);
         }
     }
 
     /** Leaves half of the processors to the other test JVMs. */
-    private static int threads() {
+    private static int threadCount() {
         return Integer.getInteger(
                 "simulation.threads", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
     }
@@ -71,9 +71,9 @@ class SimulationTest {
     /** Identity hash codes and the iteration order of {@code Set.of} differ only between JVMs. */
     @Test
     void aSeedGivesTheSameTraceInAnotherJvm(@TempDir Path folder) throws IOException, InterruptedException {
-        long first = TestSeed.get();
+        long firstSeed = TestSeed.get();
         Path output = folder.resolve("fingerprints");
-        Process other = new ProcessBuilder(
+        Process otherJvm = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
@@ -81,22 +81,21 @@ class SimulationTest {
                         System.getProperty("java.class.path"),
                         SeedSeries.class.getName(),
                         "fingerprint",
-                        Long.toString(first),
-                        Integer.toString(COMPARED_SEEDS))
+                        Long.toString(firstSeed),
+                        Integer.toString(COMPARED_SEED_COUNT))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertThat(other.waitFor(5, TimeUnit.MINUTES))
+            assertThat(otherJvm.waitFor(5, TimeUnit.MINUTES))
                     .as("the other JVM has ended")
                     .isTrue();
         } finally {
-            other.destroyForcibly();
+            otherJvm.destroyForcibly();
         }
 
         assertThat(Files.readAllLines(output))
-                .as(
-                        "trace checksums by seed; if one differs, replay that seed twice and compare the traces")
-                .containsAll(SeedSeries.fingerprints(first, COMPARED_SEEDS));
+                .as("trace checksums by seed; if one differs, replay that seed twice and compare the traces")
+                .containsAll(SeedSeries.fingerprints(firstSeed, COMPARED_SEED_COUNT));
     }
 }

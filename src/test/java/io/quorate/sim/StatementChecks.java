@@ -24,25 +24,26 @@ final class StatementChecks implements SimRaft.Listener {
     static final String RECONNECT_TAG = "forced-reconnect";
 
     /** A step checks the lease once, and then takes a few round trips to connect and to run its statements. */
-    private static final long STEP_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long MAX_STEP_NANOS = Duration.ofMillis(10).toNanos();
 
     private static final long ROLLBACK_GRACE_NANOS = Duration.ofSeconds(5).toNanos();
-    private static final long RETURN_GRACE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long RETURNED_SERVER_GRACE_NANOS =
+            Duration.ofSeconds(1).toNanos();
 
-    private static final long COMMIT_RELEASE_NANOS = Duration.ofMillis(2_500).toNanos() + STEP_NANOS;
+    private static final long COMMIT_RELEASE_NANOS = Duration.ofMillis(2_500).toNanos() + MAX_STEP_NANOS;
 
     /** The step that lowers {@code replica_net_timeout} waits for the I/O thread, and then restores the variable. */
     private static final long START_WITH_LOW_TIMEOUT_NANOS =
-            Duration.ofMillis(250).toNanos() + STEP_NANOS;
+            Duration.ofMillis(250).toNanos() + MAX_STEP_NANOS;
 
     /** A takeover checks the replication login, and restores {@code replica_net_timeout} afterwards. */
-    private static final long TRIAL_LOGIN_NANOS = Duration.ofSeconds(5).toNanos() + STEP_NANOS;
+    private static final long LOGIN_CHECK_NANOS = Duration.ofSeconds(5).toNanos() + MAX_STEP_NANOS;
 
     private record NodeAndServer(String node, InstanceKey server) {}
 
     private final Simulation simulation;
     private final EventLoop loop;
-    private final Set<NodeAndServer> reconnects = new HashSet<>();
+    private final Set<NodeAndServer> activeReconnects = new HashSet<>();
     private final Set<NodeAndServer> stoppedForReconnect = new HashSet<>();
     private final Map<String, Long> takeoverWindowStarts = new HashMap<>();
 
@@ -60,9 +61,9 @@ final class StatementChecks implements SimRaft.Listener {
     @Override
     public void proposed(String node, Change change) {
         if (change instanceof MetadataChange.PutTag tag && tag.name().equals(RECONNECT_TAG)) {
-            reconnects.add(new NodeAndServer(node, tag.key()));
+            activeReconnects.add(new NodeAndServer(node, tag.key()));
         } else if (change instanceof MetadataChange.DeleteTag tag && tag.name().equals(RECONNECT_TAG)) {
-            reconnects.remove(new NodeAndServer(node, tag.key()));
+            activeReconnects.remove(new NodeAndServer(node, tag.key()));
             stoppedForReconnect.remove(new NodeAndServer(node, tag.key()));
         }
     }
@@ -71,7 +72,7 @@ final class StatementChecks implements SimRaft.Listener {
         NodeAndServer nodeAndServer =
                 new NodeAndServer(statement.node(), statement.server().key());
         Optional<RecoveryRecord> recovery = simulation.state().recoveries().running().stream()
-                .filter(running -> running.node().equals(statement.node()))
+                .filter(runningRecovery -> runningRecovery.node().equals(statement.node()))
                 .findFirst();
         if (!hadLease(statement) && !isAllowedWithoutLease(statement, nodeAndServer)) {
             fail(Invariant.LEASE, statement, "without the lease");
@@ -82,20 +83,20 @@ final class StatementChecks implements SimRaft.Listener {
         if (statement.kind() == Kind.SET_NET_TIMEOUT && hadLease(statement)) {
             netTimeoutSetAt.put(nodeAndServer, statement.sentAtNanos());
         }
-        boolean isFreeze = recovery.filter(running -> statement
+        boolean isReplicaOfFailedServer = recovery.filter(runningRecovery -> statement
                         .server()
                         .source()
-                        .equals(Optional.of(running.failure().key())))
+                        .equals(Optional.of(runningRecovery.failure().key())))
                 .isPresent();
         // This node may be finishing a reconnect that another node started and tagged.
-        boolean isTagged =
+        boolean hasReconnectTag =
                 ReconnectIntent.of(simulation.state(), nodeAndServer.server()).isPresent();
         if (statement.kind() == Kind.STOP_REPLICATION
-                && (reconnects.contains(nodeAndServer) || (isTagged && !isFreeze))) {
+                && (activeReconnects.contains(nodeAndServer) || (hasReconnectTag && !isReplicaOfFailedServer))) {
             stoppedForReconnect.add(nodeAndServer);
         }
         if (statement.kind() == Kind.SET_READ_ONLY
-                && recovery.filter(running -> running.kind() == RecoveryKind.TAKEOVER)
+                && recovery.filter(runningRecovery -> runningRecovery.kind() == RecoveryKind.TAKEOVER)
                         .isPresent()) {
             takeoverWindowStarts.put(statement.node(), statement.sentAtNanos());
         }
@@ -103,7 +104,7 @@ final class StatementChecks implements SimRaft.Listener {
             readOnlySentAt.put(nodeAndServer, statement.sentAtNanos());
             readOnlyBlockedAt.put(statement.server(), loop.now());
         }
-        recovery.filter(running -> running.kind() == RecoveryKind.PRIMARY)
+        recovery.filter(runningRecovery -> runningRecovery.kind() == RecoveryKind.PRIMARY)
                 .ifPresent(failover -> checkIntent(statement, nodeAndServer, failover));
         if (statement.kind() == Kind.MAKE_WRITABLE && !statement.server().isWritable()) {
             checkSingleWriter(statement, recovery);
@@ -114,13 +115,13 @@ final class StatementChecks implements SimRaft.Listener {
     private boolean hadLease(Statement statement) {
         SimNode node = simulation.node(statement.node());
         long sentAt = statement.sentAtNanos();
-        long stepStart = sentAt - STEP_NANOS;
+        long stepStart = sentAt - MAX_STEP_NANOS;
         if (node.tasks().pausedUntil() >= stepStart && node.tasks().pausedAt() <= sentAt) {
-            stepStart = node.tasks().pausedAt() - STEP_NANOS;
+            stepStart = node.tasks().pausedAt() - MAX_STEP_NANOS;
         }
         for (Faults.OutagePeriod outage : simulation.faults().outages(statement.server())) {
-            if (outage.until >= stepStart && outage.from <= sentAt) {
-                stepStart = Math.min(stepStart, outage.from - STEP_NANOS);
+            if (outage.endNanos >= stepStart && outage.startNanos <= sentAt) {
+                stepStart = Math.min(stepStart, outage.startNanos - MAX_STEP_NANOS);
             }
         }
         return node.log().hadLease(stepStart, sentAt);
@@ -129,18 +130,18 @@ final class StatementChecks implements SimRaft.Listener {
     private boolean isFromDeposedPausedNode(Statement statement) {
         long pausedUntil = simulation.node(statement.node()).tasks().pausedUntil();
         return pausedUntil > 0
-                && pausedUntil >= statement.sentAtNanos() - STEP_NANOS
+                && pausedUntil >= statement.sentAtNanos() - MAX_STEP_NANOS
                 && !simulation.raft().leader().equals(Optional.of(statement.node()));
     }
 
     private boolean isAllowedWithoutLease(Statement statement, NodeAndServer nodeAndServer) {
-        long window = simulation
+        long takeoverWindowNanos = simulation
                 .configuration()
                 .duration(RecoveryKeys.GRACEFUL_TAKEOVER_WINDOW_MILLISECONDS)
                 .toNanos();
         Long windowStart = takeoverWindowStarts.get(statement.node());
-        boolean isRollback =
-                windowStart != null && statement.sentAtNanos() - windowStart < window + ROLLBACK_GRACE_NANOS;
+        boolean isRollback = windowStart != null
+                && statement.sentAtNanos() - windowStart < takeoverWindowNanos + ROLLBACK_GRACE_NANOS;
         boolean isReconnect = stoppedForReconnect.contains(nodeAndServer);
         // ForcedReadOnly releases waiting commits as part of the step that sets read_only.
         Long fenceStart = readOnlySentAt.get(nodeAndServer);
@@ -155,30 +156,30 @@ final class StatementChecks implements SimRaft.Listener {
                         || (netTimeoutSetAt.containsKey(nodeAndServer)
                                 && statement.sentAtNanos() - netTimeoutSetAt.get(nodeAndServer)
                                         < (statement.server().isNetTimeoutLowered()
-                                                ? TRIAL_LOGIN_NANOS
+                                                ? LOGIN_CHECK_NANOS
                                                 : START_WITH_LOW_TIMEOUT_NANOS));
             default -> false;
         };
     }
 
     private void checkIntent(Statement statement, NodeAndServer nodeAndServer, RecoveryRecord failover) {
-        InstanceKey failed = failover.failure().key();
+        InstanceKey failedPrimary = failover.failure().key();
         // A resumed recovery relies on its predecessor's intent.
-        List<RecoveryRecord.RecoveryIntent> intents = simulation.state().recoveries().involving(failed).stream()
-                .filter(recovery -> recovery.failure().key().equals(failed))
-                .flatMap(recovery -> recovery.undertaking().stream())
+        List<RecoveryRecord.RecoveryIntent> intents = simulation.state().recoveries().involving(failedPrimary).stream()
+                .filter(recovery -> recovery.failure().key().equals(failedPrimary))
+                .flatMap(recovery -> recovery.intent().stream())
                 .toList();
-        boolean isPromotion = !nodeAndServer.server().equals(failed)
+        boolean isPromotion = !nodeAndServer.server().equals(failedPrimary)
                 && (statement.kind() == Kind.RESET_REPLICATION || statement.kind() == Kind.MAKE_WRITABLE);
         if (isPromotion
                 && intents.stream()
                         .noneMatch(intent -> intent.successor().equals(Optional.of(nodeAndServer.server())))) {
             fail(Invariant.INTENT, statement, "before the Raft log named that server as the successor");
         }
-        boolean isFreeze = statement.kind() == Kind.STOP_REPLICATION
-                && statement.server().source().equals(Optional.of(failed))
-                && !reconnects.contains(nodeAndServer);
-        if (isFreeze && intents.isEmpty()) {
+        boolean stopsReplicaOfFailedPrimary = statement.kind() == Kind.STOP_REPLICATION
+                && statement.server().source().equals(Optional.of(failedPrimary))
+                && !activeReconnects.contains(nodeAndServer);
+        if (stopsReplicaOfFailedPrimary && intents.isEmpty()) {
             fail(Invariant.INTENT, statement, "before the failover's intent was committed");
         }
     }
@@ -186,40 +187,41 @@ final class StatementChecks implements SimRaft.Listener {
     private void checkSingleWriter(Statement statement, Optional<RecoveryRecord> recovery) {
         Faults faults = simulation.faults();
         SimTasks node = simulation.node(statement.node()).tasks();
-        long graceStart = statement.sentAtNanos() - RETURN_GRACE_NANOS;
-        if (node.pausedUntil() > 0 && node.pausedUntil() >= statement.sentAtNanos() - STEP_NANOS) {
+        long graceStart = statement.sentAtNanos() - RETURNED_SERVER_GRACE_NANOS;
+        if (node.pausedUntil() > 0 && node.pausedUntil() >= statement.sentAtNanos() - MAX_STEP_NANOS) {
             if (isFromDeposedPausedNode(statement)) {
                 faults.recordMadeWritableByDeposedLeader(statement.server());
             }
             return;
         }
         long since = node.pausedUntil() >= graceStart
-                ? Math.min(graceStart, node.pausedAt() - RETURN_GRACE_NANOS)
+                ? Math.min(graceStart, node.pausedAt() - RETURNED_SERVER_GRACE_NANOS)
                 : graceStart;
-        for (SimServer other : simulation.servers()) {
+        for (SimServer otherServer : simulation.servers()) {
             boolean couldNotBeSetReadOnly = recovery.filter(Invariants::isForced)
-                    .filter(forced -> forced.failure().key().equals(other.key()))
-                    .map(forced -> Invariants.toSimulatedNanos(forced.startedAt()))
-                    .filter(start ->
-                            faults.wasImpaired(other, start) || readOnlyBlockedAt.getOrDefault(other, -1L) >= start)
+                    .filter(forcedRecovery -> forcedRecovery.failure().key().equals(otherServer.key()))
+                    .map(forcedRecovery -> Invariants.toSimulatedNanos(forcedRecovery.startedAt()))
+                    .filter(start -> faults.wasImpaired(otherServer, start)
+                            || readOnlyBlockedAt.getOrDefault(otherServer, -1L) >= start)
                     .isPresent();
-            if (other != statement.server()
-                    && other.isWritable()
-                    && !faults.hadOutage(other, since)
+            if (otherServer != statement.server()
+                    && otherServer.isWritable()
+                    && !faults.hadOutage(otherServer, since)
                     && !couldNotBeSetReadOnly
-                    && !isBeingFenced(other, recovery)) {
-                fail(Invariant.SINGLE_WRITER, statement, "while " + other.name() + " is reachable and writable");
+                    && !isBeingFenced(otherServer, recovery)) {
+                fail(Invariant.SINGLE_WRITER, statement, "while " + otherServer.name() + " is reachable and writable");
             }
         }
     }
 
     /** A candidate whose reply was lost counts as unreachable, and is fenced in the background. */
     private boolean isBeingFenced(SimServer server, Optional<RecoveryRecord> recovery) {
-        return simulation.state().recoveries().servers().isFenced(server.key())
-                && recovery.filter(running -> !running.failure().key().equals(server.key()))
-                        .filter(running -> simulation
+        return simulation.state().recoveries().serverStatuses().isFenced(server.key())
+                && recovery.filter(runningRecovery ->
+                                !runningRecovery.failure().key().equals(server.key()))
+                        .filter(runningRecovery -> simulation
                                 .faults()
-                                .hadFailedStatement(server, Invariants.toSimulatedNanos(running.startedAt())))
+                                .hadFailedStatement(server, Invariants.toSimulatedNanos(runningRecovery.startedAt())))
                         .isPresent();
     }
 

@@ -30,7 +30,7 @@ final class Application implements AutoCloseable {
     private static final String ACCOUNT = "story";
 
     /** The SQLSTATE class of connection errors. The driver does not always mark the connection as closed after them. */
-    private static final String CONNECTION_LOST = "08";
+    private static final String CONNECTION_ERROR_CLASS = "08";
 
     private static final long NO_ROW = 0;
 
@@ -38,7 +38,7 @@ final class Application implements AutoCloseable {
 
     private final Duration writeInterval;
     private final AtomicLong rowIds = new AtomicLong();
-    private final List<Acknowledgement> acknowledged = new ArrayList<>();
+    private final List<Acknowledgement> acknowledgements = new ArrayList<>();
     private final Map<SandboxServer, String> lastErrors = new ConcurrentHashMap<>();
     private volatile boolean isStopped;
     private volatile boolean isUpdateEnabled;
@@ -47,7 +47,7 @@ final class Application implements AutoCloseable {
     private Application(List<SandboxServer> servers, Duration writeInterval) {
         this.writeInterval = writeInterval;
         for (SandboxServer server : servers) {
-            Thread client = new Thread(() -> write(server), "application-" + server.port());
+            Thread client = new Thread(() -> runClient(server), "application-" + server.port());
             client.setDaemon(true);
             client.start();
         }
@@ -74,14 +74,14 @@ final class Application implements AutoCloseable {
      * A replica that applies the idle domain again reverts the row, which the table comparison detects.
      */
     static void updateInIdleDomain(SandboxServer primary, int round) {
-        String where = " WHERE id = " + -round;
+        String whereClause = " WHERE id = " + -round;
         Sql.execute(
                 primary,
                 "INSERT INTO " + TABLE + " VALUES (" + -round + ", 0)",
                 "SET SESSION gtid_domain_id = 2",
-                "UPDATE " + TABLE + " SET revision = 1" + where,
+                "UPDATE " + TABLE + " SET revision = 1" + whereClause,
                 "SET SESSION gtid_domain_id = 0",
-                "UPDATE " + TABLE + " SET revision = 2" + where);
+                "UPDATE " + TABLE + " SET revision = 2" + whereClause);
     }
 
     void enableUpdates() {
@@ -98,7 +98,7 @@ final class Application implements AutoCloseable {
         return new Application(servers, writeInterval);
     }
 
-    private void write(SandboxServer server) {
+    private void runClient(SandboxServer server) {
         while (!isStopped) {
             try (Connection connection = DriverManager.getConnection(
                             "jdbc:mysql://" + server.key() + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true"
@@ -116,7 +116,7 @@ final class Application implements AutoCloseable {
                     previousRow = row;
                     LockSupport.parkNanos(writeInterval.toNanos() * (row == NO_ROW ? 2 : 1));
                 }
-            } catch (SQLException unreachable) {
+            } catch (SQLException connectionError) {
                 lastErrors.put(server, "no connection");
                 LockSupport.parkNanos(Math.max(RECONNECT_DELAY.toNanos(), 5 * writeInterval.toNanos()));
             }
@@ -135,8 +135,8 @@ final class Application implements AutoCloseable {
         if (!execute(statement, server, "INSERT INTO " + TABLE + " VALUES (" + row + ", 0)")) {
             return NO_ROW;
         }
-        synchronized (acknowledged) {
-            acknowledged.add(new Acknowledgement(row, server, sentAt, System.nanoTime()));
+        synchronized (acknowledgements) {
+            acknowledgements.add(new Acknowledgement(row, server, sentAt, System.nanoTime()));
         }
         return row;
     }
@@ -160,11 +160,11 @@ final class Application implements AutoCloseable {
         try {
             statement.execute(sql);
             return true;
-        } catch (SQLException refused) {
-            if (String.valueOf(refused.getSQLState()).startsWith(CONNECTION_LOST)) {
-                throw refused;
+        } catch (SQLException statementError) {
+            if (String.valueOf(statementError.getSQLState()).startsWith(CONNECTION_ERROR_CLASS)) {
+                throw statementError;
             }
-            lastErrors.put(server, String.valueOf(refused.getMessage()));
+            lastErrors.put(server, String.valueOf(statementError.getMessage()));
             return false;
         }
     }
@@ -176,35 +176,37 @@ final class Application implements AutoCloseable {
 
     /** The rows acknowledged after this {@link System#nanoTime()} value, in order. */
     List<Acknowledgement> acknowledgedSince(long sinceNanos) {
-        synchronized (acknowledged) {
-            int from = acknowledged.size();
-            while (from > 0 && acknowledged.get(from - 1).acknowledgedAt() - sinceNanos > 0) {
+        synchronized (acknowledgements) {
+            int from = acknowledgements.size();
+            while (from > 0 && acknowledgements.get(from - 1).acknowledgedAt() - sinceNanos > 0) {
                 from--;
             }
-            return List.copyOf(acknowledged.subList(from, acknowledged.size()));
+            return List.copyOf(acknowledgements.subList(from, acknowledgements.size()));
         }
     }
 
     /** Whether this server has acknowledged a row after this moment. */
-    boolean hasWriteAcknowledgedBy(SandboxServer server, long since) {
-        return acknowledgedSince(since).stream().anyMatch(row -> row.server() == server);
+    boolean hasWriteAcknowledgedBy(SandboxServer server, long sinceNanos) {
+        return acknowledgedSince(sinceNanos).stream().anyMatch(acknowledgement -> acknowledgement.server() == server);
     }
 
     /** The longest time without an acknowledgement, from the given time to the last row. */
-    Duration longestGap(long since) {
-        long longest = 0;
-        long last = since;
-        for (Acknowledgement row : acknowledgedSince(since)) {
-            longest = Math.max(longest, row.acknowledgedAt() - last);
-            last = row.acknowledgedAt();
+    Duration longestGap(long sinceNanos) {
+        long longestNanos = 0;
+        long previousAcknowledgedAt = sinceNanos;
+        for (Acknowledgement acknowledgement : acknowledgedSince(sinceNanos)) {
+            longestNanos = Math.max(longestNanos, acknowledgement.acknowledgedAt() - previousAcknowledgedAt);
+            previousAcknowledgedAt = acknowledgement.acknowledgedAt();
         }
-        return Duration.ofNanos(longest);
+        return Duration.ofNanos(longestNanos);
     }
 
     /** The given rows that the server lacks. */
-    static List<Acknowledgement> missingOn(List<Acknowledgement> rows, SandboxServer server) {
-        Set<Long> present = rows(server).keySet();
-        return rows.stream().filter(row -> !present.contains(row.row())).toList();
+    static List<Acknowledgement> rowsMissingOn(List<Acknowledgement> rows, SandboxServer server) {
+        Set<Long> existingRows = rows(server).keySet();
+        return rows.stream()
+                .filter(acknowledgement -> !existingRows.contains(acknowledgement.row()))
+                .toList();
     }
 
     /** The contents of the table on this server: the revision of each row. */

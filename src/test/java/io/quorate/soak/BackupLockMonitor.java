@@ -22,38 +22,41 @@ final class BackupLockMonitor implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final SoakEnvironment environment;
     private final RoundSetup setup;
-    private final int acknowledgements;
+    private final int requiredAcknowledgements;
     private volatile boolean wasReleasedEarly;
 
-    BackupLockMonitor(SoakEnvironment environment, RoundSetup setup, int acknowledgements) {
+    BackupLockMonitor(SoakEnvironment environment, RoundSetup setup, int requiredAcknowledgements) {
         this.environment = environment;
         this.setup = setup;
-        this.acknowledgements = acknowledgements;
-        setup.lockedReplica().ifPresent(locked -> {
+        this.requiredAcknowledgements = requiredAcknowledgements;
+        setup.lockedReplica().ifPresent(lockedReplica -> {
             var unused = timer.scheduleWithFixedDelay(
-                    () -> releaseIfNeeded(locked), CHECK_INTERVAL_SECONDS, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
+                    () -> releaseIfNeeded(lockedReplica),
+                    CHECK_INTERVAL_SECONDS,
+                    CHECK_INTERVAL_SECONDS,
+                    TimeUnit.SECONDS);
         });
     }
 
-    private void releaseIfNeeded(SandboxServer locked) {
-        List<SandboxServer> reachable = environment.reachable();
-        if (!reachable.contains(locked) || reachable.contains(environment.primary())) {
+    private void releaseIfNeeded(SandboxServer lockedReplica) {
+        List<SandboxServer> reachableServers = environment.reachableServers();
+        if (!reachableServers.contains(lockedReplica) || reachableServers.contains(environment.primary())) {
             return;
         }
-        List<SandboxServer> unlockedCandidates = reachable.stream()
-                .filter(server -> server != locked && setup.isPromotable(server))
+        List<SandboxServer> unlockedCandidates = reachableServers.stream()
+                .filter(server -> server != lockedReplica && setup.isPromotable(server))
                 .toList();
         try {
             // Read the locked replica first, so that a transaction that arrives between the two reads does not seem
             // exclusive to it.
-            GtidSet receivedByLocked =
-                    TopologyCheck.of(List.of(locked)).received().subtract(setup.foreignTransactions());
-            if (unlockedCandidates.size() - 1 < acknowledgements
-                    || !TopologyCheck.of(unlockedCandidates).received().contains(receivedByLocked)) {
+            GtidSet receivedByLockedReplica =
+                    TopologyCheck.of(List.of(lockedReplica)).received().subtract(setup.foreignTransactions());
+            if (unlockedCandidates.size() - 1 < requiredAcknowledgements
+                    || !TopologyCheck.of(unlockedCandidates).received().contains(receivedByLockedReplica)) {
                 wasReleasedEarly = true;
                 setup.endBackup();
             }
-        } catch (SandboxException serverFailed) {
+        } catch (SandboxException serverFailure) {
             // The next check skips the failed server.
         }
     }

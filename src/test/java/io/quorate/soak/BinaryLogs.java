@@ -24,8 +24,8 @@ final class BinaryLogs {
         if (replica.distribution().isMariaDb()) {
             Sql.execute(replica, resetStatement(replica));
         } else {
-            String executed = environment.gtidHistories().executedOn(replica);
-            Sql.execute(replica, resetStatement(replica), "SET GLOBAL gtid_purged = '" + executed + "'");
+            String executedGtids = environment.gtidHistories().executedOn(replica);
+            Sql.execute(replica, resetStatement(replica), "SET GLOBAL gtid_purged = '" + executedGtids + "'");
         }
         replica.replication().start();
     }
@@ -41,16 +41,16 @@ final class BinaryLogs {
             }
             // MariaDB keeps a log until InnoDB has flushed its transactions.
             SoakEnvironment.await(server + " purges its binary logs", () -> {
-                List<String> names = names(server);
+                List<String> logFileNames = logFileNames(server);
                 server.execute(
                         "FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS",
-                        "PURGE BINARY LOGS TO '" + names.get(names.size() - 1) + "'");
-                return names(server).size() == 1;
+                        "PURGE BINARY LOGS TO '" + logFileNames.get(logFileNames.size() - 1) + "'");
+                return logFileNames(server).size() == 1;
             });
         }
     }
 
-    private static List<String> names(SandboxServer server) {
+    private static List<String> logFileNames(SandboxServer server) {
         return Sql.query(server, "SHOW BINARY LOGS", row -> row.getString(1));
     }
 }

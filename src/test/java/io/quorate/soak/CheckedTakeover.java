@@ -17,15 +17,15 @@ final class CheckedTakeover {
         boolean usesSemiSync =
                 LosslessSemiSync.isAvailable(oldPrimary.distribution()) && LosslessSemiSync.isSourceEnabled(oldPrimary);
         environment.awaitCaughtUp(List.of(target));
-        environment.awaitSettledWithPrimary(oldPrimary);
+        environment.awaitHealthyWithPrimary(oldPrimary);
         long startedAt = System.nanoTime();
         environment
                 .nodes()
                 .command("graceful-master-takeover-auto/" + SoakNodes.path(oldPrimary.key()) + "/"
                         + SoakNodes.path(target.key()));
-        environment.awaitSettledWithPrimary(target);
+        environment.awaitHealthyWithPrimary(target);
         for (SandboxServer replica : environment.replicas()) {
-            require(replica.isSeenReadOnly(), replica + " is writable after the takeover to " + target);
+            require(replica.reportsReadOnly(), replica + " is writable after the takeover to " + target);
             setup.requireReplicatesFrom(replica, target);
         }
         require(Channel.all(target).isEmpty(), "the new primary " + target + " still has a channel");
@@ -34,7 +34,7 @@ final class CheckedTakeover {
                 "semi-sync is off on the new primary " + target);
         DataChecks.requireEqualTables(environment, target, environment.replicas());
         List<Acknowledgement> rows = environment.application().acknowledgedSince(startedAt);
-        DataChecks.requireNone(Application.missingOn(rows, target), "acknowledged rows were lost in a takeover");
+        DataChecks.requireNone(Application.rowsMissingOn(rows, target), "acknowledged rows were lost in a takeover");
         DataChecks.requireNone(
                 DataChecks.acknowledgedByReplacedPrimaries(rows, List.of(oldPrimary, target)),
                 "rows were acknowledged by a server other than the current primary during a takeover");

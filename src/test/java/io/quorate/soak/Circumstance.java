@@ -65,24 +65,27 @@ enum Circumstance {
     }
 
     /** Excludes contradictions, and combinations in which too few replicas would be left to acknowledge a commit. */
-    boolean isCompatibleWith(Set<Circumstance> selected, Fault fault, ServerDistribution distribution) {
-        boolean isLossless = selected.contains(LOSSLESS_SEMI_SYNC);
+    boolean isCompatibleWith(Set<Circumstance> selectedCircumstances, Fault fault, ServerDistribution distribution) {
+        boolean isLossless = selectedCircumstances.contains(LOSSLESS_SEMI_SYNC);
         return switch (this) {
-            case BACKUP_LOCK -> !selected.contains(READ_LOCK) && distribution != ServerDistribution.MYSQL_5_7;
+            case BACKUP_LOCK ->
+                !selectedCircumstances.contains(READ_LOCK) && distribution != ServerDistribution.MYSQL_5_7;
             case LOSSLESS_SEMI_SYNC -> LosslessSemiSync.isAvailable(distribution);
-            case TWO_ACKNOWLEDGEMENTS -> isLossless && !distribution.isMariaDb() && !selected.contains(FILTER);
+            case TWO_ACKNOWLEDGEMENTS ->
+                isLossless && !distribution.isMariaDb() && !selectedCircumstances.contains(FILTER);
             case SEMI_SYNC_WITH_TIMEOUT -> LosslessSemiSync.isAvailable(distribution) && !isLossless;
             case STALE_IO_ERRORS ->
                 (fault == Fault.PRIMARY_UNREACHABLE_FROM_NODES || fault == Fault.PRIMARY_STALLS_BRIEFLY)
                         && !isLossless
-                        && !selected.contains(SEMI_SYNC_WITH_TIMEOUT)
-                        && !selected.contains(RESTARTED_PRIMARY);
+                        && !selectedCircumstances.contains(SEMI_SYNC_WITH_TIMEOUT)
+                        && !selectedCircumstances.contains(RESTARTED_PRIMARY);
             // A round has at most one replica that must not be promoted.
-            case RESTORED_FROM_OLDER_COPY -> !selected.contains(FILTER) && !selected.contains(TWO_ACKNOWLEDGEMENTS);
+            case RESTORED_FROM_OLDER_COPY ->
+                !selectedCircumstances.contains(FILTER) && !selectedCircumstances.contains(TWO_ACKNOWLEDGEMENTS);
             case MULTI_SOURCE ->
-                !selected.contains(FILTER)
-                        && !selected.contains(TWO_ACKNOWLEDGEMENTS)
-                        && !selected.contains(RESTORED_FROM_OLDER_COPY);
+                !selectedCircumstances.contains(FILTER)
+                        && !selectedCircumstances.contains(TWO_ACKNOWLEDGEMENTS)
+                        && !selectedCircumstances.contains(RESTORED_FROM_OLDER_COPY);
             case SEVERAL_DOMAINS -> distribution.isMariaDb();
             case PERSISTED_SETTINGS -> !distribution.isMariaDb() && distribution != ServerDistribution.MYSQL_5_7;
             // MariaDB 11.4 takes the retry count only as a start-up option.

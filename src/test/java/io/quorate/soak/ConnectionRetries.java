@@ -27,7 +27,7 @@ final class ConnectionRetries {
         nodes.forEach(ClusterNode::pause);
         try {
             fault.run();
-            for (SandboxServer replica : environment.reachable()) {
+            for (SandboxServer replica : environment.reachableServers()) {
                 SoakEnvironment.await(
                         "the I/O thread of " + replica + " gives up",
                         () -> Channel.of(replica, channel)

@@ -20,13 +20,13 @@ final class DataChecks {
 
     /** Requires that the replicas, once caught up, have exactly the primary's rows with the same values. */
     static void requireEqualTables(SoakEnvironment environment, SandboxServer primary, List<SandboxServer> replicas) {
-        long last = environment.awaitWrite(primary).row();
+        long lastRow = environment.awaitWrite(primary).row();
         // After one more row is written, all rows before lastRow have received their final update.
         environment.awaitWrite(primary);
-        Map<Long, Integer> expected = Application.rows(primary).headMap(last);
+        Map<Long, Integer> expected = Application.rows(primary).headMap(lastRow);
         for (SandboxServer replica : replicas) {
             SandboxTopology.awaitCaughtUp(replica, primary, SoakEnvironment.TIMEOUT.dividedBy(2));
-            Map<Long, Integer> actual = Application.rows(replica).headMap(last);
+            Map<Long, Integer> actual = Application.rows(replica).headMap(lastRow);
             require(
                     actual.equals(expected),
                     "tables differ (row=revision): only %s has %s, only %s has %s"
@@ -57,7 +57,7 @@ final class DataChecks {
             firstAcknowledgedAt.putIfAbsent(primaryIndex, row.acknowledgedAt());
             if (primaryIndex < 0
                     || firstAcknowledgedAt.tailMap(primaryIndex, false).values().stream()
-                            .anyMatch(later -> row.sentAt() - later > 0)) {
+                            .anyMatch(laterAcknowledgedAt -> row.sentAt() - laterAcknowledgedAt > 0)) {
                 lateRows.add(row);
             }
         }

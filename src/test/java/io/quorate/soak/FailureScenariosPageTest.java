@@ -36,7 +36,7 @@ class FailureScenariosPageTest {
     private static Map<String, TreeSet<String>> documentedTests;
 
     @BeforeAll
-    static void read() throws IOException {
+    static void readPage() throws IOException {
         page = Files.readString(PAGE);
         documentedTests = new TreeMap<>();
         for (MatchResult reference : TEST_REFERENCE.matcher(page).results().toList()) {
@@ -82,7 +82,7 @@ class FailureScenariosPageTest {
                 || (!type.getName().startsWith("java.")
                         && Arrays.stream(type.getAnnotations())
                                 .map(Annotation::annotationType)
-                                .anyMatch(meta -> meta != type && isTestable(meta)));
+                                .anyMatch(metaAnnotation -> metaAnnotation != type && isTestable(metaAnnotation)));
     }
 
     @Test

@@ -11,38 +11,38 @@ import java.util.random.RandomGenerator;
 
 /** The failure that a round injects. Some faults add a second failure during the recovery from the first. */
 enum Fault {
-    PRIMARY_KILLED(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_KILLED(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.kill(environment.primary());
         }
     },
-    PRIMARY_HANGS(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_HANGS(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.hang(environment.primary());
         }
     },
-    PRIMARY_PARTITIONED(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_PARTITIONED(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.partition(environment.primary());
         }
     },
-    PRIMARY_NETWORK_STALLS(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_NETWORK_STALLS(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.stall(environment.primary());
         }
     },
     /** The primary and its replication are healthy, but the nodes cannot reach the primary. */
-    PRIMARY_UNREACHABLE_FROM_NODES(ExpectedOutcome.NOTHING) {
+    PRIMARY_UNREACHABLE_FROM_NODES(ExpectedOutcome.NO_FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             SoakEnvironment.link(environment.primary()).stallOnly("quorate");
         }
     },
-    PRIMARY_STALLS_BRIEFLY(ExpectedOutcome.NOTHING) {
+    PRIMARY_STALLS_BRIEFLY(ExpectedOutcome.NO_FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             long end = System.nanoTime()
@@ -52,25 +52,25 @@ enum Fault {
             environment.primary().resume();
         }
     },
-    REPLICA_KILLED(ExpectedOutcome.NOTHING) {
+    REPLICA_KILLED(ExpectedOutcome.NO_FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.kill(randomServer(environment.replicas(), random));
         }
     },
-    REPLICA_HANGS(ExpectedOutcome.NOTHING) {
+    REPLICA_HANGS(ExpectedOutcome.NO_FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.hang(randomServer(environment.replicas(), random));
         }
     },
-    LEADER_KILLED(ExpectedOutcome.NOTHING) {
+    LEADER_KILLED(ExpectedOutcome.NO_FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             leader(environment).kill();
         }
     },
-    PRIMARY_AND_LEADER_KILLED(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_AND_LEADER_KILLED(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             ClusterNode leader = leader(environment);
@@ -78,14 +78,14 @@ enum Fault {
             leader.kill();
         }
     },
-    PRIMARY_KILLED_WHILE_THE_LEADER_HANGS(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_KILLED_WHILE_THE_LEADER_HANGS(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             leader(environment).pause();
             environment.kill(environment.primary());
         }
     },
-    PRIMARY_AND_REPLICA_KILLED(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_AND_REPLICA_KILLED(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             SandboxServer replica = randomServer(environment.replicas(), random);
@@ -93,7 +93,7 @@ enum Fault {
             environment.kill(replica);
         }
     },
-    LEADER_KILLED_DURING_THE_RECOVERY(ExpectedOutcome.SUCCESSOR) {
+    LEADER_KILLED_DURING_THE_RECOVERY(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             ClusterNode leader = leader(environment);
@@ -102,7 +102,7 @@ enum Fault {
             leader.kill();
         }
     },
-    REPLICA_KILLED_DURING_THE_RECOVERY(ExpectedOutcome.SUCCESSOR) {
+    REPLICA_KILLED_DURING_THE_RECOVERY(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             SandboxServer replica = randomServer(environment.replicas(), random);
@@ -111,7 +111,7 @@ enum Fault {
             environment.kill(replica);
         }
     },
-    REPLICA_HANGS_DURING_THE_RECOVERY(ExpectedOutcome.SUCCESSOR) {
+    REPLICA_HANGS_DURING_THE_RECOVERY(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             SandboxServer replica = randomServer(environment.replicas(), random);
@@ -121,14 +121,14 @@ enum Fault {
         }
     },
     /** The successor dies before most replicas are repointed to it, and before any node probes it as the primary. */
-    SUCCESSOR_KILLED_AFTER_PROMOTION(ExpectedOutcome.SUCCESSOR) {
+    SUCCESSOR_KILLED_AFTER_PROMOTION(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.kill(environment.primary());
             environment.kill(awaitPromoted(environment));
         }
     },
-    SUCCESSOR_HANGS_AFTER_PROMOTION(ExpectedOutcome.SUCCESSOR) {
+    SUCCESSOR_HANGS_AFTER_PROMOTION(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             environment.kill(environment.primary());
@@ -147,14 +147,14 @@ enum Fault {
         }
     },
     /** The primary restarts without its last transactions. */
-    PRIMARY_POWER_LOSS(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_POWER_LOSS(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             LossyCrash.crashPrimary(environment, false);
         }
     },
     /** The primary restarts without its last transactions, and is back before a failover can begin. */
-    PRIMARY_POWER_LOSS_WITH_RECOVERIES_DISABLED(ExpectedOutcome.SUCCESSOR) {
+    PRIMARY_POWER_LOSS_WITH_RECOVERIES_DISABLED(ExpectedOutcome.FAILOVER) {
         @Override
         void inject(SoakEnvironment environment, RandomGenerator random) {
             LossyCrash.crashPrimary(environment, true);
@@ -163,9 +163,9 @@ enum Fault {
 
     enum ExpectedOutcome {
         /** Another server becomes the primary. */
-        SUCCESSOR,
+        FAILOVER,
         /** Every server keeps its role. */
-        NOTHING,
+        NO_FAILOVER,
         EITHER
     }
 

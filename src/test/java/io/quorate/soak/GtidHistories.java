@@ -27,23 +27,23 @@ final class GtidHistories {
         if (!server.distribution().isMariaDb()) {
             return server.replication().position().replace("\n", "");
         }
-        Map<String, String> last = new HashMap<>();
+        Map<String, String> lastGtidByOrigin = new HashMap<>();
         split(commonHistory + ","
                         + server.queryOne("SELECT @@gtid_binlog_state").orElse(""))
-                .forEach(gtid -> last.merge(origin(gtid), gtid, (a, b) -> includes(a, b) ? a : b));
-        return last.values().stream()
+                .forEach(gtid -> lastGtidByOrigin.merge(origin(gtid), gtid, (a, b) -> includes(a, b) ? a : b));
+        return lastGtidByOrigin.values().stream()
                 .sorted(Comparator.comparingLong(GtidHistories::sequence))
                 .collect(Collectors.joining(","));
     }
 
     /** The given GTIDs that the server has not executed; empty if it has them all. */
     String missingOn(SandboxServer server, String gtids) {
-        String executed = executedOn(server);
+        String executedGtids = executedOn(server);
         if (!server.distribution().isMariaDb()) {
-            return GtidSet.parse(gtids).subtract(GtidSet.parse(executed)).toLine();
+            return GtidSet.parse(gtids).subtract(GtidSet.parse(executedGtids)).toLine();
         }
         return split(gtids)
-                .filter(gtid -> split(executed).noneMatch(last -> includes(last, gtid)))
+                .filter(gtid -> split(executedGtids).noneMatch(lastGtid -> includes(lastGtid, gtid)))
                 .collect(Collectors.joining(","));
     }
 
@@ -51,8 +51,8 @@ final class GtidHistories {
         return Stream.of(gtids.split(",")).map(String::strip).filter(gtid -> !gtid.isEmpty());
     }
 
-    private static boolean includes(String last, String gtid) {
-        return origin(last).equals(origin(gtid)) && sequence(last) >= sequence(gtid);
+    private static boolean includes(String lastGtid, String gtid) {
+        return origin(lastGtid).equals(origin(gtid)) && sequence(lastGtid) >= sequence(gtid);
     }
 
     /** The domain and the server ID. */

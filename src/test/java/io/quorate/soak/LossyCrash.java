@@ -49,27 +49,29 @@ final class LossyCrash {
         nodes.command("enable-global-recoveries");
         SoakEnvironment.await(primary + " is replaced, or reported to have lost transactions", () -> {
             requireNoWrite(environment, primary, killedAt);
-            return isReplaced(environment) || (nodes.probe(primary.key()) && isReported(nodes, primary));
+            return isPrimaryReplaced(environment)
+                    || (nodes.probe(primary.key()) && isTransactionLossReported(nodes, primary));
         });
-        long end = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
+        long observationEnd = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
         SoakEnvironment.await(
                 "the primary is replaced or no recovery is running",
-                () -> isReplaced(environment) || (System.nanoTime() - end > 0 && nodes.areRecoveriesFinished()));
+                () -> isPrimaryReplaced(environment)
+                        || (System.nanoTime() - observationEnd > 0 && nodes.areRecoveriesFinished()));
         requireNoWrite(environment, primary, killedAt);
-        if (!isReplaced(environment)) {
+        if (!isPrimaryReplaced(environment)) {
             nodes.command("force-master-failover/" + SoakNodes.path(primary.key()));
         }
     }
 
-    private static boolean isReported(SoakNodes nodes, SandboxServer primary) {
+    private static boolean isTransactionLossReported(SoakNodes nodes, SandboxServer primary) {
         return nodes.isDiagnosed(primary.key())
                 && nodes.readiness(primary.key())
                         .filter(prediction -> !prediction.isReady())
                         .isPresent();
     }
 
-    private static boolean isReplaced(SoakEnvironment environment) {
-        return environment.reachable().stream()
+    private static boolean isPrimaryReplaced(SoakEnvironment environment) {
+        return environment.reachableServers().stream()
                 .anyMatch(server -> server.queryOne("SELECT @@GLOBAL.read_only")
                         .filter("0"::equals)
                         .isPresent());

@@ -47,8 +47,8 @@ public final class MultiClusterFixture implements AutoCloseable {
                 .await(
                         "every node sees all clusters",
                         () -> clusters.stream()
-                                .allMatch(cluster ->
-                                        nodes.allSee(cluster.servers().primary().key(), 1)));
+                                .allMatch(cluster -> nodes.allNodesSeeHealthyCluster(
+                                        cluster.servers().primary().key(), 1)));
     }
 
     /**
@@ -57,32 +57,32 @@ public final class MultiClusterFixture implements AutoCloseable {
      * @return for each cluster, the application's longest time without an acknowledged row
      */
     public List<Duration> killPrimaries(int count) {
-        List<Cluster> victims = List.copyOf(clusters.subList(0, count));
+        List<Cluster> targetClusters = List.copyOf(clusters.subList(0, count));
         List<PrimaryFailure> failures =
-                victims.parallelStream().map(PrimaryFailure::of).toList();
+                targetClusters.parallelStream().map(PrimaryFailure::killPrimary).toList();
         nodes.group()
                 .await(
                         "the replicas of all " + count + " clusters accept writes",
                         () -> failures.stream().allMatch(PrimaryFailure::isRecovered));
         List<Duration> outages = failures.stream()
-                .map(failure -> failure.victim().application().longestGap(failure.killedAtNanos()))
+                .map(failure -> failure.cluster().application().longestGap(failure.killedAtNanos()))
                 .toList();
-        victims.forEach(Cluster::close);
-        clusters.removeAll(victims);
+        targetClusters.forEach(Cluster::close);
+        clusters.removeAll(targetClusters);
         return outages;
     }
 
     /** @param killedAtNanos a {@link System#nanoTime()} value */
-    private record PrimaryFailure(Cluster victim, long killedAtNanos) {
+    private record PrimaryFailure(Cluster cluster, long killedAtNanos) {
 
-        static PrimaryFailure of(Cluster victim) {
+        static PrimaryFailure killPrimary(Cluster cluster) {
             long now = System.nanoTime();
-            victim.servers().primary().kill();
-            return new PrimaryFailure(victim, now);
+            cluster.servers().primary().kill();
+            return new PrimaryFailure(cluster, now);
         }
 
         boolean isRecovered() {
-            return victim.application().hasWriteAcknowledgedBy(victim.replica(), killedAtNanos);
+            return cluster.application().hasWriteAcknowledgedBy(cluster.replica(), killedAtNanos);
         }
     }
 

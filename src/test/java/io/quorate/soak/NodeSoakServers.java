@@ -46,7 +46,7 @@ public final class NodeSoakServers implements AutoCloseable {
         primary.execute("SET GLOBAL read_only = OFF");
         Application.prepare(primary);
         for (SandboxServer replica : replicas()) {
-            replica.replication().follow(primary, ReplicationLink.standard());
+            replica.replication().replicateFrom(primary, ReplicationLink.standard());
             SandboxTopology.awaitCaughtUp(replica, primary, SoakEnvironment.TIMEOUT);
         }
         LosslessSemiSync.setSourceEnabled(primary, true);
@@ -66,7 +66,7 @@ public final class NodeSoakServers implements AutoCloseable {
     }
 
     /** Whether the primary acknowledged a row after this {@link System#nanoTime}. */
-    public boolean isPrimaryServing(long sinceNanos) {
+    public boolean hasPrimaryAcknowledgedSince(long sinceNanos) {
         return application.hasWriteAcknowledgedBy(primary, sinceNanos);
     }
 
@@ -79,7 +79,7 @@ public final class NodeSoakServers implements AutoCloseable {
     }
 
     /** If a replica has acknowledged a row, records that replica as the new primary and returns true. */
-    public boolean adoptSuccessor() {
+    public boolean detectNewPrimary() {
         Optional<Acknowledgement> firstRow = application.acknowledgedSince(primarySince).stream()
                 .filter(row -> row.server() != primary)
                 .findFirst();
@@ -90,7 +90,7 @@ public final class NodeSoakServers implements AutoCloseable {
         return firstRow.isPresent();
     }
 
-    public boolean doRunningReplicasReplicateFromPrimary() {
+    public boolean areRunningReplicasAttachedToPrimary() {
         return replicas().stream()
                 .filter(SandboxServer::isRunning)
                 .map(SandboxServer::replication)
@@ -98,7 +98,7 @@ public final class NodeSoakServers implements AutoCloseable {
     }
 
     public void assertNoRowLost() {
-        assertThat(Application.missingOn(application.acknowledgedSince(startedAt), primary))
+        assertThat(Application.rowsMissingOn(application.acknowledgedSince(startedAt), primary))
                 .as("acknowledged rows that the primary %s lacks", primary)
                 .isEmpty();
         assertThat(LosslessSemiSync.isSourceEnabled(primary))

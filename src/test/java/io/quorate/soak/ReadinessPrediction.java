@@ -17,7 +17,7 @@ record ReadinessPrediction(JsonNode summary) {
     boolean listsAsSuccessor(SandboxServer server) {
         List<String> successors =
                 new ArrayList<>(List.of(summary.path("successor").asText()));
-        summary.path("alternativeSuccessors").forEach(other -> successors.add(other.asText()));
+        summary.path("alternativeSuccessors").forEach(alternative -> successors.add(alternative.asText()));
         return successors.contains(server.key().toString());
     }
 
@@ -37,7 +37,7 @@ record ReadinessPrediction(JsonNode summary) {
      * Whether the prediction allows losing transactions that only non-donors received. A non-donor is a filtered,
      * incomplete or multi-source replica, from which the successor cannot catch up.
      */
-    boolean excludesFilteredReplicas() {
+    boolean allowsLossOfNonDonorTransactions() {
         return promisesNoLoss() || summary.path("maxLoss").asText().equals("unreceived_by_donors");
     }
 }

@@ -32,8 +32,8 @@ final class Repair {
     void restartOrResume() {
         environment.nodes().group().nodes().forEach(Repair::restartOrResume);
         environment.servers().forEach(server -> SoakEnvironment.link(server).restore());
-        environment.faulted().parallelStream().forEach(Repair::restartOrResume);
-        otherServers().forEach(server -> SoakEnvironment.await(server + " is fenced", server::isSeenReadOnly));
+        environment.faultedServers().parallelStream().forEach(Repair::restartOrResume);
+        otherServers().forEach(server -> SoakEnvironment.await(server + " is fenced", server::reportsReadOnly));
         environment.nodes().group().awaitHealthy();
     }
 
@@ -46,7 +46,7 @@ final class Repair {
         environment
                 .servers()
                 .forEach(server -> environment.nodes().command("end-downtime/" + SoakNodes.path(server.key())));
-        environment.awaitSettledWithPrimary(primary);
+        environment.awaitHealthyWithPrimary(primary);
         setup.affectedServer(Circumstance.RESTORED_FROM_OLDER_COPY)
                 .ifPresent(server ->
                         environment.nodes().command("register-candidate/" + SoakNodes.path(server.key()) + "/neutral"));
@@ -84,12 +84,12 @@ final class Repair {
             setup.setFilter(server, "");
             rebuild(server);
         } else if (!setup.isPromotable(server)) {
-            setup.setAcknowledges(server, true);
+            setup.setSemiSyncReplicaEnabled(server, true);
             rebuild(server);
         } else if (environment.hasLostTransactions(server)) {
             SoakEnvironment.require(
                     !hasPrimaryAsSource(server)
-                            && refusal("rejoin/" + serverAndPrimaryPath).isPresent(),
+                            && tryCommand("rejoin/" + serverAndPrimaryPath).isPresent(),
                     server + " was rejoined although it cannot receive the transactions that it lost");
             rebuild(server);
         } else if (!gtidHistories
@@ -97,35 +97,35 @@ final class Repair {
                 .isEmpty()) {
             SoakEnvironment.require(
                     hasPrimaryAsSource(server)
-                            || refusal("rejoin/" + serverAndPrimaryPath).isPresent(),
+                            || tryCommand("rejoin/" + serverAndPrimaryPath).isPresent(),
                     server + " was rejoined below " + primary + " with errant transactions");
             rebuild(server);
         } else if (hasPrimaryAsSource(server)) {
             // A replica that hung while it was moved may have its new source and stopped threads.
             if (!server.replication().isRunning()) {
-                start(server);
+                startReplication(server);
             }
         } else if (primary.distribution().isMariaDb() && setup.has(primary, Circumstance.RESET_BINARY_LOGS)) {
             // A documented limitation: after its binary logs were reset, the primary may be unable to prove that it has
             // all of this server's transactions.
-            if (refusal("rejoin/" + serverAndPrimaryPath).isPresent()) {
+            if (tryCommand("rejoin/" + serverAndPrimaryPath).isPresent()) {
                 rebuild(server);
             }
         } else if (isRejoinAutomatic) {
             SoakEnvironment.await(server + " rejoins automatically below " + primary, () -> hasPrimaryAsSource(server));
         } else {
-            int leader = environment.nodes().group().leader().number();
-            Optional<String> rejoinRefusal = refusal("rejoin/" + serverAndPrimaryPath);
+            int leaderNumber = environment.nodes().group().leader().number();
+            Optional<String> rejoinRefusal = tryCommand("rejoin/" + serverAndPrimaryPath);
             if (rejoinRefusal.isPresent()
-                    && environment.nodes().group().leader().number() != leader) {
+                    && environment.nodes().group().leader().number() != leaderNumber) {
                 // A leader election interrupted the operation, so retry from the server's current state.
                 rejoinOrRebuild(server);
                 return;
             }
             // A replica that was down during the failover still replicates from the former primary.
             rejoinRefusal
-                    .flatMap(rejoin ->
-                            refusal("relocate/" + serverAndPrimaryPath).map(relocate -> rejoin + "; " + relocate))
+                    .flatMap(rejoinReason -> tryCommand("relocate/" + serverAndPrimaryPath)
+                            .map(relocateReason -> rejoinReason + "; " + relocateReason))
                     .ifPresent(refusals -> SoakEnvironment.require(hasPrimaryAsSource(server), refusals));
         }
     }
@@ -138,23 +138,24 @@ final class Repair {
      * MySQL 5.7 cannot recover its relay log if it was killed between a change of source and the new source's first
      * event. The channel then fails with error 1872 until it is reset.
      */
-    private void start(SandboxServer replica) {
-        Optional<String> refusal = refusal("start-replica/" + SoakNodes.path(replica.key()));
-        if (refusal.isPresent()) {
+    private void startReplication(SandboxServer replica) {
+        Optional<String> startRefusal = tryCommand("start-replica/" + SoakNodes.path(replica.key()));
+        if (startRefusal.isPresent()) {
             SoakEnvironment.require(
                     replica.distribution() == ServerDistribution.MYSQL_5_7
-                            && refusal.get().contains("error 1872"),
-                    refusal.get());
+                            && startRefusal.get().contains("error 1872"),
+                    startRefusal.get());
             rebuild(replica);
         }
     }
 
     private void rebuild(SandboxServer server) {
-        LogicalBackup.of(primary, environment.gtidHistories()).rebuildAsReplica(server, primary, setup.link());
+        LogicalBackup.of(primary, environment.gtidHistories())
+                .rebuildAsReplica(server, primary, setup.replicationLink());
     }
 
     /** Runs the command. Returns the reason if the leader refused it, and empty if it succeeded. */
-    private Optional<String> refusal(String command) {
-        return environment.nodes().refusal(command);
+    private Optional<String> tryCommand(String command) {
+        return environment.nodes().tryCommand(command);
     }
 }

@@ -35,11 +35,11 @@ record RoundPlan(
     static final int REPLICAS = 4;
 
     /** A large prime, so that consecutive rounds get unrelated random seeds. */
-    private static final long PRIME = 1_000_003;
+    private static final long SEED_MULTIPLIER = 1_000_003;
 
     private static final List<Integer> ROUND_TRIP_MILLIS = List.of(20, 70, 150, 300);
 
-    static RoundPlan plain(int number, Fault fault) {
+    static RoundPlan faultOnly(int number, Fault fault) {
         return new RoundPlan(number, fault, Map.of(Circumstance.PROXY, 0), Duration.ZERO, number, OptionalInt.empty());
     }
 
@@ -50,7 +50,7 @@ record RoundPlan(
                 number,
                 distribution,
                 fault(seed, number),
-                (circumstance, roll) -> roll < circumstance.percent()
+                (circumstance, randomPercent) -> randomPercent < circumstance.percent()
                         || (isAlwaysLossless && circumstance == Circumstance.LOSSLESS_SEMI_SYNC));
     }
 
@@ -62,7 +62,7 @@ record RoundPlan(
      */
     static RoundPlan fromScript(long seed, int number, ServerDistribution distribution, String script) {
         List<String> names = List.of(script.split("\\+", -1));
-        List<Circumstance> wanted = names.stream()
+        List<Circumstance> requestedCircumstances = names.stream()
                 .skip(1)
                 .map(name -> parseConstant(Circumstance.class, name))
                 .toList();
@@ -71,12 +71,13 @@ record RoundPlan(
                 number,
                 distribution,
                 parseConstant(Fault.class, names.get(0)),
-                (circumstance, roll) -> wanted.contains(circumstance));
-        List<Circumstance> incompatible =
-                wanted.stream().filter(circumstance -> !plan.has(circumstance)).toList();
-        if (!incompatible.isEmpty()) {
-            throw new IllegalArgumentException(
-                    incompatible + " cannot run on " + distribution + " in " + script + "; see docs/internals/soak.md");
+                (circumstance, randomPercent) -> requestedCircumstances.contains(circumstance));
+        List<Circumstance> incompatibleCircumstances = requestedCircumstances.stream()
+                .filter(circumstance -> !plan.has(circumstance))
+                .toList();
+        if (!incompatibleCircumstances.isEmpty()) {
+            throw new IllegalArgumentException(incompatibleCircumstances + " cannot run on " + distribution + " in "
+                    + script + "; see docs/internals/soak.md");
         }
         return plan;
     }
@@ -89,32 +90,37 @@ record RoundPlan(
                         "Unknown " + type.getSimpleName() + " '" + name + "'; use one of " + EnumSet.allOf(type)));
     }
 
-    /** @param isWanted decides whether to select a circumstance, given a random number below 100 */
+    /** @param shouldSelect decides whether to select a circumstance, given a random number below 100 */
     private static RoundPlan generate(
             long seed,
             int number,
             ServerDistribution distribution,
             Fault fault,
-            BiPredicate<Circumstance, Integer> isWanted) {
-        RandomGenerator random = new SplittableRandom(seed + number * PRIME);
-        Map<Circumstance, Integer> selected = new EnumMap<>(Circumstance.class);
+            BiPredicate<Circumstance, Integer> shouldSelect) {
+        RandomGenerator random = new SplittableRandom(seed + number * SEED_MULTIPLIER);
+        Map<Circumstance, Integer> selectedCircumstances = new EnumMap<>(Circumstance.class);
         for (Circumstance circumstance : Circumstance.values()) {
             int replica = random.nextInt(REPLICAS);
-            boolean isSelected = isWanted.test(circumstance, random.nextInt(100));
-            if (isSelected && circumstance.isCompatibleWith(selected.keySet(), fault, distribution)) {
-                selected.put(circumstance, replica);
+            boolean isSelected = shouldSelect.test(circumstance, random.nextInt(100));
+            if (isSelected && circumstance.isCompatibleWith(selectedCircumstances.keySet(), fault, distribution)) {
+                selectedCircumstances.put(circumstance, replica);
             }
         }
         Duration roundTrip = Duration.ofMillis(ROUND_TRIP_MILLIS.get(random.nextInt(ROUND_TRIP_MILLIS.size())));
         return new RoundPlan(
-                number, fault, selected, roundTrip, random.nextLong(), OptionalInt.of(random.nextInt(REPLICAS)));
+                number,
+                fault,
+                selectedCircumstances,
+                roundTrip,
+                random.nextLong(),
+                OptionalInt.of(random.nextInt(REPLICAS)));
     }
 
     /** Every fault occurs once before any fault repeats. */
     private static Fault fault(long seed, int number) {
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
         int cycle = (number - 1) / faults.size();
-        Collections.shuffle(faults, new Random(seed - cycle * PRIME));
+        Collections.shuffle(faults, new Random(seed - cycle * SEED_MULTIPLIER));
         return faults.get((number - 1) % faults.size());
     }
 
@@ -134,7 +140,7 @@ record RoundPlan(
     }
 
     /** How many replicas must acknowledge a commit; zero for asynchronous replication. */
-    int acknowledgements() {
+    int requiredAcknowledgements() {
         if (has(Circumstance.TWO_ACKNOWLEDGEMENTS)) {
             return 2;
         }
@@ -152,10 +158,10 @@ record RoundPlan(
     }
 
     String describeCircumstances() {
-        boolean isSlow = has(Circumstance.HIGH_LATENCY_PRIMARY) || has(Circumstance.HIGH_LATENCY_REPLICA);
+        boolean hasSlowLink = has(Circumstance.HIGH_LATENCY_PRIMARY) || has(Circumstance.HIGH_LATENCY_REPLICA);
         return circumstances.keySet().stream()
                         .map(circumstance -> "+" + circumstance)
                         .collect(Collectors.joining())
-                + (isSlow ? " " + roundTrip.toMillis() + " ms" : "");
+                + (hasSlowLink ? " " + roundTrip.toMillis() + " ms" : "");
     }
 }

@@ -30,9 +30,9 @@ final class RoundSetup {
     private final SoakEnvironment environment;
     private final RoundPlan plan;
     private final boolean isMariaDb;
-    private final Map<Circumstance, SandboxServer> affected = new EnumMap<>(Circumstance.class);
+    private final Map<Circumstance, SandboxServer> affectedServers = new EnumMap<>(Circumstance.class);
     private GtidSet errantGtids = GtidSet.parse("");
-    private Optional<LogicalBackup> olderCopy = Optional.empty();
+    private Optional<LogicalBackup> olderBackup = Optional.empty();
     private boolean hasSecondChannel;
     private @Nullable Connection backupConnection;
 
@@ -51,20 +51,20 @@ final class RoundSetup {
      */
     void beforeTakeovers(SandboxServer target) {
         environment.setBehindProxies(plan.has(Circumstance.PROXY));
-        useLink();
+        applyReplicationLink();
         if (plan.has(Circumstance.SEVERAL_DOMAINS)) {
             Application.updateInIdleDomain(environment.primary(), plan.number());
         }
         environment.application().setUsesSeveralDomains(plan.has(Circumstance.SEVERAL_DOMAINS));
         if (plan.has(Circumstance.RESET_BINARY_LOGS)) {
-            affected.put(Circumstance.RESET_BINARY_LOGS, target);
+            affectedServers.put(Circumstance.RESET_BINARY_LOGS, target);
             BinaryLogs.reset(environment, target);
         }
         chooseReplica(Circumstance.MULTI_SOURCE, replica -> replica != target).ifPresent(replica -> {
             // MySQL's semi-sync replica plugin keeps one state for all channels. It corrupts a channel whose source
             // differs from the others in its use of semi-sync.
             replica.replication().stop();
-            setAcknowledges(replica, false);
+            setSemiSyncReplicaEnabled(replica, false);
             environment.secondSource().attach(replica);
             hasSecondChannel = true;
         });
@@ -79,12 +79,12 @@ final class RoundSetup {
     void beforeDemotion() {
         SandboxServer primary = environment.primary();
         if (plan.has(Circumstance.RESTORED_FROM_OLDER_COPY)) {
-            affected.put(Circumstance.RESTORED_FROM_OLDER_COPY, primary);
-            olderCopy = Optional.of(LogicalBackup.of(primary, environment.gtidHistories()));
+            affectedServers.put(Circumstance.RESTORED_FROM_OLDER_COPY, primary);
+            olderBackup = Optional.of(LogicalBackup.of(primary, environment.gtidHistories()));
             environment.awaitWrite(primary);
         }
         if (plan.has(Circumstance.PERSISTED_SETTINGS)) {
-            affected.put(Circumstance.PERSISTED_SETTINGS, primary);
+            affectedServers.put(Circumstance.PERSISTED_SETTINGS, primary);
             primary.execute("SET PERSIST read_only = OFF");
             if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC)) {
                 primary.execute("SET PERSIST rpl_semi_sync_source_enabled = ON");
@@ -104,11 +104,12 @@ final class RoundSetup {
         chooseReplica(Circumstance.REPLICA_POWER_LOSS, replica -> !isMultiSource(replica))
                 .ifPresent(replica -> LossyCrash.crashReplica(environment, replica));
         awaitReplicas();
-        if (plan.has(Circumstance.PURGED_LOGS) && olderCopy.isEmpty()) {
+        if (plan.has(Circumstance.PURGED_LOGS) && olderBackup.isEmpty()) {
             BinaryLogs.purge(environment);
         }
-        affectedServer(Circumstance.RESTORED_FROM_OLDER_COPY).ifPresent(this::restoreWithGap);
-        chooseReplica(Circumstance.FILTER, any -> true).ifPresent(replica -> setFilter(replica, Application.TABLE));
+        affectedServer(Circumstance.RESTORED_FROM_OLDER_COPY).ifPresent(this::restoreWithMissingTransactions);
+        chooseReplica(Circumstance.FILTER, anyReplica -> true)
+                .ifPresent(replica -> setFilter(replica, Application.TABLE));
         // Skip the restored server: its write would reuse a GTID that it lost, and so would not look errant.
         chooseReplica(Circumstance.ERRANT_GTID, replica -> !has(replica, Circumstance.RESTORED_FROM_OLDER_COPY))
                 .ifPresent(this::writeErrantTransaction);
@@ -117,7 +118,10 @@ final class RoundSetup {
             restartPrimary();
         }
         if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
-            environment.replicas().forEach(replica -> ConnectionRetries.shorten(replica, link().channel()));
+            environment
+                    .replicas()
+                    .forEach(replica ->
+                            ConnectionRetries.shorten(replica, replicationLink().channel()));
             awaitReplicas();
         }
         if (plan.restartsServers()) {
@@ -127,7 +131,7 @@ final class RoundSetup {
         chooseReplica(Circumstance.READ_LOCK, replica -> !isMultiSource(replica))
                 .or(() -> chooseReplica(Circumstance.BACKUP_LOCK, replica -> !isMultiSource(replica)))
                 .ifPresent(this::beginBackup);
-        disturbNetwork();
+        applyNetworkConditions();
     }
 
     /** Leaves the multi-source replica with one stopped channel, to be rebuilt. */
@@ -147,16 +151,16 @@ final class RoundSetup {
         }
         affectedServer(Circumstance.RESET_BINARY_LOGS)
                 .ifPresent(server -> LogicalBackup.of(primary, environment.gtidHistories())
-                        .rebuildAsReplica(server, primary, link()));
+                        .rebuildAsReplica(server, primary, replicationLink()));
         if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
-            environment.replicas().forEach(replica -> replica.replication().replaceChannel(primary, link()));
+            environment.replicas().forEach(replica -> replica.replication().replaceChannel(primary, replicationLink()));
         }
         awaitReplicas();
     }
 
     // ---- affected servers
 
-    ReplicationLink link() {
+    ReplicationLink replicationLink() {
         boolean usesTls = plan.has(Circumstance.TLS);
         return new ReplicationLink(
                 usesTls
@@ -170,11 +174,11 @@ final class RoundSetup {
 
     /** The server that has this circumstance, once it is applied. */
     Optional<SandboxServer> affectedServer(Circumstance circumstance) {
-        return Optional.ofNullable(affected.get(circumstance));
+        return Optional.ofNullable(affectedServers.get(circumstance));
     }
 
     boolean has(SandboxServer server, Circumstance circumstance) {
-        return affected.get(circumstance) == server;
+        return affectedServers.get(circumstance) == server;
     }
 
     boolean isFiltered(SandboxServer server) {
@@ -213,7 +217,7 @@ final class RoundSetup {
         awaitReplicatesFrom(replica, primary);
         List<Channel> channels = Channel.all(replica);
         require(
-                channels.stream().anyMatch(channel -> channel.uses(link())),
+                channels.stream().anyMatch(channel -> channel.uses(replicationLink())),
                 replica + " lost its channel name, account or TLS: " + channels);
         if (hasSecondChannel && isMultiSource(replica)) {
             environment.secondSource().requireReplicatesTo(replica);
@@ -234,22 +238,23 @@ final class RoundSetup {
     /** Picks the replica that the plan selected for a circumstance, or the next one that is suitable. */
     private Optional<SandboxServer> chooseReplica(Circumstance circumstance, Predicate<SandboxServer> isSuitable) {
         Optional.ofNullable(plan.circumstances().get(circumstance)).ifPresent(index -> {
-            List<SandboxServer> suitable = new ArrayList<>(environment.replicas());
-            suitable.removeIf(isSuitable.negate());
-            affected.put(circumstance, suitable.get(index % suitable.size()));
+            List<SandboxServer> suitableReplicas = new ArrayList<>(environment.replicas());
+            suitableReplicas.removeIf(isSuitable.negate());
+            affectedServers.put(circumstance, suitableReplicas.get(index % suitableReplicas.size()));
         });
         return affectedServer(circumstance);
     }
 
     // ---- individual circumstances
 
-    private void useLink() {
+    private void applyReplicationLink() {
         SandboxServer primary = environment.primary();
-        primary.execute("UPDATE " + SoakEnvironment.CREDENTIALS_TABLE + " SET account = '" + link().account() + "'");
+        primary.execute("UPDATE " + SoakEnvironment.CREDENTIALS_TABLE + " SET account = '"
+                + replicationLink().account() + "'");
         environment.awaitCaughtUp(environment.replicas());
         for (SandboxServer replica : environment.replicas()) {
-            if (Channel.all(replica).stream().noneMatch(channel -> channel.uses(link()))) {
-                replica.replication().replaceChannel(primary, link());
+            if (Channel.all(replica).stream().noneMatch(channel -> channel.uses(replicationLink()))) {
+                replica.replication().replaceChannel(primary, replicationLink());
             }
         }
     }
@@ -264,7 +269,7 @@ final class RoundSetup {
         } else {
             replica.execute("CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = (" + table + ")");
         }
-        setAcknowledges(replica, table.isEmpty());
+        setSemiSyncReplicaEnabled(replica, table.isEmpty());
         if (!table.isEmpty()) {
             replica.replication().start();
         }
@@ -274,7 +279,7 @@ final class RoundSetup {
      * Enables or disables replica-side semi-sync, effective when the I/O thread starts. A replica that cannot be a
      * catch-up donor must not acknowledge commits.
      */
-    void setAcknowledges(SandboxServer replica, boolean isEnabled) {
+    void setSemiSyncReplicaEnabled(SandboxServer replica, boolean isEnabled) {
         if (LosslessSemiSync.isAvailable(replica.distribution())) {
             replica.execute(
                     "SET GLOBAL rpl_semi_sync_" + (isMariaDb ? "slave" : "replica") + "_enabled = " + isEnabled);
@@ -306,19 +311,19 @@ final class RoundSetup {
      * with its own {@code server_id}, so it can never receive them. Like a careless operator, this method then ignores
      * the refusal of {@code rejoin}, attaches the server manually and sets its promotion rule to {@code prefer}.
      */
-    private void restoreWithGap(SandboxServer server) {
+    private void restoreWithMissingTransactions(SandboxServer server) {
         SoakNodes nodes = environment.nodes();
         String path = SoakNodes.path(server.key());
         server.replication().reset();
-        setAcknowledges(server, false);
-        olderCopy.orElseThrow().restore(server);
+        setSemiSyncReplicaEnabled(server, false);
+        olderBackup.orElseThrow().restore(server);
         environment.probeAll();
         require(
-                nodes.refusal("rejoin/" + path + "/"
+                nodes.tryCommand("rejoin/" + path + "/"
                                 + SoakNodes.path(environment.primary().key()))
                         .isPresent(),
                 server + " was rejoined although it cannot receive the transactions that it lacks");
-        server.replication().replaceChannel(environment.primary(), link());
+        server.replication().replaceChannel(environment.primary(), replicationLink());
         nodes.command("register-candidate/" + path + "/prefer");
         environment.awaitWrite(environment.primary());
         SoakEnvironment.await(server + " is diagnosed and tagged as incomplete", () -> {
@@ -362,7 +367,7 @@ final class RoundSetup {
             environment.replicas().forEach(replica -> replica.replication().reconnect());
             awaitReplicas();
         }
-        if (plan.acknowledgements() > 0) {
+        if (plan.requiredAcknowledgements() > 0) {
             enableSemiSync();
         }
         environment.probeAll();
@@ -371,7 +376,7 @@ final class RoundSetup {
 
     /** Applies the settings that a restart resets. */
     private void applyRuntimeSettings() {
-        if (plan.acknowledgements() > 0) {
+        if (plan.requiredAcknowledgements() > 0) {
             enableSemiSync();
         }
         if (plan.has(Circumstance.UNUSUAL_GLOBALS)) {
@@ -384,14 +389,14 @@ final class RoundSetup {
         String settings = isMariaDb
                 ? "SET GLOBAL rpl_semi_sync_master_timeout = " + timeoutMillis
                 : "SET GLOBAL rpl_semi_sync_source_timeout = " + timeoutMillis
-                        + ", GLOBAL rpl_semi_sync_source_wait_for_replica_count = " + plan.acknowledgements();
+                        + ", GLOBAL rpl_semi_sync_source_wait_for_replica_count = " + plan.requiredAcknowledgements();
         environment.servers().forEach(server -> server.execute(settings));
         LosslessSemiSync.setSourceEnabled(environment.primary(), true);
     }
 
-    private void disturbNetwork() {
+    private void applyNetworkConditions() {
         SandboxServer primary = environment.primary();
-        chooseReplica(Circumstance.HIGH_LATENCY_REPLICA, any -> true)
+        chooseReplica(Circumstance.HIGH_LATENCY_REPLICA, anyReplica -> true)
                 .ifPresent(replica -> SoakEnvironment.link(replica).setRoundTrip(plan.roundTrip()));
         if (plan.has(Circumstance.HIGH_LATENCY_PRIMARY)) {
             SoakEnvironment.link(primary).setRoundTrip(plan.roundTrip());
@@ -437,7 +442,7 @@ final class RoundSetup {
     @Override
     public String toString() {
         return "primary " + environment.primary().key()
-                + affected.entrySet().stream()
+                + affectedServers.entrySet().stream()
                         .map(entry ->
                                 ", " + entry.getKey() + " " + entry.getValue().key())
                         .collect(Collectors.joining());

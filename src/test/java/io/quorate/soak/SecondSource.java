@@ -28,7 +28,7 @@ final class SecondSource implements AutoCloseable {
 
     void attach(SandboxServer replica) {
         replica.replication()
-                .follow(
+                .replicateFrom(
                         server,
                         new ReplicationLink(
                                 ReplicationLink.standard().account(),

@@ -21,8 +21,8 @@ final class ServerCertificate implements AutoCloseable {
             folders.add(folder);
             Certificates certificates = new Certificates(folder);
             // The TLS library of MySQL 5.7 reads only RSA keys in PKCS #1.
-            certificates.openssl(List.of("genrsa", "-traditional", "-out", "key.pem", "2048"));
-            certificates.openssl(List.of(
+            certificates.runOpenssl(List.of("genrsa", "-traditional", "-out", "key.pem", "2048"));
+            certificates.runOpenssl(List.of(
                     "req", "-x509", "-days", "2", "-subj", "/CN=server", "-key", "key.pem", "-out", "cert.pem"));
             return List.of("ssl=ON", "ssl-cert=" + folder.resolve("cert.pem"), "ssl-key=" + folder.resolve("key.pem"));
         } catch (IOException e) {

@@ -30,22 +30,22 @@ final class SessionDefaults {
     static void set(SandboxServer server) {
         assign(server, UnaryOperator.identity());
         Sql.query(server, "SELECT id FROM information_schema.processlist WHERE user = 'quorate'", row -> row.getLong(1))
-                .forEach(session -> kill(server, session));
+                .forEach(sessionId -> kill(server, sessionId));
     }
 
     static void reset(SandboxServer server) {
         assign(server, value -> "DEFAULT");
     }
 
-    private static void assign(SandboxServer server, UnaryOperator<String> value) {
+    private static void assign(SandboxServer server, UnaryOperator<String> valueMapper) {
         server.execute(VALUES.entrySet().stream()
-                .map(entry -> "GLOBAL " + entry.getKey() + " = " + value.apply(entry.getValue()))
+                .map(entry -> "GLOBAL " + entry.getKey() + " = " + valueMapper.apply(entry.getValue()))
                 .collect(Collectors.joining(", ", "SET ", "")));
     }
 
-    private static void kill(SandboxServer server, long session) {
+    private static void kill(SandboxServer server, long sessionId) {
         try {
-            server.execute("KILL " + session);
+            server.execute("KILL " + sessionId);
         } catch (SandboxException e) {
             if (!(e.getCause() instanceof SQLException cause && cause.getErrorCode() == NO_SUCH_THREAD)) {
                 throw e;

@@ -29,8 +29,8 @@ public final class Soak {
     /**
      * The rounds to run.
      *
-     * @param first the number of the first round, from 1; a seed and a round number reproduce a failure
-     * @param limit after this time no further round begins, and the soak fails
+     * @param firstRound the number of the first round, from 1; a seed and a round number reproduce a failure
+     * @param timeLimit after this time no further round begins, and the soak fails
      * @param scripts rounds to run in turn instead of random ones: each a fault and its circumstances, joined by
      *     {@code +}
      */
@@ -38,17 +38,17 @@ public final class Soak {
             ServerDistribution distribution,
             Set<SoakOption> soakOptions,
             long seed,
-            int first,
-            int count,
-            Duration limit,
+            int firstRound,
+            int roundCount,
+            Duration timeLimit,
             List<String> scripts) {
 
         List<RoundPlan> rounds() {
-            return IntStream.range(first, first + count)
+            return IntStream.range(firstRound, firstRound + roundCount)
                     .mapToObj(number -> scripts.isEmpty()
                             ? RoundPlan.generate(seed, number, distribution, soakOptions.contains(SoakOption.SEMI_SYNC))
                             : RoundPlan.fromScript(
-                                    seed, number, distribution, scripts.get((number - first) % scripts.size())))
+                                    seed, number, distribution, scripts.get((number - firstRound) % scripts.size())))
                     .toList();
         }
     }
@@ -67,11 +67,11 @@ public final class Soak {
      * The result of a round that passed.
      *
      * @param outage the application's longest time without an acknowledged row
-     * @param lost acknowledged rows that no reachable replica had received
+     * @param lostRows acknowledged rows that no reachable replica had received
      * @param rowsBeforeFencing rows that the old primary acknowledged after it resumed and before it was fenced;
      *     possible only without lossless semi-sync
-     * @param isReplaced whether the fault made another server the primary
-     * @param length the duration of the whole round, including setup and repair
+     * @param wasPrimaryReplaced whether the fault made another server the primary
+     * @param duration the duration of the whole round, including setup and repair
      * @param phases the name and duration of each phase of the round
      */
     public record Round(
@@ -79,10 +79,10 @@ public final class Soak {
             String fault,
             String circumstances,
             Duration outage,
-            int lost,
+            int lostRows,
             int rowsBeforeFencing,
-            boolean isReplaced,
-            Duration length,
+            boolean wasPrimaryReplaced,
+            Duration duration,
             List<String> phases) {}
 
     /**
@@ -98,37 +98,37 @@ public final class Soak {
             throw new IllegalArgumentException(
                     soakPlan.distribution() + " is installed without the semi-sync plugin; use MYSQL_8_4");
         }
-        long end = System.nanoTime() + soakPlan.limit().toNanos();
-        Deque<RoundPlan> remaining = new ArrayDeque<>(soakPlan.rounds());
-        BooleanSupplier hasNext = () -> !remaining.isEmpty() && System.nanoTime() - end < 0;
-        List<Integer> failures = new ArrayList<>();
-        while (hasNext.getAsBoolean()) {
+        long deadline = System.nanoTime() + soakPlan.timeLimit().toNanos();
+        Deque<RoundPlan> remainingRounds = new ArrayDeque<>(soakPlan.rounds());
+        BooleanSupplier hasNextRound = () -> !remainingRounds.isEmpty() && System.nanoTime() - deadline < 0;
+        List<Integer> failedRounds = new ArrayList<>();
+        while (hasNextRound.getAsBoolean()) {
             try (ServerCertificate certificate = new ServerCertificate();
-                    SoakEnvironment environment = open(sandbox, soakPlan, certificate)) {
-                boolean isUsable = true;
-                while (isUsable && hasNext.getAsBoolean()) {
-                    RoundPlan plan = remaining.remove();
+                    SoakEnvironment environment = openEnvironment(sandbox, soakPlan, certificate)) {
+                boolean isEnvironmentUsable = true;
+                while (isEnvironmentUsable && hasNextRound.getAsBoolean()) {
+                    RoundPlan plan = remainingRounds.remove();
                     SoakRound round = new SoakRound(
                             environment, plan, soakPlan.soakOptions().contains(SoakOption.REJOIN));
                     try {
                         onPassed.accept(round.run());
                     } catch (AssertionError e) {
-                        failures.add(plan.number());
+                        failedRounds.add(plan.number());
                         onFailed.accept(reportOrThrow(soakPlan, plan, e));
                     }
-                    isUsable = round.isRepaired();
+                    isEnvironmentUsable = round.isRepaired();
                 }
             }
         }
         SoakEnvironment.require(
-                remaining.isEmpty() && failures.isEmpty(),
+                remainingRounds.isEmpty() && failedRounds.isEmpty(),
                 "%d of %d rounds passed; failed: %s; not run within %s: %d"
                         .formatted(
-                                soakPlan.count() - remaining.size() - failures.size(),
-                                soakPlan.count(),
-                                failures,
-                                soakPlan.limit(),
-                                remaining.size()));
+                                soakPlan.roundCount() - remainingRounds.size() - failedRounds.size(),
+                                soakPlan.roundCount(),
+                                failedRounds,
+                                soakPlan.timeLimit(),
+                                remainingRounds.size()));
     }
 
     private static String reportOrThrow(SoakPlan soakPlan, RoundPlan plan, AssertionError failure) {
@@ -141,7 +141,7 @@ public final class Soak {
         return report;
     }
 
-    private static SoakEnvironment open(Sandbox sandbox, SoakPlan soakPlan, ServerCertificate certificate) {
+    private static SoakEnvironment openEnvironment(Sandbox sandbox, SoakPlan soakPlan, ServerCertificate certificate) {
         ServerDistribution distribution = soakPlan.distribution();
         List<String> options = new ArrayList<>();
         if (distribution.isMariaDb() || distribution == ServerDistribution.MYSQL_5_7) {
@@ -150,7 +150,7 @@ public final class Soak {
         if (LosslessSemiSync.isAvailable(distribution)) {
             options.addAll(List.of(LosslessSemiSync.options(distribution)));
         }
-        Map<String, String> settings = new HashMap<>(credentials(distribution));
+        Map<String, String> settings = new HashMap<>(credentialSettings(distribution));
         if (soakPlan.soakOptions().contains(SoakOption.REJOIN)) {
             settings.put("AutomaticRejoin", "\"attach\"");
         }
@@ -161,7 +161,7 @@ public final class Soak {
     }
 
     /** MariaDB does not expose the replication password, which a rejoin needs. */
-    private static Map<String, String> credentials(ServerDistribution distribution) {
+    private static Map<String, String> credentialSettings(ServerDistribution distribution) {
         return distribution.isMariaDb()
                 ? Map.of(
                         "ReplicationCredentialsQuery",
@@ -172,12 +172,13 @@ public final class Soak {
 
     /** Repeatedly kills a primary with three replicas, to measure failover times. */
     public static void killPrimaries(
-            Sandbox sandbox, ServerDistribution distribution, int count, Consumer<Round> onPassed) {
+            Sandbox sandbox, ServerDistribution distribution, int roundCount, Consumer<Round> onPassed) {
         try (SoakEnvironment environment = SoakEnvironment.open(
-                sandbox, distribution, 3, credentials(distribution), List.of(), MEASURED_WRITE_INTERVAL)) {
-            for (int number = 1; number <= count; number++) {
+                sandbox, distribution, 3, credentialSettings(distribution), List.of(), MEASURED_WRITE_INTERVAL)) {
+            for (int number = 1; number <= roundCount; number++) {
                 environment.awaitAllHealthy();
-                onPassed.accept(new SoakRound(environment, RoundPlan.plain(number, Fault.PRIMARY_KILLED), false).run());
+                onPassed.accept(
+                        new SoakRound(environment, RoundPlan.faultOnly(number, Fault.PRIMARY_KILLED), false).run());
             }
         }
     }

@@ -39,7 +39,7 @@ final class SoakEnvironment implements AutoCloseable {
     /** The table that holds the round's replication account, for {@code ReplicationCredentialsQuery}. */
     static final String CREDENTIALS_TABLE = "story.replication";
 
-    private static final int AMBIGUOUS_UPTIME_SECONDS = 4;
+    private static final int MINIMUM_UPTIME_SECONDS = 4;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final GtidSet NO_GTIDS = GtidSet.parse("");
 
@@ -47,9 +47,9 @@ final class SoakEnvironment implements AutoCloseable {
     private final SandboxTopology servers;
     private final Application application;
     private final SoakNodes nodes;
-    private final Set<SandboxServer> faulted = new LinkedHashSet<>();
-    private final Set<SandboxServer> unreachable = ConcurrentHashMap.newKeySet();
-    private final Set<SandboxServer> withLostTransactions = new LinkedHashSet<>();
+    private final Set<SandboxServer> faultedServers = new LinkedHashSet<>();
+    private final Set<SandboxServer> unreachableServers = ConcurrentHashMap.newKeySet();
+    private final Set<SandboxServer> serversWithLostTransactions = new LinkedHashSet<>();
     private final GtidHistories gtidHistories = new GtidHistories();
     private volatile SandboxServer primary;
     private volatile @Nullable SecondSource secondSource;
@@ -181,33 +181,35 @@ final class SoakEnvironment implements AutoCloseable {
     }
 
     private void recordFault(SandboxServer server) {
-        faulted.add(server);
-        unreachable.add(server);
-        TopologyCheck.of(reachable()).entries().forEach(entry -> receivedGtids.put(entry.server(), entry.received()));
+        faultedServers.add(server);
+        unreachableServers.add(server);
+        TopologyCheck.of(reachableServers())
+                .entries()
+                .forEach(entry -> receivedGtids.put(entry.server(), entry.received()));
     }
 
     void recordLostTransactions(SandboxServer server) {
-        withLostTransactions.add(server);
+        serversWithLostTransactions.add(server);
     }
 
     /** Whether the server restarted without transactions that it had written as the primary. */
     boolean hasLostTransactions(SandboxServer server) {
-        return withLostTransactions.contains(server);
+        return serversWithLostTransactions.contains(server);
     }
 
     /** Records that the server is reachable again without a repair. */
     void markReachable(SandboxServer server) {
-        unreachable.remove(server);
+        unreachableServers.remove(server);
     }
 
     /** The servers that had a fault, in order, including those that are reachable again. */
-    Set<SandboxServer> faulted() {
-        return faulted;
+    Set<SandboxServer> faultedServers() {
+        return faultedServers;
     }
 
-    List<SandboxServer> reachable() {
+    List<SandboxServer> reachableServers() {
         return servers().stream()
-                .filter(server -> !unreachable.contains(server))
+                .filter(server -> !unreachableServers.contains(server))
                 .toList();
     }
 
@@ -247,9 +249,9 @@ final class SoakEnvironment implements AutoCloseable {
         return true;
     }
 
-    static void sleep(Duration length) {
-        long end = System.nanoTime() + length.toNanos();
-        for (long remainingNanos = length.toNanos(); remainingNanos > 0; remainingNanos = end - System.nanoTime()) {
+    static void sleep(Duration duration) {
+        long end = System.nanoTime() + duration.toNanos();
+        for (long remainingNanos = duration.toNanos(); remainingNanos > 0; remainingNanos = end - System.nanoTime()) {
             LockSupport.parkNanos(remainingNanos);
         }
     }
@@ -257,11 +259,11 @@ final class SoakEnvironment implements AutoCloseable {
     /** Waits for the first row that is sent after this call and that this server acknowledges. */
     Acknowledgement awaitWrite(SandboxServer server) {
         long now = System.nanoTime();
-        Supplier<Optional<Acknowledgement>> next = () -> application.acknowledgedSince(now).stream()
+        Supplier<Optional<Acknowledgement>> nextAcknowledgement = () -> application.acknowledgedSince(now).stream()
                 .filter(row -> row.server() == server && row.sentAt() - now > 0)
                 .findFirst();
-        await(server + " commits a row", () -> next.get().isPresent());
-        return next.get().orElseThrow();
+        await(server + " commits a row", () -> nextAcknowledgement.get().isPresent());
+        return nextAcknowledgement.get().orElseThrow();
     }
 
     /** Waits until these replicas have applied what the primary has now. */
@@ -279,8 +281,8 @@ final class SoakEnvironment implements AutoCloseable {
      * Uptime has a resolution of one second, so the nodes would mistake a change made just after a start for a setting
      * lost in the restart.
      */
-    void awaitUnambiguousUptime(SandboxServer server) {
-        await("the uptime of " + server + " is long enough", () -> uptimeSeconds(server) > AMBIGUOUS_UPTIME_SECONDS);
+    void awaitMinimumUptime(SandboxServer server) {
+        await("the uptime of " + server + " is long enough", () -> uptimeSeconds(server) > MINIMUM_UPTIME_SECONDS);
         probeAll();
     }
 
@@ -292,19 +294,19 @@ final class SoakEnvironment implements AutoCloseable {
     void awaitAllHealthy() {
         await(
                 "every node sees " + primary + " with all its replicas",
-                () -> nodes.allSee(primary.key(), replicas().size()));
+                () -> nodes.allNodesSeeHealthyCluster(primary.key(), replicas().size()));
     }
 
     /** Records the new primary, waits until the leader sees all its replicas, and clears the recorded faults. */
-    void awaitSettledWithPrimary(SandboxServer newPrimary) {
+    void awaitHealthyWithPrimary(SandboxServer newPrimary) {
         primary = newPrimary;
         await("the leader sees " + primary + " with all its replicas", () -> {
             probeAll();
-            return nodes.leaderSees(primary.key(), replicas().size());
+            return nodes.leaderSeesHealthyCluster(primary.key(), replicas().size());
         });
-        faulted.clear();
-        withLostTransactions.clear();
-        unreachable.clear();
+        faultedServers.clear();
+        serversWithLostTransactions.clear();
+        unreachableServers.clear();
         receivedGtids.clear();
     }
 

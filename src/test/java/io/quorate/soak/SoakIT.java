@@ -51,6 +51,6 @@ class SoakIT {
                     rounds.add(round);
                 },
                 System.out::println);
-        assertThat(rounds).hasSize(soakPlan.count());
+        assertThat(rounds).hasSize(soakPlan.roundCount());
     }
 }

@@ -26,10 +26,10 @@ final class SoakNodes implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(60);
-    private static final int SIZE = 3;
+    private static final int NODE_COUNT = 3;
     private static final int LOG_LINES = 40;
 
-    private final Network network = new LoopbackNetwork(SIZE);
+    private final Network network = new LoopbackNetwork(NODE_COUNT);
     private final NodeGroup group;
 
     /**
@@ -82,7 +82,7 @@ final class SoakNodes implements AutoCloseable {
     }
 
     /** Runs a command. Returns the reason if the leader refused it, and empty if it succeeded. */
-    Optional<String> refusal(String path) {
+    Optional<String> tryCommand(String path) {
         try {
             command(path);
             return Optional.empty();
@@ -134,16 +134,16 @@ final class SoakNodes implements AutoCloseable {
      * Whether every node sees this primary as writable, with this many replicating replicas, and none of them
      * downtimed.
      */
-    boolean allSee(InstanceKey primary, int replicas) {
+    boolean allNodesSeeHealthyCluster(InstanceKey primary, int replicaCount) {
         return group.nodes().stream()
                 .allMatch(node -> fleet(node)
-                        .filter(view -> isHealthy(view, primary, replicas))
+                        .filter(view -> isHealthy(view, primary, replicaCount))
                         .isPresent());
     }
 
-    /** Like {@link #allSee}, for the leader only. */
-    boolean leaderSees(InstanceKey primary, int replicas) {
-        return fleet().filter(view -> isHealthy(view, primary, replicas)).isPresent();
+    /** Like {@link #allNodesSeeHealthyCluster}, for the leader only. */
+    boolean leaderSeesHealthyCluster(InstanceKey primary, int replicaCount) {
+        return fleet().filter(view -> isHealthy(view, primary, replicaCount)).isPresent();
     }
 
     /** Whether the leader has a diagnosis of this server. */
@@ -171,7 +171,7 @@ final class SoakNodes implements AutoCloseable {
         try {
             command("refresh/" + path(server));
             return true;
-        } catch (CommandRefusedException failed) {
+        } catch (CommandRefusedException e) {
             return false;
         }
     }
@@ -186,7 +186,7 @@ final class SoakNodes implements AutoCloseable {
         return key.host() + "/" + key.port();
     }
 
-    private static boolean isHealthy(JsonNode fleet, InstanceKey primary, int replicas) {
+    private static boolean isHealthy(JsonNode fleet, InstanceKey primary, int replicaCount) {
         return elements(fleet.path("clusters"))
                         .filter(cluster -> cluster.path("primary").asText().equals(primary.toString()))
                         .flatMap(cluster -> elements(cluster.path("members")))
@@ -196,7 +196,7 @@ final class SoakNodes implements AutoCloseable {
                                 ? !member.path("isReadOnly").asBoolean()
                                 : member.path("isReplicating").asBoolean())
                         .count()
-                == replicas + 1;
+                == replicaCount + 1;
     }
 
     private static Stream<JsonNode> elements(JsonNode array) {
@@ -206,12 +206,12 @@ final class SoakNodes implements AutoCloseable {
     /** The most recent recoveries, oldest first. Waits for a leader. */
     List<JsonNode> recoveries() {
         List<JsonNode> recoveries = new ArrayList<>();
-        List<JsonNode> fleets = new ArrayList<>();
+        List<JsonNode> fleetDocuments = new ArrayList<>();
         group.await("the leader returns the list of recoveries", () -> {
-            fleet().ifPresent(fleets::add);
-            return !fleets.isEmpty();
+            fleet().ifPresent(fleetDocuments::add);
+            return !fleetDocuments.isEmpty();
         });
-        fleets.get(0).path("recoveries").forEach(recoveries::add);
+        fleetDocuments.get(0).path("recoveries").forEach(recoveries::add);
         recoveries.sort(
                 (a, b) -> Long.compare(a.path("id").asLong(), b.path("id").asLong()));
         return recoveries;

@@ -39,7 +39,7 @@ final class SoakRound {
     private final RoundSetup setup;
     private final boolean isRejoinAutomatic;
     private final long startedAt = System.nanoTime();
-    private final long lastRecoveryBeforeRound;
+    private final long lastRecoveryIdBeforeRound;
     private final List<String> phases = new ArrayList<>();
     private final List<SandboxServer> primaries = new ArrayList<>();
     private Optional<ReadinessPrediction> readiness = Optional.empty();
@@ -52,7 +52,7 @@ final class SoakRound {
     /** When the takeovers before the fault ended, as a {@link System#nanoTime()} value. */
     private long takeoversEndedAt = startedAt;
 
-    private long lastCheckedRecovery;
+    private long lastCheckedRecoveryId;
 
     SoakRound(SoakEnvironment environment, RoundPlan plan, boolean isRejoinAutomatic) {
         this.environment = environment;
@@ -60,8 +60,8 @@ final class SoakRound {
         this.setup = new RoundSetup(environment, plan);
         this.oldPrimary = environment.primary();
         this.isRejoinAutomatic = isRejoinAutomatic;
-        this.lastRecoveryBeforeRound = lastRecoveryId();
-        this.lastCheckedRecovery = lastRecoveryBeforeRound;
+        this.lastRecoveryIdBeforeRound = lastRecoveryId();
+        this.lastCheckedRecoveryId = lastRecoveryIdBeforeRound;
     }
 
     /** @throws AssertionError with the timeline if a check fails */
@@ -82,10 +82,10 @@ final class SoakRound {
                                     Instant.now(),
                                     phases,
                                     setup,
-                                    environment.faulted(),
+                                    environment.faultedServers(),
                                     readiness.map(ReadinessPrediction::summary),
                                     environment.application().lastErrors(),
-                                    environment.nodes().timeline(lastRecoveryBeforeRound) + environment.serverLogs()),
+                                    environment.nodes().timeline(lastRecoveryIdBeforeRound) + environment.serverLogs()),
                     e);
         } finally {
             setup.endBackup();
@@ -143,10 +143,10 @@ final class SoakRound {
 
     private void takeOver(SandboxServer target) {
         CheckedTakeover.run(environment, setup, target);
-        List<JsonNode> newRecoveries = recoveriesSince(lastCheckedRecovery);
+        List<JsonNode> newRecoveries = recoveriesSince(lastCheckedRecoveryId);
         require(newRecoveries.size() == 1, "the takeover did not record exactly one recovery");
         require(newRecoveries.get(0).path("isSuccessful").asBoolean(), "the takeover is not recorded as successful");
-        lastCheckedRecovery = newRecoveries.get(0).path("id").asLong();
+        lastCheckedRecoveryId = newRecoveries.get(0).path("id").asLong();
         endPhase("takeover");
     }
 
@@ -163,18 +163,18 @@ final class SoakRound {
             environment.probeAll();
             readiness = environment.nodes().readiness(oldPrimary.key());
             return readiness
-                    .filter(current -> current.isReady() || plan.has(Circumstance.STALE_IO_ERRORS))
+                    .filter(report -> report.isReady() || plan.has(Circumstance.STALE_IO_ERRORS))
                     .isPresent();
         });
         Optional<String> expectedRecoveryTarget = setup.affectedServer(Circumstance.PERSISTED_SETTINGS)
                 .filter(server -> plan.has(Circumstance.LOSSLESS_SEMI_SYNC))
                 .map(server -> server.key().toString());
-        for (JsonNode recovery : recoveriesSince(lastCheckedRecovery)) {
+        for (JsonNode recovery : recoveriesSince(lastCheckedRecoveryId)) {
             require(
                     expectedRecoveryTarget.equals(
                             Optional.of(recovery.path("failed").asText())),
                     "a recovery ran before the fault");
-            lastCheckedRecovery = recovery.path("id").asLong();
+            lastCheckedRecoveryId = recovery.path("id").asLong();
         }
         ReadinessPrediction prediction = readiness.orElseThrow();
         environment
@@ -188,36 +188,39 @@ final class SoakRound {
     private Round injectAndCheck(ReadinessPrediction prediction) {
         long faultAt = System.nanoTime();
         SandboxServer primary;
-        boolean wasUnlocked;
-        try (BackupLockMonitor lockMonitor = new BackupLockMonitor(environment, setup, plan.acknowledgements())) {
+        boolean wasUnlockedEarly;
+        try (BackupLockMonitor lockMonitor =
+                new BackupLockMonitor(environment, setup, plan.requiredAcknowledgements())) {
             Runnable fault = () -> plan.fault().inject(environment, new Random(plan.faultSeed()));
             if (plan.has(Circumstance.EXHAUSTED_RETRIES)) {
-                ConnectionRetries.exhaust(environment, setup.link().channel(), fault);
+                ConnectionRetries.exhaust(environment, setup.replicationLink().channel(), fault);
             } else {
                 fault.run();
             }
-            primary = plan.expectedOutcome() == Fault.ExpectedOutcome.SUCCESSOR
+            primary = plan.expectedOutcome() == Fault.ExpectedOutcome.FAILOVER
                     ? awaitSuccessor(faultAt)
-                    : watchPrimary(faultAt);
-            wasUnlocked = lockMonitor.wasUnlockedEarly(primary);
+                    : observeAndReturnPrimary(faultAt);
+            wasUnlockedEarly = lockMonitor.wasUnlockedEarly(primary);
         }
         if (primary == oldPrimary) {
             reconnectAfterRestart();
         } else {
             // The old primary fails first. A replica that fails later may have been promoted by then.
-            primaries.addAll(environment.faulted());
+            primaries.addAll(environment.faultedServers());
         }
         primaries.add(primary);
-        boolean isPredictable = primary != oldPrimary && environment.faulted().size() == 1 && !wasUnlocked;
+        boolean isSuccessorPredictable =
+                primary != oldPrimary && environment.faultedServers().size() == 1 && !wasUnlockedEarly;
         List<SandboxServer> replicas = awaitReplicas(primary, prediction);
         SoakEnvironment.await("all recoveries end", environment.nodes()::areRecoveriesFinished);
         DataChecks.requireEqualTables(
                 environment,
                 primary,
                 replicas.stream().filter(server -> !setup.isIncomplete(server)).toList());
-        checkRole(primary, replicas);
-        int lost = checkLoss(primary, replicas, prediction);
-        DataChecks.requireNone(secondWriterRows(), "rows were acknowledged by a server other than the primary");
+        checkRoles(primary, replicas);
+        int lostRowCount = checkLoss(primary, replicas, prediction);
+        DataChecks.requireNone(
+                rowsAcknowledgedByNonPrimaries(), "rows were acknowledged by a server other than the primary");
         Duration outage = environment.application().longestGap(faultAt);
         endPhase("fault");
         int rowsBeforeFencing = repair(primary);
@@ -225,14 +228,14 @@ final class SoakRound {
         takeOverAfterTheRepair();
         isRepaired = true;
         require(
-                !isPredictable || prediction.listsAsSuccessor(primary),
+                !isSuccessorPredictable || prediction.listsAsSuccessor(primary),
                 primary + " was promoted, but readiness named another successor");
         return new Round(
                 plan.number(),
                 plan.fault().name(),
                 plan.describeCircumstances(),
                 outage,
-                lost,
+                lostRowCount,
                 rowsBeforeFencing,
                 primary != oldPrimary,
                 Duration.ofNanos(System.nanoTime() - startedAt),
@@ -241,7 +244,7 @@ final class SoakRound {
 
     private SandboxServer awaitSuccessor(long faultAt) {
         SoakEnvironment.await("another server accepts the application's writes", () -> {
-            if (environment.faulted().size() > 1) {
+            if (environment.faultedServers().size() > 1) {
                 acknowledgeIfTheSuccessorFailed();
             }
             return successor(faultAt).isPresent();
@@ -249,13 +252,16 @@ final class SoakRound {
         return successor(faultAt).orElseThrow();
     }
 
-    private SandboxServer watchPrimary(long faultAt) {
+    private SandboxServer observeAndReturnPrimary(long faultAt) {
         SoakEnvironment.sleep(
-                plan.fault() == Fault.PRIMARY_UNREACHABLE_FROM_NODES ? UNREACHABLE_OBSERVATION_PERIOD : OBSERVATION_PERIOD);
+                plan.fault() == Fault.PRIMARY_UNREACHABLE_FROM_NODES
+                        ? UNREACHABLE_OBSERVATION_PERIOD
+                        : OBSERVATION_PERIOD);
         SoakEnvironment.await(
                 "the primary is replaced or no recovery is running",
                 () -> successor(faultAt).isPresent() || environment.nodes().areRecoveriesFinished());
-        if (environment.reachable().stream().allMatch(server -> server == oldPrimary || server.isSeenReadOnly())) {
+        if (environment.reachableServers().stream()
+                .allMatch(server -> server == oldPrimary || server.reportsReadOnly())) {
             environment.markReachable(oldPrimary);
             return oldPrimary;
         }
@@ -281,19 +287,20 @@ final class SoakRound {
         if (recoveries.isEmpty()) {
             return;
         }
-        JsonNode last = recoveries.get(recoveries.size() - 1);
-        boolean isFaulted = environment.faulted().stream()
-                .anyMatch(server ->
-                        server.key().toString().equals(last.path("successor").asText()));
-        if (isFaulted
-                && !last.path("endedAt").isNull()
-                && !last.path("isAcknowledged").asBoolean()) {
+        JsonNode lastRecovery = recoveries.get(recoveries.size() - 1);
+        boolean hasSuccessorFailed = environment.faultedServers().stream()
+                .anyMatch(server -> server.key()
+                        .toString()
+                        .equals(lastRecovery.path("successor").asText()));
+        if (hasSuccessorFailed
+                && !lastRecovery.path("endedAt").isNull()
+                && !lastRecovery.path("isAcknowledged").asBoolean()) {
             environment.nodes().command("ack-all-recoveries?comment=its%20successor%20died,%20too");
         }
     }
 
     private Optional<SandboxServer> successor(long faultAt) {
-        return environment.reachable().stream()
+        return environment.reachableServers().stream()
                 .filter(server ->
                         server != oldPrimary && environment.application().hasWriteAcknowledgedBy(server, faultAt))
                 .findFirst();
@@ -304,20 +311,20 @@ final class SoakRound {
      * that is ahead of the primary is exempt if readiness predicted that its extra transactions could be lost.
      */
     private List<SandboxServer> awaitReplicas(SandboxServer primary, ReadinessPrediction prediction) {
-        List<SandboxServer> servers = new ArrayList<>(environment.reachable());
+        List<SandboxServer> servers = new ArrayList<>(environment.reachableServers());
         servers.removeIf(server -> !setup.isPromotable(server)
-                && prediction.excludesFilteredReplicas()
+                && prediction.allowsLossOfNonDonorTransactions()
                 && !missingOn(
                                 primary,
                                 TopologyCheck.of(List.of(server)).received().union(environment.receivedGtids(server)))
                         .isEmpty());
         // TopologyCheck reads only the first channel; checkRoles covers the multi-source replica.
-        List<SandboxServer> singleSource =
+        List<SandboxServer> singleSourceServers =
                 servers.stream().filter(server -> !setup.isMultiSource(server)).toList();
         List<String> problems = new ArrayList<>();
         SoakEnvironment.eventually(() -> {
             problems.clear();
-            problems.addAll(TopologyCheck.of(singleSource).problems(setup.foreignTransactions()));
+            problems.addAll(TopologyCheck.of(singleSourceServers).problems(setup.foreignTransactions()));
             return problems.isEmpty();
         });
         require(problems.isEmpty(), String.join("; ", problems));
@@ -332,7 +339,7 @@ final class SoakRound {
                         primary, received.subtract(setup.foreignTransactions()).toLine());
     }
 
-    private void checkRole(SandboxServer primary, List<SandboxServer> replicas) {
+    private void checkRoles(SandboxServer primary, List<SandboxServer> replicas) {
         require(setup.isPromotable(primary), "the incomplete or multi-source replica " + primary + " was promoted");
         for (SandboxServer replica : replicas) {
             setup.requireReplicatesFrom(replica, primary);
@@ -340,7 +347,7 @@ final class SoakRound {
                     "replica_net_timeout is 60 again on " + replica,
                     () -> replica.queryOne("SELECT @@slave_net_timeout").equals(Optional.of("60")));
         }
-        if (plan.acknowledgements() > 0) {
+        if (plan.requiredAcknowledgements() > 0) {
             SoakEnvironment.await(
                     "semi-sync is enabled on the primary " + primary, () -> LosslessSemiSync.isSourceEnabled(primary));
         }
@@ -349,25 +356,28 @@ final class SoakRound {
     /** Returns the number of lost rows: acknowledged, but received by no reachable replica. */
     private int checkLoss(SandboxServer primary, List<SandboxServer> replicas, ReadinessPrediction prediction) {
         Stream.concat(Stream.of(primary), replicas.stream()).forEach(server -> {
-            String missing = missingOn(primary, environment.receivedGtids(server));
-            require(missing.isEmpty(), primary + " lacks transactions that " + server + " had received: " + missing);
+            String missingGtids = missingOn(primary, environment.receivedGtids(server));
+            require(
+                    missingGtids.isEmpty(),
+                    primary + " lacks transactions that " + server + " had received: " + missingGtids);
         });
-        List<Acknowledgement> lost =
-                Application.missingOn(environment.application().acknowledgedSince(takeoversEndedAt), primary);
+        List<Acknowledgement> lostRows =
+                Application.rowsMissingOn(environment.application().acknowledgedSince(takeoversEndedAt), primary);
         DataChecks.requireNone(
-                lost.stream()
+                lostRows.stream()
                         .filter(row -> row.server() == primary
-                                || !environment.faulted().contains(row.server()))
+                                || !environment.faultedServers().contains(row.server()))
                         .toList(),
                 "rows acknowledged by a healthy server were lost");
-        int failedCount = environment.faulted().size();
-        if (plan.acknowledgements() >= failedCount || (prediction.promisesNoLoss() && failedCount == 1)) {
-            DataChecks.requireNone(lost, "acknowledged rows were lost although semi-sync or readiness guaranteed no loss");
+        int failedCount = environment.faultedServers().size();
+        if (plan.requiredAcknowledgements() >= failedCount || (prediction.promisesNoLoss() && failedCount == 1)) {
+            DataChecks.requireNone(
+                    lostRows, "acknowledged rows were lost although semi-sync or readiness guaranteed no loss");
         }
-        return lost.size();
+        return lostRows.size();
     }
 
-    private List<Acknowledgement> secondWriterRows() {
+    private List<Acknowledgement> rowsAcknowledgedByNonPrimaries() {
         return DataChecks.acknowledgedByReplacedPrimaries(
                 environment.application().acknowledgedSince(takeoversEndedAt), primaries);
     }
@@ -378,32 +388,32 @@ final class SoakRound {
      * @return how many rows the former primary acknowledged in that time
      */
     private int repair(SandboxServer primary) {
-        Set<SandboxServer> faulted = Set.copyOf(environment.faulted());
-        List<SandboxServer> resuming = plan.has(Circumstance.LOSSLESS_SEMI_SYNC)
+        Set<SandboxServer> faultedServers = Set.copyOf(environment.faultedServers());
+        List<SandboxServer> resumingServers = plan.has(Circumstance.LOSSLESS_SEMI_SYNC)
                 ? List.of()
-                : faulted.stream().filter(SandboxServer::isRunning).toList();
+                : faultedServers.stream().filter(SandboxServer::isRunning).toList();
         Repair repair = new Repair(environment, setup, primary, isRejoinAutomatic);
         repair.restartOrResume();
         long fencedAt = System.nanoTime();
-        if (plan.acknowledgements() > 0) {
-            environment.awaitUnambiguousUptime(primary);
+        if (plan.requiredAcknowledgements() > 0) {
+            environment.awaitMinimumUptime(primary);
             LosslessSemiSync.setSourceEnabled(primary, false);
         }
         repair.restoreTopology();
         DataChecks.requireEqualTables(environment, primary, environment.replicas());
-        checkRecoveries(faulted);
-        List<Acknowledgement> rowsFromFormerPrimaries = secondWriterRows();
+        checkRecoveries(faultedServers);
+        List<Acknowledgement> rowsFromFormerPrimaries = rowsAcknowledgedByNonPrimaries();
         DataChecks.requireNone(
                 rowsFromFormerPrimaries.stream()
-                        .filter(row -> !resuming.contains(row.server()) || row.sentAt() - fencedAt > 0)
+                        .filter(row -> !resumingServers.contains(row.server()) || row.sentAt() - fencedAt > 0)
                         .toList(),
                 "rows were acknowledged by a former primary");
-        if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC) && plan.acknowledgements() >= faulted.size()) {
+        if (plan.has(Circumstance.LOSSLESS_SEMI_SYNC) && plan.requiredAcknowledgements() >= faultedServers.size()) {
             DataChecks.requireNone(
-                    Application.missingOn(environment.application().acknowledgedSince(takeoversEndedAt), primary),
+                    Application.rowsMissingOn(environment.application().acknowledgedSince(takeoversEndedAt), primary),
                     "rows that a resumed former primary acknowledged were lost");
         }
-        lastCheckedRecovery = lastRecoveryId();
+        lastCheckedRecoveryId = lastRecoveryId();
         return rowsFromFormerPrimaries.size();
     }
 
@@ -421,14 +431,14 @@ final class SoakRound {
     }
 
     /** Requires that recoveries ran only for failed servers, and that the old primary was replaced at most once. */
-    private void checkRecoveries(Set<SandboxServer> faulted) {
-        List<JsonNode> newRecoveries = recoveriesSince(lastCheckedRecovery);
-        String healthyButRecovered = newRecoveries.stream()
+    private void checkRecoveries(Set<SandboxServer> faultedServers) {
+        List<JsonNode> newRecoveries = recoveriesSince(lastCheckedRecoveryId);
+        String wronglyRecoveredServers = newRecoveries.stream()
                 .map(recovery -> recovery.path("failed").asText())
-                .filter(failed -> faulted.stream()
-                        .noneMatch(server -> server.key().toString().equals(failed)))
+                .filter(failedServer -> faultedServers.stream()
+                        .noneMatch(server -> server.key().toString().equals(failedServer)))
                 .collect(Collectors.joining(", "));
-        require(healthyButRecovered.isEmpty(), "recoveries ran for healthy servers: " + healthyButRecovered);
+        require(wronglyRecoveredServers.isEmpty(), "recoveries ran for healthy servers: " + wronglyRecoveredServers);
         long replacementCount = newRecoveries.stream()
                 .filter(recovery -> !recovery.path("successor").asText("").isEmpty()
                         && recovery.path("failed")

@@ -35,7 +35,7 @@ class SoakTest {
     }
 
     @Test
-    void theSoakItRoundsIncludeEveryCircumstance() {
+    void theIntegrationTestCoversEveryCircumstance() {
         assertThat(SoakIT.soakPlans().stream()
                         .flatMap(soakPlan -> soakPlan.rounds().stream())
                         .flatMap(round -> round.circumstances().keySet().stream()))
@@ -43,11 +43,11 @@ class SoakTest {
     }
 
     @Test
-    void theScriptOfARandomRoundReplaysIt() {
-        for (RoundPlan generated : soakPlan(7, 1, 60).rounds()) {
-            String script = (generated.fault() + generated.describeCircumstances()).split(" ")[0];
-            assertThat(RoundPlan.fromScript(7, generated.number(), ServerDistribution.MYSQL_8_4, script))
-                    .isEqualTo(generated);
+    void aRandomRoundCanBeReproducedFromItsScript() {
+        for (RoundPlan generatedPlan : soakPlan(7, 1, 60).rounds()) {
+            String script = (generatedPlan.fault() + generatedPlan.describeCircumstances()).split(" ")[0];
+            assertThat(RoundPlan.fromScript(7, generatedPlan.number(), ServerDistribution.MYSQL_8_4, script))
+                    .isEqualTo(generatedPlan);
         }
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class AuditChangeTest {
 
-    private static final Instant AT = Instant.parse("2026-03-01T10:00:00Z");
+    private static final Instant NOW = Instant.parse("2026-03-01T10:00:00Z");
 
     private static AuditChange.Entry entry(Instant at, String message) {
         return new AuditChange.Entry(at, "tag", Optional.of(new InstanceKey("db1", 3306)), "me", message);
@@ -23,22 +23,22 @@ class AuditChangeTest {
     }
 
     @Test
-    void recordsAreNumberedInTheirOrder() {
-        ReplicatedState state =
-                apply(ReplicatedState.EMPTY, new AuditChange.RecordAudits(List.of(entry(AT, "one"), entry(AT, "two"))));
-        state = apply(state, new AuditChange.RecordAudits(List.of(entry(AT, "three"))));
+    void recordsAreNumberedSequentially() {
+        ReplicatedState state = apply(
+                ReplicatedState.EMPTY, new AuditChange.RecordAudits(List.of(entry(NOW, "one"), entry(NOW, "two"))));
+        state = apply(state, new AuditChange.RecordAudits(List.of(entry(NOW, "three"))));
         assertThat(state.audits().records())
-                .extracting(r -> r.id() + " " + r.text())
+                .extracting(auditRecord -> auditRecord.id() + " " + auditRecord.text())
                 .containsExactly("1 one [by me]", "2 two [by me]", "3 three [by me]");
     }
 
     @Test
     void dropsTheOldestRecordsBeyondTheLimit() {
-        List<AuditChange.Entry> many = IntStream.range(0, AuditHistory.MAX_RECORDS + 5)
-                .mapToObj(i -> entry(AT, "n" + i))
+        List<AuditChange.Entry> entries = IntStream.range(0, AuditHistory.MAX_RECORDS + 5)
+                .mapToObj(i -> entry(NOW, "n" + i))
                 .toList();
-        AuditHistory audits =
-                apply(ReplicatedState.EMPTY, new AuditChange.RecordAudits(many)).audits();
+        AuditHistory audits = apply(ReplicatedState.EMPTY, new AuditChange.RecordAudits(entries))
+                .audits();
         assertThat(audits.records()).hasSize(AuditHistory.MAX_RECORDS);
         assertThat(audits.records().get(0).message()).isEqualTo("n5");
         assertThat(audits.nextId()).isEqualTo(AuditHistory.MAX_RECORDS + 6L);
@@ -48,19 +48,19 @@ class AuditChangeTest {
     void housekeepingRemovesExpiredRecords() {
         ReplicatedState state = apply(
                 ReplicatedState.EMPTY,
-                new AuditChange.RecordAudits(List.of(entry(AT, "old"), entry(AT.plusSeconds(60), "young"))));
-        state = apply(state, new HousekeepingChange.RemoveLapsed(AT.plusSeconds(100), AT, AT.plusSeconds(30)));
+                new AuditChange.RecordAudits(List.of(entry(NOW, "old"), entry(NOW.plusSeconds(60), "young"))));
+        state = apply(state, new HousekeepingChange.RemoveExpired(NOW.plusSeconds(100), NOW, NOW.plusSeconds(30)));
         assertThat(state.audits().records()).extracting(AuditRecord::message).containsExactly("young");
-        assertThat(apply(state, new AuditChange.RecordAudits(List.of(entry(AT, "next"))))
+        assertThat(apply(state, new AuditChange.RecordAudits(List.of(entry(NOW, "next"))))
                         .audits()
                         .records())
                 .last()
-                .satisfies(r -> assertThat(r.id()).isEqualTo(3));
+                .satisfies(auditRecord -> assertThat(auditRecord.id()).isEqualTo(3));
     }
 
     @Test
     void truncatesLongMessages() {
-        assertThat(entry(AT, "x".repeat(1_000_000)).message()).hasSize(600).endsWith("x…");
-        assertThat(entry(AT, "x".repeat(600)).message()).hasSize(600).endsWith("xx");
+        assertThat(entry(NOW, "x".repeat(1_000_000)).message()).hasSize(600).endsWith("x…");
+        assertThat(entry(NOW, "x".repeat(600)).message()).hasSize(600).endsWith("xx");
     }
 }

@@ -20,12 +20,12 @@ class FormerAliasKeysTest {
     }
 
     private void identifyCluster(String id, String primary, String alias) {
-        apply(new ClusterChange.Identify(
+        apply(new ClusterChange.RegisterCluster(
                 primary + ":3306", id, alias, new TreeSet<>(List.of(Topologies.key(primary)))));
     }
 
-    private List<String> keys() {
-        return FormerAliasKeys.keys(state, PREFIX, "db1:3306", "shop");
+    private List<String> formerAliasKeys() {
+        return FormerAliasKeys.find(state, PREFIX, "db1:3306", "shop");
     }
 
     @Test
@@ -43,7 +43,7 @@ class FormerAliasKeysTest {
                 "db9:3306",
                 "elsewhere/store",
                 "db1:3306"))));
-        assertThat(keys()).containsExactly(PREFIX + "db1:3306", PREFIX + "store");
+        assertThat(formerAliasKeys()).containsExactly(PREFIX + "db1:3306", PREFIX + "store");
     }
 
     @Test
@@ -51,6 +51,6 @@ class FormerAliasKeysTest {
         identifyCluster("c1", "db1", "shop");
         identifyCluster("c2", "db9", "store");
         apply(new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of(PREFIX + "store", "db1:3306"))));
-        assertThat(keys()).isEmpty();
+        assertThat(formerAliasKeys()).isEmpty();
     }
 }

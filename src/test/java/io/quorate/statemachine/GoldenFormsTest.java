@@ -24,7 +24,7 @@ class GoldenFormsTest {
     private static final CBORMapper CBOR = new CBORMapper();
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static List<String> golden(String name) throws IOException {
+    private static List<String> readGoldenFile(String name) throws IOException {
         try (InputStream in = GoldenFormsTest.class.getResourceAsStream("/golden/" + name)) {
             assertThat(in).as("golden/%s is on the class path", name).isNotNull();
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
@@ -32,25 +32,25 @@ class GoldenFormsTest {
     }
 
     /** Prints CBOR as JSON and any other encoding as hexadecimal. */
-    private static String text(byte[] encoded) throws IOException {
+    private static String toText(byte[] encoded) throws IOException {
         return encoded[0] > 0 && encoded[0] < 0x20
                 ? HexFormat.of().formatHex(encoded)
                 : JSON.writeValueAsString(CBOR.readTree(encoded));
     }
 
-    private static byte[] bytes(String text) throws IOException {
+    private static byte[] toBytes(String text) throws IOException {
         return text.startsWith("{")
                 ? CBOR.writeValueAsBytes(JSON.readTree(text))
                 : HexFormat.of().parseHex(text);
     }
 
     @Test
-    void everyChangeEncodesToItsGoldenForm() throws IOException {
+    void everyChangeEncodesAsInTheGoldenFile() throws IOException {
         List<String> currentEncodings = new ArrayList<>();
         for (Change change : StateCodecTest.examples()) {
-            currentEncodings.add(text(StateCodec.encode(change)));
+            currentEncodings.add(toText(StateCodec.encode(change)));
         }
-        assertThat(currentEncodings).isEqualTo(golden("changes.txt"));
+        assertThat(currentEncodings).isEqualTo(readGoldenFile("changes.txt"));
     }
 
     /** Covers the current encoding and an older encoding, in which recoveries recorded no losses or failed hooks. */
@@ -58,34 +58,34 @@ class GoldenFormsTest {
     @ValueSource(strings = {"changes.txt", "changes-before-losses.txt"})
     void everyGoldenChangeDecodes(String file) throws IOException {
         List<Change> decoded = new ArrayList<>();
-        for (String line : golden(file)) {
-            decoded.add(StateCodec.decodeChange(bytes(line)));
+        for (String line : readGoldenFile(file)) {
+            decoded.add(StateCodec.decodeChange(toBytes(line)));
         }
         assertThat(decoded).isEqualTo(StateCodecTest.examples().subList(0, decoded.size()));
     }
 
     @Test
-    void theStateMatchesItsGoldenFormInBothDirections() throws IOException {
+    void theStateEncodesToAndDecodesFromTheGoldenFile() throws IOException {
         ReplicatedState state = ReplicatedState.EMPTY;
         for (Change change : StateCodecTest.examples()) {
             state = change.applyTo(state).state();
         }
-        String line = golden("state.txt").get(0);
-        assertThat(text(StateCodec.encode(state))).isEqualTo(line);
-        assertThat(StateCodec.decodeState(bytes(line))).isEqualTo(state);
+        String line = readGoldenFile("state.txt").get(0);
+        assertThat(toText(StateCodec.encode(state))).isEqualTo(line);
+        assertThat(StateCodec.decodeState(toBytes(line))).isEqualTo(state);
     }
 
     @Test
-    void recoveriesStoredBeforePendingHooksExistedHaveNone() throws IOException {
+    void recoveriesStoredWithoutThePendingHooksFieldHaveNoPendingHooks() throws IOException {
         ReplicatedState state = StateCodec.decodeState(
-                bytes(golden("state-before-owed-hooks.txt").get(0)));
-        assertThat(state.recoveries().recoveries()).isNotEmpty().noneMatch(RecoveryRecord::owesHooks);
+                toBytes(readGoldenFile("state-before-owed-hooks.txt").get(0)));
+        assertThat(state.recoveries().recoveries()).isNotEmpty().noneMatch(RecoveryRecord::hasPendingHooks);
     }
 
     @Test
     void readsAStateStoredWithoutAuditAndTopologyHistory() throws IOException {
         ReplicatedState state = StateCodec.decodeState(
-                bytes(golden("state-before-owed-hooks.txt").get(0)));
+                toBytes(readGoldenFile("state-before-owed-hooks.txt").get(0)));
         assertThat(state.registrations().pools()).isNotEmpty();
         assertThat(state.audits()).isEqualTo(AuditHistory.EMPTY);
         assertThat(state.topologies()).isEqualTo(TopologyHistory.EMPTY);
@@ -93,8 +93,8 @@ class GoldenFormsTest {
 
     @Test
     void readsAStateStoredWithoutClusterIds() throws IOException {
-        ReplicatedState state =
-                StateCodec.decodeState(bytes(golden("state-before-clusters.txt").get(0)));
+        ReplicatedState state = StateCodec.decodeState(
+                toBytes(readGoldenFile("state-before-clusters.txt").get(0)));
         assertThat(state.operations().entries()).isNotEmpty();
         assertThat(state.clusters()).isEqualTo(ClusterRegistry.EMPTY);
     }
@@ -102,15 +102,15 @@ class GoldenFormsTest {
     @Test
     void readsAClusterStoredWithoutADowntimeField() throws IOException {
         ReplicatedState state = StateCodec.decodeState(
-                bytes(golden("state-before-cluster-downtimes.txt").get(0)));
-        assertThat(state.clusters().named("db3:3306"))
+                toBytes(readGoldenFile("state-before-cluster-downtimes.txt").get(0)));
+        assertThat(state.clusters().findByName("db3:3306"))
                 .hasValueSatisfying(entry -> assertThat(entry.downtime()).isEmpty());
     }
 
     @Test
-    void aStateOfTheFirstVersionIsRead() throws IOException {
+    void readsAStateStoredByTheFirstVersion() throws IOException {
         ReplicatedState state =
-                StateCodec.decodeState(bytes(golden("first-state.txt").get(0)));
+                StateCodec.decodeState(toBytes(readGoldenFile("first-state.txt").get(0)));
         assertThat(state.keyValues().get("mysql/master/orders")).contains("db2:3306");
         assertThat(state.keyValues().version("mysql/master/orders")).isEqualTo(1);
         assertThat(state.registrations()).isEqualTo(Registrations.EMPTY);

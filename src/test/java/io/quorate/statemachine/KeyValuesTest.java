@@ -110,20 +110,20 @@ class KeyValuesTest {
         put("a", "1");
         put("b", "2");
         apply(delete("a"));
-        assertThat(state.keyValues().since(1).orElseThrow())
+        assertThat(state.keyValues().writesSince(1).orElseThrow())
                 .containsExactly(new KeyWrite(2, "b", Optional.of("2")), new KeyWrite(3, "a", Optional.empty()));
-        assertThat(state.keyValues().since(3).orElseThrow()).isEmpty();
-        assertThat(state.keyValues().since(4)).isEmpty();
+        assertThat(state.keyValues().writesSince(3).orElseThrow()).isEmpty();
+        assertThat(state.keyValues().writesSince(4)).isEmpty();
     }
 
     @Test
-    void aTrimmedHistoryIsReportedAsUnavailableNotPartial() {
+    void theWritesSinceARevisionAreEitherCompleteOrUnavailable() {
         for (int i = 0; i < 10_000; i++) {
             put("k" + i % 10, Integer.toString(i));
             if (i % 777 == 0) {
                 for (long sinceRevision : List.of(0L, i / 2L, i - 2_000L, (long) i)) {
                     state.keyValues()
-                            .since(Math.max(0, sinceRevision))
+                            .writesSince(Math.max(0, sinceRevision))
                             .ifPresent(writes -> assertThat(writes)
                                     .extracting(KeyWrite::revision)
                                     .hasSize((int) (state.keyValues().revision() - Math.max(0, sinceRevision)))
@@ -131,37 +131,38 @@ class KeyValuesTest {
                 }
             }
         }
-        assertThat(state.keyValues().since(0)).isEmpty();
-        assertThat(state.keyValues().since(8_000)).isPresent();
+        assertThat(state.keyValues().writesSince(0)).isEmpty();
+        assertThat(state.keyValues().writesSince(8_000)).isPresent();
     }
 
     @Test
-    void theWriteHistoryStartsAtARestore() {
+    void restoringASnapshotDiscardsTheWriteHistory() {
         put("a", "1");
         state = StateCodec.decodeState(StateCodec.encode(state));
-        assertThat(state.keyValues().since(0)).isEmpty();
-        assertThat(state.keyValues().since(1).orElseThrow()).isEmpty();
+        assertThat(state.keyValues().writesSince(0)).isEmpty();
+        assertThat(state.keyValues().writesSince(1).orElseThrow()).isEmpty();
         put("b", "2");
-        assertThat(state.keyValues().since(1).orElseThrow()).containsExactly(new KeyWrite(2, "b", Optional.of("2")));
+        assertThat(state.keyValues().writesSince(1).orElseThrow())
+                .containsExactly(new KeyWrite(2, "b", Optional.of("2")));
     }
 
     @Test
-    void behavesAsAnOrdinaryMapWouldThroughRandomWrites() {
+    void behavesLikeATreeMapUnderRandomWrites() {
         long seed = 20_261_121L;
         Random random = new Random(seed);
-        TreeMap<String, String> model = new TreeMap<>();
+        TreeMap<String, String> expectedPairs = new TreeMap<>();
         for (int i = 0; i < 20_000; i++) {
             String key = "k" + random.nextInt(500);
             if (random.nextInt(3) == 0) {
-                model.remove(key);
+                expectedPairs.remove(key);
                 apply(delete(key));
             } else {
                 String value = "v" + i + "\u00e9".repeat(random.nextInt(3));
-                model.put(key, value);
+                expectedPairs.put(key, value);
                 put(key, value);
             }
         }
-        assertThat(state.keyValues().pairs()).as("seed %s", seed).isEqualTo(model);
+        assertThat(state.keyValues().pairs()).as("seed %s", seed).isEqualTo(expectedPairs);
         assertThat(StateCodec.decodeState(StateCodec.encode(state)))
                 .as("seed %s", seed)
                 .isEqualTo(state);

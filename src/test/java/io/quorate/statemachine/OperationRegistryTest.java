@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class OperationRegistryTest {
 
-    private static final Instant AT = Instant.parse("2026-05-01T10:00:00Z");
+    private static final Instant NOW = Instant.parse("2026-05-01T10:00:00Z");
     private static final InstanceKey DB1 = new InstanceKey("db1", 3306);
 
     private ReplicatedState state = ReplicatedState.EMPTY;
@@ -28,27 +28,27 @@ class OperationRegistryTest {
     }
 
     private void end(String id, String message, Instant at) {
-        OperationRegistry.Ending ending = new OperationRegistry.Ending(
+        OperationRegistry.OperationResult ending = new OperationRegistry.OperationResult(
                 List.of(), new TreeMap<>(), new TreeMap<>(Map.of(DB1, message)), Optional.empty(), Optional.empty());
         apply(new OperationChange.EndOperation(id, ending, at));
     }
 
     @Test
     void refusesADuplicateRequestId() {
-        assertThat(begin("a", AT).isDone()).isTrue();
-        assertThat(begin("a", AT.plusSeconds(1))).isEqualTo(Outcome.refused("request a was already started by n1"));
-        assertThat(begin("b", AT).isDone()).isTrue();
+        assertThat(begin("a", NOW).isDone()).isTrue();
+        assertThat(begin("a", NOW.plusSeconds(1))).isEqualTo(Outcome.refused("request a was already started by n1"));
+        assertThat(begin("b", NOW).isDone()).isTrue();
     }
 
     @Test
-    void theFirstRecordedEndingIsFinal() {
-        begin("a", AT);
-        end("a", "first", AT);
-        end("a", "second", AT);
+    void theFirstRecordedResultIsFinal() {
+        begin("a", NOW);
+        end("a", "first", NOW);
+        end("a", "second", NOW);
         assertThat(state.operations()
                         .find("a")
                         .orElseThrow()
-                        .ending()
+                        .result()
                         .orElseThrow()
                         .failed())
                 .containsEntry(DB1, "first");
@@ -57,33 +57,33 @@ class OperationRegistryTest {
     }
 
     @Test
-    void anIdCanBeReusedOnlyAfterItsOwnNodeWithdrawsIt() {
-        begin("a", AT);
+    void anIdCanBeReusedOnlyAfterTheNodeThatStartedTheOperationWithdrawsIt() {
+        begin("a", NOW);
         apply(new OperationChange.WithdrawOperation("a", "n2"));
-        assertThat(begin("a", AT).isDone()).isFalse();
+        assertThat(begin("a", NOW).isDone()).isFalse();
         apply(new OperationChange.WithdrawOperation("a", "n1"));
-        assertThat(begin("a", AT).isDone()).isTrue();
+        assertThat(begin("a", NOW).isDone()).isTrue();
     }
 
     @Test
     void endedOperationsExpireAfterAnHourAndOpenOperationsAfterADay() {
-        begin("ended", AT);
-        end("ended", "as it is", AT);
-        begin("open", AT);
-        begin("later", AT.plusSeconds(3_599));
+        begin("ended", NOW);
+        end("ended", "as it is", NOW);
+        begin("open", NOW);
+        begin("later", NOW.plusSeconds(3_599));
         assertThat(state.operations().entries()).containsOnlyKeys("ended", "open", "later");
-        begin("later still", AT.plusSeconds(3_600));
+        begin("later still", NOW.plusSeconds(3_600));
         assertThat(state.operations().entries()).containsOnlyKeys("open", "later", "later still");
-        apply(new HousekeepingChange.RemoveLapsed(AT.plusSeconds(86_400), AT, AT));
+        apply(new HousekeepingChange.RemoveExpired(NOW.plusSeconds(86_400), NOW, NOW));
         assertThat(state.operations().entries()).containsOnlyKeys("later", "later still");
     }
 
     @Test
     void evictsTheOldestEndedOperationsFirst() {
-        begin("open", AT);
+        begin("open", NOW);
         for (int i = 0; i < OperationRegistry.MAX_ENTRIES; i++) {
-            begin("r" + i, AT.plusMillis(i));
-            end("r" + i, "x".repeat(1_000), AT.plusMillis(i));
+            begin("r" + i, NOW.plusMillis(i));
+            end("r" + i, "x".repeat(1_000), NOW.plusMillis(i));
         }
         assertThat(state.operations().entries())
                 .hasSize(OperationRegistry.MAX_ENTRIES)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Only a running recovery may publish a successor. */
 class PublishSuccessorTest {
 
-    private static final Instant AT = Instant.parse("2026-03-01T10:15:30Z");
+    private static final Instant NOW = Instant.parse("2026-03-01T10:15:30Z");
     private static final String KEY = "mysql/master/orders";
 
     private ReplicatedState state = apply(ReplicatedState.EMPTY, register("u1", 7));
@@ -86,7 +86,7 @@ class PublishSuccessorTest {
                 false,
                 List.of(),
                 "");
-        return new RegisterRecovery(uid, RecoveryKind.PRIMARY, failure, "n1", epoch, 0, true, AT, Duration.ofHours(1));
+        return new RegisterRecovery(uid, RecoveryKind.PRIMARY, failure, "n1", epoch, 0, true, NOW, Duration.ofHours(1));
     }
 
     private static ResolveRecovery resolve(String uid) {
@@ -101,6 +101,6 @@ class PublishSuccessorTest {
                         List.of(),
                         List.of(),
                         List.of("broken off")),
-                AT);
+                NOW);
     }
 }

@@ -53,19 +53,20 @@ public final class RandomChanges {
     }
 
     private Object randomValue(Type type) {
-        if (type instanceof ParameterizedType generic) {
-            return randomContainer((Class<?>) generic.getRawType(), generic.getActualTypeArguments());
+        if (type instanceof ParameterizedType parameterizedType) {
+            return randomContainer(
+                    (Class<?>) parameterizedType.getRawType(), parameterizedType.getActualTypeArguments());
         }
-        Class<?> plain = (Class<?>) type;
-        if (plain.isEnum()) {
-            return pick(List.of(plain.getEnumConstants()));
+        Class<?> rawClass = (Class<?>) type;
+        if (rawClass.isEnum()) {
+            return pick(List.of(rawClass.getEnumConstants()));
         }
-        if (plain.isRecord()) {
-            return randomRecord(plain);
+        if (rawClass.isRecord()) {
+            return randomRecord(rawClass);
         }
         // Mostly a few ordinary values, so that changes refer to what earlier changes created.
         boolean isEdgeCase = random.nextInt(8) == 0;
-        return switch (plain.getSimpleName()) {
+        return switch (rawClass.getSimpleName()) {
             case "String" -> pick(isEdgeCase ? EDGE_CASE_STRINGS : List.of("a", "b"));
             case "boolean", "Boolean" -> random.nextBoolean();
             case "int", "Integer" -> pick(isEdgeCase ? List.of(-1, 0, Integer.MAX_VALUE) : List.of(1, 2));
@@ -79,30 +80,30 @@ public final class RandomChanges {
         };
     }
 
-    private Object randomContainer(Class<?> kind, Type[] elements) {
-        List<Object> items = Stream.generate(() -> randomValue(elements[0]))
+    private Object randomContainer(Class<?> containerType, Type[] typeArguments) {
+        List<Object> items = Stream.generate(() -> randomValue(typeArguments[0]))
                 .limit(random.nextInt(3))
                 .toList();
-        if (kind == Optional.class) {
+        if (containerType == Optional.class) {
             return items.stream().findFirst();
         }
-        if (Map.class.isAssignableFrom(kind)) {
+        if (Map.class.isAssignableFrom(containerType)) {
             Map<Object, Object> map = new TreeMap<>();
-            items.forEach(key -> map.put(key, randomValue(elements[1])));
+            items.forEach(key -> map.put(key, randomValue(typeArguments[1])));
             return map;
         }
-        return kind == List.class ? items : new TreeSet<>(items);
+        return containerType == List.class ? items : new TreeSet<>(items);
     }
 
     /** Retries with new random values while the constructor rejects them. */
     private Object randomRecord(Class<?> type) {
-        List<RecordComponent> parts = List.of(type.getRecordComponents());
+        List<RecordComponent> components = List.of(type.getRecordComponents());
         for (int attempt = 1; ; attempt++) {
             try {
                 Constructor<?> constructor = type.getDeclaredConstructor(
-                        parts.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
-                return constructor.newInstance(parts.stream()
-                        .map(part -> randomValue(part.getGenericType()))
+                        components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
+                return constructor.newInstance(components.stream()
+                        .map(component -> randomValue(component.getGenericType()))
                         .toArray());
             } catch (ReflectiveOperationException e) {
                 if (!(e instanceof InvocationTargetException) || attempt == 100) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class RegistrationChangeTest {
 
-    private static final Instant AT = Instant.parse("2026-03-01T10:00:00Z");
+    private static final Instant NOW = Instant.parse("2026-03-01T10:00:00Z");
     private ReplicatedState state = ReplicatedState.EMPTY;
 
     private String apply(Change change) {
@@ -28,61 +28,61 @@ class RegistrationChangeTest {
         return Optional.ofNullable(map.get(name)).orElseThrow();
     }
 
-    private static GenerateAccessToken generate(String token, boolean isReentrant) {
-        return new GenerateAccessToken(token, "me", AT, AT.plusSeconds(60), AT.plusSeconds(3600), isReentrant);
+    private static GenerateAccessToken generateToken(String token, boolean isReentrant) {
+        return new GenerateAccessToken(token, "me", NOW, NOW.plusSeconds(60), NOW.plusSeconds(3600), isReentrant);
     }
 
-    private static SubmitPool pool(String... hosts) {
+    private static SubmitPool submitPool(String... hosts) {
         TreeSet<InstanceKey> members = new TreeSet<>();
         for (String host : hosts) {
             members.add(new InstanceKey(host, 3306));
         }
-        return new SubmitPool("readers", members, AT, AT.plusSeconds(3600));
+        return new SubmitPool("readers", members, NOW, NOW.plusSeconds(3600));
     }
 
     @Test
-    void aSubmissionReplacesThePoolsMembers() {
-        apply(pool("db1", "db2"));
-        apply(pool("db3"));
+    void submittingAPoolReplacesItsMembers() {
+        apply(submitPool("db1", "db2"));
+        apply(submitPool("db3"));
         assertThat(entryOf(state.registrations().pools(), "readers").members())
                 .containsExactly(new InstanceKey("db3", 3306));
-        apply(pool());
+        apply(submitPool());
         assertThat(state.registrations().pools()).isEmpty();
     }
 
     @Test
     void anAccessTokenIssuesOneExpiringSecret() {
-        apply(generate("t", false));
-        assertThat(apply(generate("t", false))).isEqualTo("the access token already exists; generate a new token");
-        assertThat(apply(new AcquireAccessToken("t", "d1", AT.plusSeconds(5)))).isEqualTo("done");
-        assertThat(apply(new AcquireAccessToken("t", "d2", AT.plusSeconds(6))))
+        apply(generateToken("t", false));
+        assertThat(apply(generateToken("t", false))).isEqualTo("the access token already exists; generate a new token");
+        assertThat(apply(new AcquireAccessToken("t", "d1", NOW.plusSeconds(5)))).isEqualTo("done");
+        assertThat(apply(new AcquireAccessToken("t", "d2", NOW.plusSeconds(6))))
                 .isEqualTo("the access token was already used");
         Registrations.AccessToken token = entryOf(state.registrations().accessTokens(), "t");
-        assertThat(token.accepts("d1", AT.plusSeconds(3599))).isTrue();
-        assertThat(token.accepts("d1", AT.plusSeconds(3600))).isFalse();
-        assertThat(token.accepts("d2", AT.plusSeconds(10))).isFalse();
+        assertThat(token.accepts("d1", NOW.plusSeconds(3599))).isTrue();
+        assertThat(token.accepts("d1", NOW.plusSeconds(3600))).isFalse();
+        assertThat(token.accepts("d2", NOW.plusSeconds(10))).isFalse();
     }
 
     @Test
     void anAccessTokenExpiresUnlessReentrant() {
-        apply(generate("t", false));
-        apply(generate("r", true));
-        assertThat(apply(new AcquireAccessToken("t", "d", AT.plusSeconds(60))))
+        apply(generateToken("t", false));
+        apply(generateToken("r", true));
+        assertThat(apply(new AcquireAccessToken("t", "d", NOW.plusSeconds(60))))
                 .isEqualTo("the access token has expired");
-        assertThat(apply(new AcquireAccessToken("r", "d1", AT.plusSeconds(9999))))
+        assertThat(apply(new AcquireAccessToken("r", "d1", NOW.plusSeconds(9999))))
                 .isEqualTo("done");
-        assertThat(apply(new AcquireAccessToken("r", "d2", AT.plusSeconds(9999))))
+        assertThat(apply(new AcquireAccessToken("r", "d2", NOW.plusSeconds(9999))))
                 .isEqualTo("done");
-        assertThat(apply(new AcquireAccessToken("x", "d", AT))).isEqualTo("no such access token");
+        assertThat(apply(new AcquireAccessToken("x", "d", NOW))).isEqualTo("no such access token");
         assertThat(entryOf(state.registrations().accessTokens(), "r").secretDigests())
                 .hasSize(2);
     }
 
     @Test
-    void accessTokensAreBounded() {
+    void dropsTheOldestAccessTokensBeyondTheLimit() {
         for (int i = 0; i < Registrations.MAX_ACCESS_TOKENS + 10; i++) {
             apply(new GenerateAccessToken(
-                    "t" + i, "me", AT.plusSeconds(i), AT.plusSeconds(60), AT.plusSeconds(3600), false));
+                    "t" + i, "me", NOW.plusSeconds(i), NOW.plusSeconds(60), NOW.plusSeconds(3600), false));
         }
         assertThat(state.registrations().accessTokens())
                 .hasSize(Registrations.MAX_ACCESS_TOKENS)
@@ -92,19 +92,19 @@ class RegistrationChangeTest {
 
     @Test
     void housekeepingRemovesExpiredRegistrations() {
-        apply(pool("db1"));
-        apply(generate("t", false));
-        apply(generate("r", true));
-        apply(new RegistrationChange.RecordInjectedPseudoGtid("db1:3306", AT));
-        apply(new HousekeepingChange.RemoveLapsed(AT.plusSeconds(3600), AT, AT));
+        apply(submitPool("db1"));
+        apply(generateToken("t", false));
+        apply(generateToken("r", true));
+        apply(new RegistrationChange.RecordInjectedPseudoGtid("db1:3306", NOW));
+        apply(new HousekeepingChange.RemoveExpired(NOW.plusSeconds(3600), NOW, NOW));
         assertThat(state.registrations().pools()).isEmpty();
-        assertThat(state.registrations().injectedMarkers()).isEmpty();
+        assertThat(state.registrations().pseudoGtidInjections()).isEmpty();
         assertThat(state.registrations().accessTokens().keySet()).containsExactly("r");
     }
 
     @Test
-    void stepsOfRecoveriesAreBounded() {
-        RecoveryChange.RecordSteps.Step step = new RecoveryChange.RecordSteps.Step(AT, "x");
+    void dropsTheOldestRecoveryStepsBeyondTheLimit() {
+        RecoveryChange.RecordSteps.Step step = new RecoveryChange.RecordSteps.Step(NOW, "x");
         for (int i = 0; i < 41; i++) {
             apply(new RecoveryChange.RecordSteps("u", java.util.Collections.nCopies(1_000, step)));
         }
@@ -112,6 +112,6 @@ class RegistrationChangeTest {
         assertThat(state.recoveries().steps().get(0).id()).isEqualTo(1_001);
         assertThat(List.copyOf(state.recoveries().steps()))
                 .last()
-                .satisfies(s -> assertThat(s.id()).isEqualTo(41_000));
+                .satisfies(lastStep -> assertThat(lastStep.id()).isEqualTo(41_000));
     }
 }

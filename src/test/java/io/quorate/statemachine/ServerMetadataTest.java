@@ -20,10 +20,10 @@ class ServerMetadataTest {
         return new InstanceKey("db" + number, 3306);
     }
 
-    private static ServerMetadata after(ServerMetadata serverMetadata, MetadataChange change) {
+    private static ServerMetadata apply(ServerMetadata serverMetadata, MetadataChange change) {
         return change.applyTo(ReplicatedState.EMPTY.with(serverMetadata))
                 .state()
-                .notes();
+                .metadata();
     }
 
     private static MetadataChange downtime(int server) {
@@ -32,24 +32,24 @@ class ServerMetadataTest {
 
     @Test
     void changedSinceListsOnlyTheAffectedServer() {
-        ServerMetadata before = after(after(ServerMetadata.EMPTY, downtime(1)), downtime(3));
+        ServerMetadata before = apply(apply(ServerMetadata.EMPTY, downtime(1)), downtime(3));
         assertThat(before.changedSince(before)).isEmpty();
-        assertThat(after(before, downtime(2)).changedSince(before)).containsExactly(db(2));
-        assertThat(after(before, new MetadataChange.EndDowntime(db(3))).changedSince(before))
+        assertThat(apply(before, downtime(2)).changedSince(before)).containsExactly(db(2));
+        assertThat(apply(before, new MetadataChange.EndDowntime(db(3))).changedSince(before))
                 .containsExactly(db(3));
-        assertThat(after(before, new MetadataChange.PutTag(db(1), "role", "reports"))
+        assertThat(apply(before, new MetadataChange.PutTag(db(1), "role", "reports"))
                         .changedSince(before))
                 .containsExactly(db(1));
     }
 
     @Test
-    void aClusterAliasChangesNoServersMetadata() {
-        ServerMetadata withAlias = after(ServerMetadata.EMPTY, new MetadataChange.SetAliasOverride("db1:3306", "shop"));
+    void settingAClusterAliasMarksNoServerAsChanged() {
+        ServerMetadata withAlias = apply(ServerMetadata.EMPTY, new MetadataChange.SetAliasOverride("db1:3306", "shop"));
         assertThat(withAlias.changedSince(ServerMetadata.EMPTY)).isEmpty();
     }
 
     @Test
-    void findsAllServersThatWereChangedInManySteps() {
+    void changedSinceListsExactlyTheServersAffectedByRandomChanges() {
         long seed = TestSeed.get();
         Random random = new Random(seed);
         ServerMetadata serverMetadata = ServerMetadata.EMPTY;
@@ -59,7 +59,7 @@ class ServerMetadataTest {
             for (int i = random.nextInt(6); i > 0; i--) {
                 int server = random.nextInt(12);
                 changedServers.add(db(server));
-                serverMetadata = after(
+                serverMetadata = apply(
                         serverMetadata,
                         random.nextBoolean()
                                 ? new MetadataChange.PutTag(db(server), "t", Integer.toString(random.nextInt()))

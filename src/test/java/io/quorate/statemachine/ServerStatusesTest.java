@@ -34,7 +34,7 @@ class ServerStatusesTest {
     }
 
     private Optional<ServerStatus> status(String server) {
-        return log.state().recoveries().servers().of(key(server));
+        return log.state().recoveries().serverStatuses().of(key(server));
     }
 
     private boolean recordEvent(String uid, String server, Event event) {
@@ -50,7 +50,7 @@ class ServerStatusesTest {
     }
 
     @Test
-    void aFailoversLogEntriesAdvanceTheServerStatuses() {
+    void eachStepOfAFailoverUpdatesTheServerStatuses() {
         String uid = recoveries.addRunning(RecoveryKind.PRIMARY, "db1");
         promote(uid, "db2");
         assertThat(status("db1")).map(ServerStatus::state).contains(State.REPLACING);
@@ -64,7 +64,7 @@ class ServerStatusesTest {
     }
 
     @Test
-    void timelineMessagesHaveNoEffect() {
+    void aRecoveryStepMessageDoesNotChangeAServerStatus() {
         String uid = recoveries.addCompleted("db1", "db2");
         log.propose(new RecordSteps(uid, List.of(new RecordSteps.Step(NOW, "db1:3306 rejoined"))));
         assertThat(status("db1")).map(ServerStatus::isFenced).contains(true);
@@ -76,8 +76,8 @@ class ServerStatusesTest {
         String uid = recoveries.addCompleted("db1", "db2");
         recoveries.addCompleted("db2", "db3");
         Instant later = NOW.plus(Duration.ofDays(400));
-        log.propose(new HousekeepingChange.RemoveLapsed(later, later, later));
-        log.propose(new ClusterChange.Follow("db3:3306", "db4:3306", ""));
+        log.propose(new HousekeepingChange.RemoveExpired(later, later, later));
+        log.propose(new ClusterChange.RenameCluster("db3:3306", "db4:3306", ""));
 
         assertThat(log.state().recoveries().recoveries()).isEmpty();
         assertThat(status("db1").filter(ServerStatus::isFenced))
@@ -90,20 +90,20 @@ class ServerStatusesTest {
 
     @Test
     void aServerIsUnfencedBeforeItIsPromotedAgain() {
-        String first = recoveries.addCompleted("db1", "db2");
+        String firstRecoveryUid = recoveries.addCompleted("db1", "db2");
         promote(recoveries.addRunning(RecoveryKind.TAKEOVER, "db2"), "db1");
-        assertThat(recordEvent(first, "db1", Event.FENCE)).isFalse();
+        assertThat(recordEvent(firstRecoveryUid, "db1", Event.FENCE)).isFalse();
         assertThat(status("db1")).isEmpty();
     }
 
     @Test
     void outdatedEventsAreRefused() {
-        String first = recoveries.addCompleted("db1", "db2");
-        assertThat(recordEvent(first, "db1", Event.RELEASED)).isTrue();
-        assertThat(recordEvent(first, "db1", Event.FENCED)).isFalse();
-        String second = recoveries.addCompleted("db1", "db3");
-        assertThat(recordEvent(first, "db1", Event.REJOINED)).isFalse();
-        assertThat(recordEvent(second, "db1", Event.LOST)).isFalse();
+        String firstRecoveryUid = recoveries.addCompleted("db1", "db2");
+        assertThat(recordEvent(firstRecoveryUid, "db1", Event.RELEASED)).isTrue();
+        assertThat(recordEvent(firstRecoveryUid, "db1", Event.FENCED)).isFalse();
+        String secondRecoveryUid = recoveries.addCompleted("db1", "db3");
+        assertThat(recordEvent(firstRecoveryUid, "db1", Event.REJOINED)).isFalse();
+        assertThat(recordEvent(secondRecoveryUid, "db1", Event.LOST)).isFalse();
         assertThat(status("db1")).map(ServerStatus::isFenced).contains(true);
     }
 
@@ -112,6 +112,6 @@ class ServerStatusesTest {
         recoveries.addCompleted("db1", "");
         recoveries.addCompleted(RecoveryKind.TAKEOVER, "db2", "db3");
         recoveries.addCompleted(RecoveryKind.INTERMEDIATE_SOURCE, "db4", "db5");
-        assertThat(log.state().recoveries().servers().all()).noneMatch(ServerStatus::isFenced);
+        assertThat(log.state().recoveries().serverStatuses().all()).noneMatch(ServerStatus::isFenced);
     }
 }

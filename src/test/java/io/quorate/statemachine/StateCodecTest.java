@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 class StateCodecTest {
 
-    private static final Instant AT = Instant.parse("2026-03-01T10:15:30.123456789Z");
+    private static final Instant NOW = Instant.parse("2026-03-01T10:15:30.123456789Z");
     private static final InstanceKey DB1 = new InstanceKey("db1", 3306);
     private static final InstanceKey IPV6_SERVER = new InstanceKey("2001:db8::1", 3307);
     private static final FailureSummary FAILURE = new FailureSummary(
@@ -50,27 +50,28 @@ class StateCodecTest {
     static List<Change> examples() {
         return List.of(
                 new FleetChange.Discover(new TreeSet<>(List.of(DB1, IPV6_SERVER))),
-                new FleetChange.Forget(List.of(IPV6_SERVER), AT),
-                new MetadataChange.BeginDowntime(new Downtime(IPV6_SERVER, "me", "why \u00e9", AT, AT.plusSeconds(60))),
+                new FleetChange.Forget(List.of(IPV6_SERVER), NOW),
+                new MetadataChange.BeginDowntime(
+                        new Downtime(IPV6_SERVER, "me", "why \u00e9", NOW, NOW.plusSeconds(60))),
                 new MetadataChange.EndDowntime(DB1),
-                new MetadataChange.BeginMaintenance(DB1, "me", "move", AT, Optional.of(AT.plusSeconds(5))),
+                new MetadataChange.BeginMaintenance(DB1, "me", "move", NOW, Optional.of(NOW.plusSeconds(5))),
                 new MetadataChange.LockServers(
-                        new TreeSet<>(List.of(DB1, IPV6_SERVER)), "me", "move", AT, AT.plusSeconds(30)),
-                new MetadataChange.RenewLocks(new TreeSet<>(List.of(1L)), AT, AT.plusSeconds(60)),
+                        new TreeSet<>(List.of(DB1, IPV6_SERVER)), "me", "move", NOW, NOW.plusSeconds(30)),
+                new MetadataChange.RenewLocks(new TreeSet<>(List.of(1L)), NOW, NOW.plusSeconds(60)),
                 new MetadataChange.EndMaintenance(1),
                 new MetadataChange.UnlockServers(new TreeSet<>(List.of(2L, 3L))),
-                new MetadataChange.RegisterCandidate(IPV6_SERVER, PromotionRule.PREFER_NOT, AT),
+                new MetadataChange.RegisterCandidate(IPV6_SERVER, PromotionRule.PREFER_NOT, NOW),
                 new MetadataChange.WithdrawCandidate(IPV6_SERVER),
                 new MetadataChange.PutTag(IPV6_SERVER, "role", ""),
                 new MetadataChange.DeleteTag(DB1, "role"),
-                new MetadataChange.SetUnresolvedName(DB1, "vip"),
+                new MetadataChange.SetHostnameOverride(DB1, "vip"),
                 new MetadataChange.SetAliasOverride("db1:3306", "orders"),
-                new RecoveryChange.RegisterDetection(FAILURE, true, "n1", AT, Duration.ofMinutes(60)),
+                new RecoveryChange.RegisterDetection(FAILURE, true, "n1", NOW, Duration.ofMinutes(60)),
                 new RecoveryChange.RegisterRecovery(
-                        "u1", RecoveryKind.PRIMARY, FAILURE, "n1", 7, 1, false, AT, Duration.ofHours(1)),
+                        "u1", RecoveryKind.PRIMARY, FAILURE, "n1", 7, 1, false, NOW, Duration.ofHours(1)),
                 new RecoveryChange.RecordIntent(
                         "u1", 7, new RecoveryRecord.RecoveryIntent(List.of(IPV6_SERVER), Optional.of(IPV6_SERVER))),
-                new RecoveryChange.RecordSteps("u1", List.of(new RecoveryChange.RecordSteps.Step(AT, "stopped"))),
+                new RecoveryChange.RecordSteps("u1", List.of(new RecoveryChange.RecordSteps.Step(NOW, "stopped"))),
                 new RecoveryChange.ResolveRecovery(
                         "u1",
                         new RecoveryRecord.Result(
@@ -82,19 +83,19 @@ class StateCodecTest {
                                 List.of(IPV6_SERVER),
                                 List.of(),
                                 List.of()),
-                        AT.plusSeconds(1)),
-                new RecoveryChange.AbandonRecovery("u1", "the node ended", AT),
+                        NOW.plusSeconds(1)),
+                new RecoveryChange.AbandonRecovery("u1", "the node ended", NOW),
                 new RecoveryChange.ReplaceRecovery(
-                        new RecoveryChange.AbandonRecovery("u1", "the node ended", AT),
+                        new RecoveryChange.AbandonRecovery("u1", "the node ended", NOW),
                         new RecoveryChange.RegisterRecovery(
-                                "u2", RecoveryKind.PRIMARY, FAILURE, "n2", 8, 1, false, AT, Duration.ofHours(1))),
+                                "u2", RecoveryKind.PRIMARY, FAILURE, "n2", 8, 1, false, NOW, Duration.ofHours(1))),
                 new RecoveryChange.Acknowledge(
                         new RecoveryChange.Acknowledge.Scope(RecoveryChange.Acknowledge.Scope.Kind.CLUSTER, "orders"),
                         "me",
                         "seen",
-                        AT),
+                        NOW),
                 new RecoveryChange.SetRecoveriesDisabled(true),
-                new HousekeepingChange.RemoveLapsed(AT, AT.minusSeconds(60), AT.minusSeconds(600)),
+                new HousekeepingChange.RemoveExpired(NOW, NOW.minusSeconds(60), NOW.minusSeconds(600)),
                 new KeyValueChange.PutKeyValues(new TreeMap<>(java.util.Map.of("mysql/master/orders", "db2:3306"))),
                 new KeyValueChange.WriteKeyValues(
                         List.of(
@@ -105,52 +106,53 @@ class StateCodecTest {
                         new TreeMap<>(java.util.Map.of("lock", "n1 \u20ac", "empty", "")),
                         new TreeSet<>(List.of("mysql/master/orders", "nothing"))),
                 new RegistrationChange.SubmitPool(
-                        "readers", new TreeSet<>(List.of(DB1, IPV6_SERVER)), AT, AT.plusSeconds(3600)),
-                new RegistrationChange.PutHostAttribute("*", "orders.domain", "db1:3306", AT),
-                new RegistrationChange.RecordInjectedPseudoGtid("db1:3306", AT),
+                        "readers", new TreeSet<>(List.of(DB1, IPV6_SERVER)), NOW, NOW.plusSeconds(3600)),
+                new RegistrationChange.PutHostAttribute("*", "orders.domain", "db1:3306", NOW),
+                new RegistrationChange.RecordInjectedPseudoGtid("db1:3306", NOW),
                 new RegistrationChange.GenerateAccessToken(
-                        "ab12", "me", AT, AT.plusSeconds(60), AT.plusSeconds(86_400), false),
-                new RegistrationChange.AcquireAccessToken("ab12", "0f".repeat(32), AT.plusSeconds(5)),
+                        "ab12", "me", NOW, NOW.plusSeconds(60), NOW.plusSeconds(86_400), false),
+                new RegistrationChange.AcquireAccessToken("ab12", "0f".repeat(32), NOW.plusSeconds(5)),
                 new RecoveryChange.MarkHooksPending("u1"),
                 new RecoveryChange.CompleteHooks("u1"),
                 new AuditChange.RecordAudits(List.of(
                         new AuditChange.Entry(
-                                AT, "begin-downtime", Optional.of(IPV6_SERVER), "me@10.0.0.9", "Downtime begun"),
-                        new AuditChange.Entry(AT, "ack-all-recoveries", Optional.empty(), "", "seen"))),
+                                NOW, "begin-downtime", Optional.of(IPV6_SERVER), "me@10.0.0.9", "Downtime begun"),
+                        new AuditChange.Entry(NOW, "ack-all-recoveries", Optional.empty(), "", "seen"))),
                 new TopologyChange.RecordTopologies(new TopologySnapshot(
-                        AT,
+                        NOW,
                         List.of(
                                 new TopologySnapshot.Placement(DB1, Optional.empty(), "db1:3306"),
                                 new TopologySnapshot.Placement(IPV6_SERVER, Optional.of(DB1), "db1:3306")))),
-                new OperationChange.BeginOperation("r1", "relocate db2:3306", "ab12", "n1", AT),
+                new OperationChange.BeginOperation("r1", "relocate db2:3306", "ab12", "n1", NOW),
                 new OperationChange.EndOperation(
                         "r1",
-                        new OperationRegistry.Ending(
+                        new OperationRegistry.OperationResult(
                                 List.of(DB1),
                                 new TreeMap<>(Map.of(IPV6_SERVER, "it lags")),
                                 new TreeMap<>(Map.of(IPV6_SERVER, "not begun")),
                                 Optional.of(DB1),
                                 Optional.empty()),
-                        AT),
-                new OperationChange.BeginOperation("r2", "relocate db3:3306", "cd34", "n1", AT),
-                new OperationChange.BeginOperation("r3", "relocate db4:3306", "ef56", "n1", AT),
+                        NOW),
+                new OperationChange.BeginOperation("r2", "relocate db3:3306", "cd34", "n1", NOW),
+                new OperationChange.BeginOperation("r3", "relocate db4:3306", "ef56", "n1", NOW),
                 new OperationChange.WithdrawOperation("r3", "n1"),
                 new RecoveryChange.PublishSuccessor(
                         "u1",
                         new TreeMap<>(Map.of("mysql/master/orders", "db3:3306")),
                         new TreeSet<>(List.of("mysql/master/orders/ipv4"))),
-                new ClusterChange.Identify("db1:3306", "c-7f3a", "orders", new TreeSet<>(List.of(DB1, IPV6_SERVER))),
-                new ClusterChange.Identify("db9:3306", "c-19ce", "db9:3306", new TreeSet<>()),
-                new ClusterChange.Review("db1:3306", "shop", new TreeSet<>(List.of(DB1))),
+                new ClusterChange.RegisterCluster(
+                        "db1:3306", "c-7f3a", "orders", new TreeSet<>(List.of(DB1, IPV6_SERVER))),
+                new ClusterChange.RegisterCluster("db9:3306", "c-19ce", "db9:3306", new TreeSet<>()),
+                new ClusterChange.UpdateCluster("db1:3306", "shop", new TreeSet<>(List.of(DB1))),
                 new ClusterChange.SetPolicy("c-7f3a", false, new TreeMap<>(Map.of("recoverPrimary", "false"))),
-                new ClusterChange.Follow("db1:3306", "db3:3306", "shop"),
-                new ClusterChange.Retire("db9:3306"),
+                new ClusterChange.RenameCluster("db1:3306", "db3:3306", "shop"),
+                new ClusterChange.RemoveCluster("db9:3306"),
                 new ClusterChange.SetDowntime(
-                        "c-7f3a", Optional.of(new ClusterDowntime("me", "why \u00e9", AT, AT.plusSeconds(60)))));
+                        "c-7f3a", Optional.of(new ClusterDowntime("me", "why \u00e9", NOW, NOW.plusSeconds(60)))));
     }
 
     @Test
-    void everyKindOfChangeHasANameAndEitherAnExampleOrANewerFormat() {
+    void everyChangeTypeHasAStoredNameAndEveryFormatOneTypeHasAnExample() {
         Set<Class<?>> kinds = new HashSet<>();
         for (Class<?> category : Change.class.getPermittedSubclasses()) {
             kinds.addAll(List.of(category.getPermittedSubclasses()));
@@ -184,37 +186,36 @@ class StateCodecTest {
 
     @Test
     void applyingTheSameChangesGivesTheSameBytes() {
-        List<byte[]> runs = new ArrayList<>();
+        List<byte[]> encodedStates = new ArrayList<>();
         for (int run = 0; run < 2; run++) {
             ReplicatedState state = ReplicatedState.EMPTY;
             for (Change change : examples()) {
                 state = change.applyTo(state).state();
             }
-            runs.add(StateCodec.encode(state));
+            encodedStates.add(StateCodec.encode(state));
         }
-        assertThat(runs.get(0)).isEqualTo(runs.get(1));
+        assertThat(encodedStates.get(0)).isEqualTo(encodedStates.get(1));
     }
 
     @Test
     void anOperationResultStoredByAnOlderVersionHasNoRecoveryUid() throws IOException {
-        Change change = new OperationChange.EndOperation("r1", OperationRegistry.Ending.recorded("u1"), AT);
+        Change change = new OperationChange.EndOperation("r1", OperationRegistry.OperationResult.ofRecovery("u1"), NOW);
         CBORMapper cborMapper = new CBORMapper();
-        ObjectNode older = (ObjectNode) cborMapper.readTree(StateCodec.encode(change));
-        ((ObjectNode) older.get("ending")).remove("recovery");
-        OperationChange.EndOperation read =
-                (OperationChange.EndOperation) StateCodec.decodeChange(cborMapper.writeValueAsBytes(older));
-        assertThat(read.ending().recovery()).isEmpty();
+        ObjectNode olderEncoding = (ObjectNode) cborMapper.readTree(StateCodec.encode(change));
+        ((ObjectNode) olderEncoding.get("ending")).remove("recovery");
+        OperationChange.EndOperation decodedChange =
+                (OperationChange.EndOperation) StateCodec.decodeChange(cborMapper.writeValueAsBytes(olderEncoding));
+        assertThat(decodedChange.result().recoveryUid()).isEmpty();
     }
 
     @Test
-    void aChangeOfANewerVersionIsRefusedWithTheRemedy() throws IOException {
+    void aChangeFromANewerVersionIsRefusedWithAdviceToUpgrade() throws IOException {
         CBORMapper cborMapper = new CBORMapper();
-        byte[] newer = cborMapper.writeValueAsBytes(
+        byte[] newerEncoding = cborMapper.writeValueAsBytes(
                 cborMapper.createObjectNode().put("op", "bless-cluster").put("by", "me"));
-        assertThatThrownBy(() -> StateCodec.decodeChange(newer))
+        assertThatThrownBy(() -> StateCodec.decodeChange(newerEncoding))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage(
-                        "cannot decode a change of unknown kind 'bless-cluster': upgrade this node");
+                .hasMessage("cannot decode a change of unknown kind 'bless-cluster': upgrade this node");
     }
 
     @Test

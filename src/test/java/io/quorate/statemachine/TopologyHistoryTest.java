@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 
 class TopologyHistoryTest {
 
-    private static final Instant AT = Instant.parse("2026-03-01T10:00:00Z");
+    private static final Instant NOW = Instant.parse("2026-03-01T10:00:00Z");
     private static final Placement DB1 = new Placement(new InstanceKey("db1", 3306), Optional.empty(), "db1:3306");
 
-    private static TopologySnapshot snapshot(Instant at, int servers) {
-        return new TopologySnapshot(at, Collections.nCopies(servers, DB1));
+    private static TopologySnapshot snapshot(Instant at, int serverCount) {
+        return new TopologySnapshot(at, Collections.nCopies(serverCount, DB1));
     }
 
-    private static TopologyHistory after(TopologySnapshot... snapshots) {
+    private static TopologyHistory historyOf(TopologySnapshot... snapshots) {
         ReplicatedState state = ReplicatedState.EMPTY;
         for (TopologySnapshot snapshot : snapshots) {
             state = new TopologyChange.RecordTopologies(snapshot).applyTo(state).state();
@@ -29,39 +29,42 @@ class TopologyHistoryTest {
 
     @Test
     void findsTheLatestSnapshotAtOrBeforeATime() {
-        TopologyHistory history = after(snapshot(AT, 1), snapshot(AT.plusSeconds(60), 2));
-        assertThat(history.at(AT.minusSeconds(1))).isEmpty();
-        assertThat(history.at(AT)).contains(snapshot(AT, 1));
-        assertThat(history.at(AT.plusSeconds(59))).contains(snapshot(AT, 1));
-        assertThat(history.at(AT.plusSeconds(9999))).contains(snapshot(AT.plusSeconds(60), 2));
+        TopologyHistory history = historyOf(snapshot(NOW, 1), snapshot(NOW.plusSeconds(60), 2));
+        assertThat(history.at(NOW.minusSeconds(1))).isEmpty();
+        assertThat(history.at(NOW)).contains(snapshot(NOW, 1));
+        assertThat(history.at(NOW.plusSeconds(59))).contains(snapshot(NOW, 1));
+        assertThat(history.at(NOW.plusSeconds(9999))).contains(snapshot(NOW.plusSeconds(60), 2));
     }
 
     @Test
-    void mergesPartsWithTheSameTimestamp() {
-        assertThat(after(snapshot(AT, 3), snapshot(AT, 4)).snapshots()).containsExactly(snapshot(AT, 7));
+    void mergesSnapshotsWithTheSameTimestamp() {
+        assertThat(historyOf(snapshot(NOW, 3), snapshot(NOW, 4)).snapshots()).containsExactly(snapshot(NOW, 7));
     }
 
     @Test
     void dropsTheOldestSnapshotsBeyondTheServerLimit() {
-        TopologyHistory history = after(
-                snapshot(AT, 9_000),
-                snapshot(AT.plusSeconds(1), 9_000),
-                snapshot(AT.plusSeconds(2), 9_000),
-                snapshot(AT.plusSeconds(3), 30_000));
+        TopologyHistory history = historyOf(
+                snapshot(NOW, 9_000),
+                snapshot(NOW.plusSeconds(1), 9_000),
+                snapshot(NOW.plusSeconds(2), 9_000),
+                snapshot(NOW.plusSeconds(3), 30_000));
         assertThat(history.snapshots()).hasSize(1);
-        assertThat(after(snapshot(AT, 9_000), snapshot(AT.plusSeconds(1), 9_000), snapshot(AT.plusSeconds(2), 9_000))
+        assertThat(historyOf(
+                                snapshot(NOW, 9_000),
+                                snapshot(NOW.plusSeconds(1), 9_000),
+                                snapshot(NOW.plusSeconds(2), 9_000))
                         .snapshots())
                 .hasSize(2);
     }
 
     @Test
     void dropsTheOldestSnapshotsBeyondTheSnapshotLimit() {
-        TopologySnapshot[] many = new TopologySnapshot[TopologyHistory.MAX_SNAPSHOTS + 3];
-        for (int i = 0; i < many.length; i++) {
-            many[i] = snapshot(AT.plusSeconds(i), 1);
+        TopologySnapshot[] snapshots = new TopologySnapshot[TopologyHistory.MAX_SNAPSHOTS + 3];
+        for (int i = 0; i < snapshots.length; i++) {
+            snapshots[i] = snapshot(NOW.plusSeconds(i), 1);
         }
-        assertThat(after(many).snapshots())
+        assertThat(historyOf(snapshots).snapshots())
                 .hasSize(TopologyHistory.MAX_SNAPSHOTS)
-                .doesNotContain(many[2]);
+                .doesNotContain(snapshots[2]);
     }
 }

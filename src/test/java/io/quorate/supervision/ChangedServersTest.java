@@ -24,7 +24,7 @@ class ChangedServersTest {
 
     private final FakeLog log = new FakeLog();
 
-    private Set<InstanceKey> changedBy(Change change) {
+    private Set<InstanceKey> serversChangedBy(Change change) {
         ReplicatedState before = log.state();
         log.propose(change);
         return ChangedServers.between(before, log.state());
@@ -32,30 +32,34 @@ class ChangedServersTest {
 
     @Test
     void reportsServersAsChangedWhenAnOperationUnlocksThem() {
-        Set<InstanceKey> locked = Set.of(DB1, DB2);
-        assertThat(changedBy(new LockServers(
-                        new TreeSet<>(locked), "n1", "relocate", Topologies.NOW, Topologies.NOW.plusSeconds(30))))
+        Set<InstanceKey> lockedServers = Set.of(DB1, DB2);
+        assertThat(serversChangedBy(new LockServers(
+                        new TreeSet<>(lockedServers),
+                        "n1",
+                        "relocate",
+                        Topologies.NOW,
+                        Topologies.NOW.plusSeconds(30))))
                 .isEmpty();
-        TreeSet<Long> ids = new TreeSet<>();
-        log.state().notes().maintenances().values().forEach(lock -> ids.add(lock.id()));
-        assertThat(changedBy(new PutTag(DB1, "a", "b"))).isEmpty();
-        assertThat(changedBy(new UnlockServers(ids))).isEqualTo(locked);
+        TreeSet<Long> lockIds = new TreeSet<>();
+        log.state().metadata().maintenances().values().forEach(lock -> lockIds.add(lock.id()));
+        assertThat(serversChangedBy(new PutTag(DB1, "a", "b"))).isEmpty();
+        assertThat(serversChangedBy(new UnlockServers(lockIds))).isEqualTo(lockedServers);
     }
 
     @Test
-    void aNewPrimaryIsProbedBeforeItsRecoveryHasEnded() {
-        changedBy(new ClusterChange.Identify("db1:3306", "c1", "shop", new TreeSet<>(Set.of(DB1, DB2))));
-        assertThat(changedBy(new ClusterChange.Follow("db1:3306", "db2:3306", "")))
+    void reportsANewPrimaryAsChangedBeforeItsRecoveryHasEnded() {
+        serversChangedBy(new ClusterChange.RegisterCluster("db1:3306", "c1", "shop", new TreeSet<>(Set.of(DB1, DB2))));
+        assertThat(serversChangedBy(new ClusterChange.RenameCluster("db1:3306", "db2:3306", "")))
                 .containsExactly(DB2);
     }
 
     @Test
-    void allParticipantsOfAnEndedRecoveryAreProbed() {
+    void reportsAllServersOfAnEndedRecoveryAsChanged() {
         Set<InstanceKey> changedServers = new HashSet<>();
-        ReplicatedState[] last = {log.state()};
+        ReplicatedState[] previousState = {log.state()};
         log.onApplied(state -> {
-            changedServers.addAll(ChangedServers.between(last[0], state));
-            last[0] = state;
+            changedServers.addAll(ChangedServers.between(previousState[0], state));
+            previousState[0] = state;
         });
         new PastRecoveries(log).addCompleted("db1", "db2");
         assertThat(changedServers).containsExactlyInAnyOrder(DB1, DB2);

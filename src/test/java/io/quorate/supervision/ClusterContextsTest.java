@@ -27,7 +27,7 @@ class ClusterContextsTest {
 
     private static final InstanceKey DB1 = Topologies.key("db1");
 
-    private ReplicatedState state = new ClusterChange.Identify(
+    private ReplicatedState state = new ClusterChange.RegisterCluster(
                     DB1.toString(),
                     "c-1",
                     "shop",
@@ -38,35 +38,41 @@ class ClusterContextsTest {
     private Diagnosis diagnose(String topologyText, String otherTopologyText) {
         AnalysisMemory memory = AnalysisMemory.startingAt(Topologies.NOW.minusSeconds(30));
         for (Instant probeTime : List.of(Topologies.NOW.minusSeconds(5), Topologies.NOW)) {
-            Topology observed = Topologies.parse(
+            Topology observedTopology = Topologies.parse(
                     probeTime.equals(Topologies.NOW) ? topologyText : topologyText.replace("io-error", ""), probeTime);
-            memory = memory.after(
-                    observed,
-                    ClusterContexts.of(observed, state, Topologies.parse(otherTopologyText, probeTime)::member));
+            memory = memory.updatedWith(
+                    observedTopology,
+                    ClusterContexts.of(
+                            observedTopology, state, Topologies.parse(otherTopologyText, probeTime)::member));
         }
         Topology topology = Topologies.parse(topologyText);
-        return Analyzer.examine(
+        return Analyzer.diagnoseServer(
                 topology.member(DB1).orElseThrow(),
                 topology,
-                AnalysisSettings.DEFAULT.recoveringNonWritable(true),
+                AnalysisSettings.DEFAULT.withRecoverReadOnlyPrimary(true),
                 memory,
                 Topologies.NOW);
     }
 
     @Test
-    void findsASecondWritablePrimaryOfTheSameClusterOnly() {
+    void reportsASecondWritablePrimaryOnlyIfItBelongsToTheSameCluster() {
         assertThat(diagnose("db1\n+ db2", "db3").code()).isEqualTo(DiagnosisCode.MULTIPLE_WRITABLE_PRIMARIES);
-        for (String harmless : List.of("db3 read-only", "db3 refused", "db9")) {
-            assertThat(diagnose("db1\n+ db2", harmless).code()).as(harmless).isEqualTo(DiagnosisCode.NO_PROBLEM);
+        for (String harmlessTopology : List.of("db3 read-only", "db3 refused", "db9")) {
+            assertThat(diagnose("db1\n+ db2", harmlessTopology).code())
+                    .as(harmlessTopology)
+                    .isEqualTo(DiagnosisCode.NO_PROBLEM);
         }
     }
 
     @Test
     void aFailureIsNotActionableIfTheClusterHasAnotherWritablePrimary() {
-        for (String failure : List.of("db1 read-only\n+ db2", "db1 refused failing=20s seen=1h\n+ db2 io-error")) {
-            assertThat(diagnose(failure, "db3").isActionable()).as(failure).isFalse();
-            assertThat(diagnose(failure, "db3 read-only").isActionable())
-                    .as(failure)
+        for (String failedTopology :
+                List.of("db1 read-only\n+ db2", "db1 refused failing=20s seen=1h\n+ db2 io-error")) {
+            assertThat(diagnose(failedTopology, "db3").isActionable())
+                    .as(failedTopology)
+                    .isFalse();
+            assertThat(diagnose(failedTopology, "db3 read-only").isActionable())
+                    .as(failedTopology)
                     .isTrue();
         }
     }

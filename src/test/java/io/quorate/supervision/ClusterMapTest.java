@@ -17,14 +17,14 @@ class ClusterMapTest {
     private final ClusterMap map = new ClusterMap();
 
     @Test
-    void aServerWithoutASourceNamesItsOwnCluster() {
-        assertThat(map.place(key("a"), Optional.empty())).containsExactly(key("a"));
+    void aServerWithoutASourceFormsAClusterNamedAfterIt() {
+        assertThat(map.setSource(key("a"), Optional.empty())).containsExactly(key("a"));
         assertThat(map.clusterOf(key("a"))).contains("a:3306");
     }
 
     @Test
     void aReplicaJoinsItsSourcesClusterEvenIfTheSourceIsNotProbedYet() {
-        map.place(key("b"), Optional.of(key("a")));
+        map.setSource(key("b"), Optional.of(key("a")));
         assertThat(map.clusterOf(key("b"))).contains("a:3306");
         assertThat(map.clusterOf(key("a"))).contains("a:3306");
         assertThat(map.isSource(key("a"))).isTrue();
@@ -33,41 +33,41 @@ class ClusterMapTest {
 
     @Test
     void aSubtreeMovesWithItsRoot() {
-        map.place(key("b"), Optional.of(key("a")));
-        map.place(key("c"), Optional.of(key("b")));
-        assertThat(map.place(key("b"), Optional.empty())).containsExactlyInAnyOrder(key("b"), key("c"));
+        map.setSource(key("b"), Optional.of(key("a")));
+        map.setSource(key("c"), Optional.of(key("b")));
+        assertThat(map.setSource(key("b"), Optional.empty())).containsExactlyInAnyOrder(key("b"), key("c"));
         assertThat(map.clusterOf(key("c"))).contains("b:3306");
         assertThat(map.clusterOf(key("a"))).contains("a:3306");
     }
 
     @Test
     void anUnchangedSourceMovesNothing() {
-        map.place(key("b"), Optional.of(key("a")));
-        assertThat(map.place(key("b"), Optional.of(key("a")))).isEmpty();
+        map.setSource(key("b"), Optional.of(key("a")));
+        assertThat(map.setSource(key("b"), Optional.of(key("a")))).isEmpty();
     }
 
     @Test
     void coPrimariesKeepTheExistingClusterName() {
-        map.place(key("b"), Optional.empty());
-        map.place(key("a"), Optional.of(key("b")));
-        map.place(key("b"), Optional.of(key("a")));
+        map.setSource(key("b"), Optional.empty());
+        map.setSource(key("a"), Optional.of(key("b")));
+        map.setSource(key("b"), Optional.of(key("a")));
         assertThat(map.clusterOf(key("a"))).contains("b:3306");
         assertThat(map.clusterOf(key("b"))).contains("b:3306");
     }
 
     @Test
-    void aLongerRingHasOneName() {
-        map.place(key("c"), Optional.of(key("a")));
-        map.place(key("b"), Optional.of(key("c")));
-        map.place(key("a"), Optional.of(key("b")));
+    void allServersOfAThreeServerRingAreInOneCluster() {
+        map.setSource(key("c"), Optional.of(key("a")));
+        map.setSource(key("b"), Optional.of(key("c")));
+        map.setSource(key("a"), Optional.of(key("b")));
         assertThat(map.clusterOf(key("a"))).isPresent().isEqualTo(map.clusterOf(key("b")));
         assertThat(map.clusterOf(key("c"))).isEqualTo(map.clusterOf(key("a")));
     }
 
     @Test
     void aForgottenSourceStaysTheRootWhileItHasReplicas() {
-        map.place(key("a"), Optional.empty());
-        map.place(key("b"), Optional.of(key("a")));
+        map.setSource(key("a"), Optional.empty());
+        map.setSource(key("b"), Optional.of(key("a")));
         map.remove(key("a"));
         assertThat(map.clusterOf(key("a"))).contains("a:3306");
         map.remove(key("b"));
@@ -84,14 +84,14 @@ class ClusterMapTest {
         }
         Map<InstanceKey, InstanceKey> sources = new HashMap<>();
         for (int i = 0; i < 2_000; i++) {
-            InstanceKey moved = keys.get(random.nextInt(keys.size()));
+            InstanceKey movedServer = keys.get(random.nextInt(keys.size()));
             InstanceKey source = keys.get(random.nextInt(keys.size()));
-            boolean isRoot = source.equals(moved) || random.nextInt(4) == 0;
-            map.place(moved, isRoot ? Optional.empty() : Optional.of(source));
+            boolean isRoot = source.equals(movedServer) || random.nextInt(4) == 0;
+            map.setSource(movedServer, isRoot ? Optional.empty() : Optional.of(source));
             if (isRoot) {
-                sources.remove(moved);
+                sources.remove(movedServer);
             } else {
-                sources.put(moved, source);
+                sources.put(movedServer, source);
             }
             int step = i;
             sources.forEach((replica, replicaSource) -> assertThat(map.clusterOf(replica))

@@ -30,19 +30,19 @@ class ClusterMatcherTest {
     private Instant now = Instant.parse("2026-03-01T10:00:00Z");
     private Set<InstanceKey> serversInRecovery = Set.of();
 
-    private static ClusterMatcher.Observed observed(
+    private static ClusterMatcher.ObservedTopology observedTopology(
             String name, ClusterMatcher.PrimaryState primaryState, String members) {
-        return withAlias(name + ":3306", name, primaryState, members);
+        return topologyWithAlias(name + ":3306", name, primaryState, members);
     }
 
-    private static ClusterMatcher.Observed withAlias(
+    private static ClusterMatcher.ObservedTopology topologyWithAlias(
             String alias, String name, ClusterMatcher.PrimaryState primaryState, String members) {
-        return withClaimedAlias(alias, alias, name, primaryState, members);
+        return topologyWithClaimedAlias(alias, alias, name, primaryState, members);
     }
 
-    private static ClusterMatcher.Observed withClaimedAlias(
+    private static ClusterMatcher.ObservedTopology topologyWithClaimedAlias(
             String claimedAlias, String alias, String name, ClusterMatcher.PrimaryState primaryState, String members) {
-        return new ClusterMatcher.Observed(
+        return new ClusterMatcher.ObservedTopology(
                 name + ":3306",
                 alias,
                 claimedAlias,
@@ -60,37 +60,37 @@ class ClusterMatcherTest {
     }
 
     /** Matches the same topologies once a second for the given time, and applies the changes. */
-    private void matchFor(Duration time, ClusterMatcher.Observed... clusters) {
-        Set<InstanceKey> known = keys("db1 db2 db3 db4 db5");
-        for (Instant end = now.plus(time); !now.isAfter(end); now = now.plusSeconds(1)) {
+    private void matchFor(Duration duration, ClusterMatcher.ObservedTopology... clusters) {
+        Set<InstanceKey> knownServers = keys("db1 db2 db3 db4 db5");
+        for (Instant end = now.plus(duration); !now.isAfter(end); now = now.plusSeconds(1)) {
             for (ClusterChange change :
-                    matcher.changes(List.of(clusters), state.clusters(), known, serversInRecovery, now)) {
+                    matcher.changes(List.of(clusters), state.clusters(), knownServers, serversInRecovery, now)) {
                 state = change.applyTo(state).state();
             }
         }
     }
 
-    private Optional<String> id(String name) {
-        return state.clusters().named(name + ":3306").map(ClusterRegistry.Entry::id);
+    private Optional<String> clusterId(String name) {
+        return state.clusters().findByName(name + ":3306").map(ClusterRegistry.Entry::id);
     }
 
     private void recordShopCluster() {
-        matchFor(Duration.ZERO, withAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4"));
-        assertThat(id("db1")).contains("id1");
+        matchFor(Duration.ZERO, topologyWithAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4"));
+        assertThat(clusterId("db1")).contains("id1");
     }
 
     @Test
     void aClusterOfUnknownServersGetsAnIdImmediately() {
-        matchFor(Duration.ZERO, observed("db1", WRITABLE, "db1 db2"), observed("db3", WRITABLE, "db3"));
-        assertThat(id("db1")).contains("id1");
-        assertThat(id("db3")).contains("id2");
+        matchFor(Duration.ZERO, observedTopology("db1", WRITABLE, "db1 db2"), observedTopology("db3", WRITABLE, "db3"));
+        assertThat(clusterId("db1")).contains("id1");
+        assertThat(clusterId("db3")).contains("id2");
     }
 
     @Test
     void anUnchangedClusterProducesNoChanges() {
         recordShopCluster();
         assertThat(matcher.changes(
-                        List.of(withAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4")),
+                        List.of(topologyWithAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4")),
                         state.clusters(),
                         keys("db1"),
                         serversInRecovery,
@@ -101,22 +101,22 @@ class ClusterMatcherTest {
     @Test
     void anUnreachableClusterKeepsItsAlias() {
         recordShopCluster();
-        matchFor(Duration.ofHours(1), observed("db1", UNREACHABLE, "-db1 -db2 -db3 -db4"));
-        assertThat(state.clusters().named("db1:3306"))
+        matchFor(Duration.ofHours(1), observedTopology("db1", UNREACHABLE, "-db1 -db2 -db3 -db4"));
+        assertThat(state.clusters().findByName("db1:3306"))
                 .map(ClusterRegistry.Entry::alias)
                 .contains("shop");
     }
 
     @Test
-    void theClusterFollowsAManuallyPromotedPrimary() {
+    void aManuallyPromotedPrimaryInheritsTheClusterId() {
         recordShopCluster();
         matchFor(
                 ClusterMatcher.CONFIRMED_AFTER,
-                observed("db1", UNREACHABLE, "-db1"),
-                withAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
-        assertThat(id("db2")).contains("id1");
-        assertThat(id("db1")).isEmpty();
-        assertThat(state.notes().aliasOverrides()).isEmpty();
+                observedTopology("db1", UNREACHABLE, "-db1"),
+                topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
+        assertThat(clusterId("db2")).contains("id1");
+        assertThat(clusterId("db1")).isEmpty();
+        assertThat(state.metadata().aliasOverrides()).isEmpty();
     }
 
     @Test
@@ -124,22 +124,22 @@ class ClusterMatcherTest {
         recordShopCluster();
         matchFor(
                 ClusterMatcher.CONFIRMED_AFTER.minusSeconds(1),
-                observed("db1", UNREACHABLE, "-db1"),
-                withAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
-        assertThat(id("db1")).contains("id1");
+                observedTopology("db1", UNREACHABLE, "-db1"),
+                topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
+        assertThat(clusterId("db1")).contains("id1");
     }
 
     @Test
-    void aClaimedAliasIsNotRecorded() {
+    void anAliasThatBelongsToAnotherClusterIsNotRecorded() {
         recordShopCluster();
         matchFor(
                 Duration.ZERO,
-                withAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4"),
-                withClaimedAlias("shop", "db5:3306", "db5", WRITABLE, "db5"));
-        assertThat(state.clusters().named("db1:3306"))
+                topologyWithAlias("shop", "db1", WRITABLE, "db1 db2 db3 db4"),
+                topologyWithClaimedAlias("shop", "db5:3306", "db5", WRITABLE, "db5"));
+        assertThat(state.clusters().findByName("db1:3306"))
                 .map(ClusterRegistry.Entry::alias)
                 .contains("shop");
-        assertThat(state.clusters().named("db5:3306"))
+        assertThat(state.clusters().findByName("db5:3306"))
                 .map(ClusterRegistry.Entry::alias)
                 .contains("db5:3306");
     }
@@ -147,13 +147,13 @@ class ClusterMatcherTest {
     @Test
     void anAliasThatTheNewPrimaryDoesNotReportIsKept() {
         recordShopCluster();
-        matchFor(ClusterMatcher.CONFIRMED_AFTER, observed("db2", WRITABLE, "db1 db2 db3 db4"));
-        assertThat(id("db2")).contains("id1");
-        assertThat(state.notes().aliasOverrides()).isEqualTo(new TreeMap<>(java.util.Map.of("db2:3306", "shop")));
+        matchFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db2", WRITABLE, "db1 db2 db3 db4"));
+        assertThat(clusterId("db2")).contains("id1");
+        assertThat(state.metadata().aliasOverrides()).isEqualTo(new TreeMap<>(java.util.Map.of("db2:3306", "shop")));
     }
 
     @Test
-    void aManualAliasAndSettingsFollowTheCluster() {
+    void aManualAliasAndSettingsSurviveAChangeOfPrimary() {
         recordShopCluster();
         state = new MetadataChange.SetAliasOverride("db1:3306", "store")
                 .applyTo(state)
@@ -161,84 +161,88 @@ class ClusterMatcherTest {
         state = new ClusterChange.SetPolicy("id1", true, new TreeMap<>(java.util.Map.of("recoverPrimary", "false")))
                 .applyTo(state)
                 .state();
-        matchFor(ClusterMatcher.CONFIRMED_AFTER, observed("db2", WRITABLE, "db1 db2 db3 db4"));
-        assertThat(state.notes().aliasOverrides()).isEqualTo(new TreeMap<>(java.util.Map.of("db2:3306", "store")));
-        assertThat(state.clusters().named("db2:3306").orElseThrow().settings())
+        matchFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db2", WRITABLE, "db1 db2 db3 db4"));
+        assertThat(state.metadata().aliasOverrides()).isEqualTo(new TreeMap<>(java.util.Map.of("db2:3306", "store")));
+        assertThat(state.clusters().findByName("db2:3306").orElseThrow().settings())
                 .containsEntry("recoverPrimary", "false");
     }
 
     @Test
-    void replicasOfADeadPrimaryDoNotTakeTheClusterBack() {
+    void aDeadFormerPrimaryDoesNotRegainTheClusterIdThroughItsReplicas() {
         recordShopCluster();
-        state = new ClusterChange.Follow("db1:3306", "db2:3306", "")
+        state = new ClusterChange.RenameCluster("db1:3306", "db2:3306", "")
                 .applyTo(state)
                 .state();
         matchFor(
                 Duration.ofMinutes(1),
-                observed("db1", UNREACHABLE, "-db1 db3 db4"),
-                withAlias("shop", "db2", WRITABLE, "db2"));
-        assertThat(id("db2")).contains("id1");
+                observedTopology("db1", UNREACHABLE, "-db1 db3 db4"),
+                topologyWithAlias("shop", "db2", WRITABLE, "db2"));
+        assertThat(clusterId("db2")).contains("id1");
     }
 
     @Test
     void aWritablePrimaryWithAReplicaKeepsTheIdAlthoughMostServersLeft() {
         recordShopCluster();
-        ClusterMatcher.Observed remainingPart = withAlias("shop", "db1", WRITABLE, "db1 db2");
-        ClusterMatcher.Observed splitPart = observed("db3", WRITABLE, "db3 db4 db5");
+        ClusterMatcher.ObservedTopology remainingPart = topologyWithAlias("shop", "db1", WRITABLE, "db1 db2");
+        ClusterMatcher.ObservedTopology splitPart = observedTopology("db3", WRITABLE, "db3 db4 db5");
         matchFor(Duration.ofMinutes(1), remainingPart, splitPart);
-        assertThat(id("db1")).contains("id1");
-        assertThat(id("db3")).as("the new cluster is not stable yet").isEmpty();
+        assertThat(clusterId("db1")).contains("id1");
+        assertThat(clusterId("db3")).as("the new cluster is not stable yet").isEmpty();
         assertThat(state.clusters().of("db3:3306").map(ClusterRegistry.Entry::id))
                 .as("db3 still belongs to its original cluster")
                 .contains("id1");
 
         matchFor(ClusterMatcher.STABLE_AFTER, remainingPart, splitPart);
-        assertThat(id("db3")).contains("id2");
-        assertThat(state.clusters().named("db1:3306").orElseThrow().members())
+        assertThat(clusterId("db3")).contains("id2");
+        assertThat(state.clusters().findByName("db1:3306").orElseThrow().members())
                 .containsExactlyInAnyOrderElementsOf(keys("db1 db2"));
     }
 
     @Test
-    void aPrimaryWithoutReplicasLosesItsCluster() {
+    void aPrimaryLosesTheClusterIdWhenAllItsReplicasMoveToAnotherPrimary() {
         recordShopCluster();
         matchFor(
                 ClusterMatcher.CONFIRMED_AFTER,
-                observed("db1", WRITABLE, "db1"),
-                withAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
-        assertThat(id("db2")).contains("id1");
+                observedTopology("db1", WRITABLE, "db1"),
+                topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
+        assertThat(clusterId("db2")).contains("id1");
     }
 
     @Test
-    void aReadOnlyRootDoesNotTakeTheClusterFromAWritablePrimary() {
+    void aReadOnlyRootDoesNotTakeTheClusterIdFromAWritablePrimary() {
         recordShopCluster();
         matchFor(
                 Duration.ofMinutes(1),
-                withAlias("shop", "db1", WRITABLE, "db1"),
-                observed("db2", READ_ONLY, "db2 db3 db4"));
-        assertThat(id("db1")).contains("id1");
+                topologyWithAlias("shop", "db1", WRITABLE, "db1"),
+                observedTopology("db2", READ_ONLY, "db2 db3 db4"));
+        assertThat(clusterId("db1")).contains("id1");
     }
 
     @Test
-    void aClusterDoesNotMoveDuringItsFailover() {
+    void theRecordedPrimaryDoesNotChangeDuringAFailover() {
         recordShopCluster();
         serversInRecovery = keys("db1");
         matchFor(
                 Duration.ofMinutes(1),
-                observed("db1", UNREACHABLE, "-db1"),
-                withAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
-        assertThat(id("db1")).contains("id1");
+                observedTopology("db1", UNREACHABLE, "-db1"),
+                topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
+        assertThat(clusterId("db1")).contains("id1");
     }
 
     @Test
-    void aClusterThatJoinedAnotherIsRetiredOnceItStayedThere() {
-        matchFor(Duration.ZERO, observed("db1", WRITABLE, "db1 db2"), observed("db3", WRITABLE, "db3 db4 db5"));
-        ClusterMatcher.Observed joined = observed("db3", WRITABLE, "db1 db2 db3 db4 db5");
-        matchFor(Duration.ofMinutes(1), joined);
-        assertThat(id("db1")).contains("id1");
-        matchFor(ClusterMatcher.STABLE_AFTER, joined);
-        assertThat(id("db1")).isEmpty();
-        assertThat(id("db3")).contains("id2");
-        assertThat(state.clusters().named("db3:3306").orElseThrow().members()).hasSize(5);
+    void aClusterThatMergedIntoAnotherIsRetiredOnceTheMergeIsStable() {
+        matchFor(
+                Duration.ZERO,
+                observedTopology("db1", WRITABLE, "db1 db2"),
+                observedTopology("db3", WRITABLE, "db3 db4 db5"));
+        ClusterMatcher.ObservedTopology mergedTopology = observedTopology("db3", WRITABLE, "db1 db2 db3 db4 db5");
+        matchFor(Duration.ofMinutes(1), mergedTopology);
+        assertThat(clusterId("db1")).contains("id1");
+        matchFor(ClusterMatcher.STABLE_AFTER, mergedTopology);
+        assertThat(clusterId("db1")).isEmpty();
+        assertThat(clusterId("db3")).contains("id2");
+        assertThat(state.clusters().findByName("db3:3306").orElseThrow().members())
+                .hasSize(5);
     }
 
     @Test
@@ -251,63 +255,64 @@ class ClusterMatcherTest {
     }
 
     @Test
-    void aFencedServerStaysAMemberAndNeverTakesTheCluster() {
+    void aFencedServerStaysAMemberButLosesTheClusterIdToTheNewPrimary() {
         recordShopCluster();
         matchFor(
                 ClusterMatcher.STABLE_AFTER.multipliedBy(2),
-                observed("db1", ClusterMatcher.PrimaryState.FENCED, "db1 db3 db4"),
-                withAlias("shop", "db2", WRITABLE, "db2"));
-        assertThat(id("db2")).contains("id1");
-        assertThat(id("db1")).isEmpty();
+                observedTopology("db1", ClusterMatcher.PrimaryState.FENCED, "db1 db3 db4"),
+                topologyWithAlias("shop", "db2", WRITABLE, "db2"));
+        assertThat(clusterId("db2")).contains("id1");
+        assertThat(clusterId("db1")).isEmpty();
         assertThat(state.clusters().of("db1:3306"))
                 .map(ClusterRegistry.Entry::id)
                 .contains("id1");
     }
 
     @Test
-    void replicasThatAppearAfterAFailoverAreRecordedAtOnceAndCanInheritTheCluster() {
-        ClusterMatcher.Observed fenced = observed("db1", ClusterMatcher.PrimaryState.FENCED, "-db1");
-        matchFor(Duration.ZERO, withAlias("shop", "db1", WRITABLE, "db1 db2"));
-        matchFor(ClusterMatcher.CONFIRMED_AFTER, fenced, withAlias("shop", "db2", WRITABLE, "db2"));
+    void replicasAddedAfterAFailoverAreRecordedImmediatelyAndCanInheritTheClusterId() {
+        ClusterMatcher.ObservedTopology fencedTopology =
+                observedTopology("db1", ClusterMatcher.PrimaryState.FENCED, "-db1");
+        matchFor(Duration.ZERO, topologyWithAlias("shop", "db1", WRITABLE, "db1 db2"));
+        matchFor(ClusterMatcher.CONFIRMED_AFTER, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2"));
 
-        matchFor(Duration.ZERO, fenced, withAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
-        assertThat(state.clusters().named("db2:3306").orElseThrow().members())
+        matchFor(Duration.ZERO, fencedTopology, topologyWithAlias("shop", "db2", WRITABLE, "db2 db3 db4"));
+        assertThat(state.clusters().findByName("db2:3306").orElseThrow().members())
                 .hasSameElementsAs(keys("db1 db2 db3 db4"));
 
         matchFor(
                 Duration.ZERO,
-                fenced,
-                withAlias("shop", "db2", READ_ONLY, "db2"),
-                observed("db3", WRITABLE, "db3 db4"));
-        matchFor(ClusterMatcher.CONFIRMED_AFTER, fenced, observed("db3", WRITABLE, "db2 db3 db4"));
-        assertThat(id("db3")).contains("id1");
+                fencedTopology,
+                topologyWithAlias("shop", "db2", READ_ONLY, "db2"),
+                observedTopology("db3", WRITABLE, "db3 db4"));
+        matchFor(ClusterMatcher.CONFIRMED_AFTER, fencedTopology, observedTopology("db3", WRITABLE, "db2 db3 db4"));
+        assertThat(clusterId("db3")).contains("id1");
     }
 
     @Test
-    void aManuallyReplacedPrimaryDoesNotTakeTheClusterBackByReturning() {
+    void aManuallyReplacedPrimaryDoesNotRegainTheClusterIdWhenItReturns() {
         recordShopCluster();
-        ClusterMatcher.Observed successor = withAlias("shop", "db2", WRITABLE, "db2");
-        matchFor(ClusterMatcher.CONFIRMED_AFTER, observed("db1", UNREACHABLE, "-db1 -db3 -db4"), successor);
-        matchFor(Duration.ofMinutes(1), observed("db1", WRITABLE, "db1 db3 db4"), successor);
-        assertThat(id("db2")).contains("id1");
+        ClusterMatcher.ObservedTopology successor = topologyWithAlias("shop", "db2", WRITABLE, "db2");
+        matchFor(ClusterMatcher.CONFIRMED_AFTER, observedTopology("db1", UNREACHABLE, "-db1 -db3 -db4"), successor);
+        matchFor(Duration.ofMinutes(1), observedTopology("db1", WRITABLE, "db1 db3 db4"), successor);
+        assertThat(clusterId("db2")).contains("id1");
     }
 
     @Test
-    void aDetachedServerInheritsTheClusterOnlyIfTheReplicasMoveToIt() {
+    void aDetachedServerInheritsTheClusterIdOnlyIfTheReplicasMoveToIt() {
         recordShopCluster();
         matchFor(
                 ClusterMatcher.CONFIRMED_AFTER,
-                withAlias("shop", "db1", WRITABLE, "db1 db2 db3"),
-                observed("db4", WRITABLE, "db4"));
+                topologyWithAlias("shop", "db1", WRITABLE, "db1 db2 db3"),
+                observedTopology("db4", WRITABLE, "db4"));
         matchFor(
                 Duration.ofMinutes(1),
-                observed("db1", UNREACHABLE, "-db1 -db2 -db3"),
-                observed("db4", WRITABLE, "db4"));
-        assertThat(id("db1")).contains("id1");
+                observedTopology("db1", UNREACHABLE, "-db1 -db2 -db3"),
+                observedTopology("db4", WRITABLE, "db4"));
+        assertThat(clusterId("db1")).contains("id1");
         matchFor(
                 ClusterMatcher.CONFIRMED_AFTER,
-                observed("db1", UNREACHABLE, "-db1"),
-                observed("db4", WRITABLE, "db2 db3 db4"));
-        assertThat(id("db4")).contains("id1");
+                observedTopology("db1", UNREACHABLE, "-db1"),
+                observedTopology("db4", WRITABLE, "db2 db3 db4"));
+        assertThat(clusterId("db4")).contains("id1");
     }
 }

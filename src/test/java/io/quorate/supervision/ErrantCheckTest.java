@@ -32,18 +32,18 @@ class ErrantCheckTest {
         Map<InstanceKey, Observation> observations = topology.members().stream()
                 .collect(Collectors.toMap(
                         Member::key, member -> Promotions.withoutReplacedSource(member.observation(), recoveries)));
-        return check.fill(topology.member(DB3).orElseThrow().observation(), observations, key -> recoveries)
+        return check.withErrantGtids(topology.member(DB3).orElseThrow().observation(), observations, key -> recoveries)
                 .instance()
                 .orElseThrow()
                 .gtid()
                 .errant()
-                .map(set -> withHostNames(set, topology))
+                .map(gtids -> withHostNames(gtids, topology))
                 .orElse("unknown");
     }
 
     /** Replaces each server UUID with its host name, as in the topology text. */
-    private static String withHostNames(GtidSet set, Topology topology) {
-        String line = set.toLine();
+    private static String withHostNames(GtidSet gtids, Topology topology) {
+        String line = gtids.toLine();
         for (Member member : topology.members()) {
             line = line.replace(
                     member.instance().orElseThrow().serverUuid(), member.key().host());
@@ -60,7 +60,7 @@ class ErrantCheckTest {
     }
 
     @Test
-    void theOldPrimarysWritesAreNotErrantIfItsSuccessorFailedBeforeTheNextProbe() {
+    void writesOfTheOldPrimaryAreNotErrantIfItsSuccessorFailedBeforeTheNextProbe() {
         pastRecoveries.addCompleted("db1", "db2");
         assertThat(errantGtidsOfDb3("""
                 db1 timeout seen=5s gtid=db1:1-1000
@@ -71,7 +71,7 @@ class ErrantCheckTest {
     }
 
     @Test
-    void theOldPrimarysWritesAreNotErrantAfterTwoPromotions() {
+    void writesOfTheOldPrimaryAreNotErrantAfterTwoPromotions() {
         pastRecoveries.addCompleted("db0", "db1");
         pastRecoveries.addCompleted("db1", "db2");
         assertThat(errantGtidsOfDb3("""
@@ -83,7 +83,7 @@ class ErrantCheckTest {
     }
 
     @Test
-    void aDemotedPrimarysOwnWritesAreNotErrant() {
+    void writesOfAPrimaryBeforeItsDemotionAreNotErrant() {
         pastRecoveries.addCompleted(RecoveryKind.TAKEOVER, "db3", "db2");
         assertThat(errantGtidsOfDb3("""
                 db2 timeout seen=2s gtid=db3:1-1000
@@ -102,7 +102,7 @@ class ErrantCheckTest {
     }
 
     @Test
-    void transactionsUnderAClusterUuidAreNotErrantWhileTheSourceProbeIsOlder() {
+    void gtidsOfAnotherClusterMemberAreNotErrantIfTheSourceWasProbedBeforeTheReplica() {
         assertThat(errantGtidsOfDb3("""
                 db1 seen=3s gtid=db9:1-1000
                 + db3 seen=1s gtid=db9:1-1300,db3:1-2
@@ -116,7 +116,7 @@ class ErrantCheckTest {
     }
 
     @Test
-    void transactionsUnderAClusterUuidAreErrantOnceALaterSourceProbeLacksThem() {
+    void gtidsOfAnotherClusterMemberAreErrantIfALaterProbeOfTheSourceLacksThem() {
         assertThat(errantGtidsOfDb3("""
                 db1 seen=4s gtid=db9:1-1000
                 + db3 seen=3s gtid=db9:1-1100,db9:9000-9001

@@ -26,20 +26,21 @@ class HousekeepingTest {
     private static final Housekeeping HOUSEKEEPING =
             new Housekeeping(Duration.ofDays(10), Duration.ofHours(1), Duration.ofDays(7));
 
-    private final Map<InstanceKey, Observation> observations = observed("""
+    private final Map<InstanceKey, Observation> observations = observationsOf("""
             db1 primary
             + db2 replica
             """);
 
     @Test
     void proposesNothingIfNothingHasExpired() {
-        assertThat(HOUSEKEEPING.due(ReplicatedState.EMPTY, observations, NOW)).isEmpty();
+        assertThat(HOUSEKEEPING.dueChanges(ReplicatedState.EMPTY, observations, NOW))
+                .isEmpty();
     }
 
     @Test
     void forgetsServersThatWereNotSeenForTooLong() {
         Instant later = NOW.plus(Duration.ofHours(241));
-        assertThat(HOUSEKEEPING.due(ReplicatedState.EMPTY, observations, later))
+        assertThat(HOUSEKEEPING.dueChanges(ReplicatedState.EMPTY, observations, later))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         FleetChange.Forget.class,
@@ -49,34 +50,37 @@ class HousekeepingTest {
     @Test
     void expiresPromotionRules() {
         ReplicatedState state = stateWith(new MetadataChange.RegisterCandidate(DB2, PromotionRule.PREFER, NOW));
-        assertThat(HOUSEKEEPING.due(state, observations, NOW.plus(Duration.ofMinutes(59))))
+        assertThat(HOUSEKEEPING.dueChanges(state, observations, NOW.plus(Duration.ofMinutes(59))))
                 .isEmpty();
-        assertThat(HOUSEKEEPING.due(state, observations, NOW.plus(Duration.ofMinutes(61))))
+        assertThat(HOUSEKEEPING.dueChanges(state, observations, NOW.plus(Duration.ofMinutes(61))))
                 .hasSize(1);
     }
 
     @Test
     void endsTheDowntimeOfALostServerThatReplicatesAgain() {
         ReplicatedState state = stateWith(downtimeOfDb2(Downtime.LOST_IN_RECOVERY));
-        assertThat(HOUSEKEEPING.due(state, observations, NOW.plusSeconds(59))).isEmpty();
-        assertThat(HOUSEKEEPING.due(state, observations, NOW.plusSeconds(61)))
+        assertThat(HOUSEKEEPING.dueChanges(state, observations, NOW.plusSeconds(59)))
+                .isEmpty();
+        assertThat(HOUSEKEEPING.dueChanges(state, observations, NOW.plusSeconds(61)))
                 .containsExactly(new MetadataChange.EndDowntime(DB2));
     }
 
     @Test
-    void keepsAnOperatorsDowntime() {
+    void keepsADowntimeSetByAnOperator() {
         ReplicatedState state = stateWith(downtimeOfDb2("new disks"));
-        assertThat(HOUSEKEEPING.due(state, observations, NOW.plusSeconds(61))).isEmpty();
+        assertThat(HOUSEKEEPING.dueChanges(state, observations, NOW.plusSeconds(61)))
+                .isEmpty();
     }
 
     @Test
     void keepsTheDowntimeOfALostServerThatDoesNotReplicate() {
         ReplicatedState state = stateWith(downtimeOfDb2(Downtime.LOST_IN_RECOVERY));
-        Map<InstanceKey, Observation> stopped = observed("""
+        Map<InstanceKey, Observation> stoppedReplicaObservations = observationsOf("""
                 db1 primary
                 + db2 replica io-stopped
                 """);
-        assertThat(HOUSEKEEPING.due(state, stopped, NOW.plusSeconds(61))).isEmpty();
+        assertThat(HOUSEKEEPING.dueChanges(state, stoppedReplicaObservations, NOW.plusSeconds(61)))
+                .isEmpty();
     }
 
     private static Change downtimeOfDb2(String reason) {
@@ -91,9 +95,9 @@ class HousekeepingTest {
         return state;
     }
 
-    private static Map<InstanceKey, Observation> observed(String topology) {
+    private static Map<InstanceKey, Observation> observationsOf(String topology) {
         return Topologies.parse(topology, NOW).members().stream()
                 .map(Member::observation)
-                .collect(Collectors.toMap(Observation::key, o -> o));
+                .collect(Collectors.toMap(Observation::key, observation -> observation));
     }
 }

@@ -20,11 +20,11 @@ class LastKnownTopologyTest {
     private static final InstanceKey DB2 = Topologies.key("db2");
 
     private final FakeLog log = new FakeLog();
-    private final List<LastKnownServer> restored = new ArrayList<>();
+    private final List<LastKnownServer> restoredServers = new ArrayList<>();
     private final LastKnownTopology topology = new LastKnownTopology(
             log,
             (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of("127.0.0.9"), List.of()),
-            restored::add);
+            restoredServers::add);
 
     private Observation observe(String topologyText) {
         return topology.observe(
@@ -37,14 +37,14 @@ class LastKnownTopologyTest {
     }
 
     @Test
-    void writesOnlyChangesOfRoleAndSettings() {
+    void storesAServerAgainOnlyIfItsRoleOrSettingsChange() {
         discover();
         observe("db1\n+ db2");
         observe("db1\n+ db2 gtid=1-2000 io-error");
-        assertThat(log.proposed()).hasSize(2);
+        assertThat(log.proposedChanges()).hasSize(2);
         observe("db2");
         observe("db2 gtid=1-3000");
-        assertThat(log.proposed()).hasSize(3);
+        assertThat(log.proposedChanges()).hasSize(3);
     }
 
     @Test
@@ -53,10 +53,10 @@ class LastKnownTopologyTest {
         discover();
         topology.onApplied(StateCodec.decodeState(StateCodec.encode(log.state())));
 
-        Observation failed = observe("db2 never-probed refused");
-        assertThat(failed.upstream()).contains(Topologies.key("db1"));
-        assertThat(failed.isLastCheckValid()).isFalse();
-        assertThat(restored).flatExtracting(LastKnownServer::addresses).containsExactly("127.0.0.9");
+        Observation failedObservation = observe("db2 never-probed refused");
+        assertThat(failedObservation.upstream()).contains(Topologies.key("db1"));
+        assertThat(failedObservation.isLastCheckValid()).isFalse();
+        assertThat(restoredServers).flatExtracting(LastKnownServer::addresses).containsExactly("127.0.0.9");
 
         log.propose(new FleetChange.Forget(List.of(DB2), Topologies.NOW));
         assertThat(observe("db2 never-probed refused").instance()).isEmpty();

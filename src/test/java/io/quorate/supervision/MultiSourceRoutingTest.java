@@ -33,19 +33,21 @@ import org.junit.jupiter.api.Test;
 class MultiSourceRoutingTest {
 
     private final RecordingProbers probers = new RecordingProbers();
-    private final Map<String, Map<InstanceKey, Observation>> routed = new HashMap<>();
-    private final Map<InstanceKey, Observation> probes = new HashMap<>();
+    private final Map<String, Map<InstanceKey, Observation>> membersByCluster = new HashMap<>();
+    private final Map<InstanceKey, Observation> latestObservations = new HashMap<>();
     private final ErrantCheck errantCheck = new ErrantCheck();
     private ReplicatedState state = ReplicatedState.EMPTY;
 
     private final ClusterRouter router = new ClusterRouter(
             name -> {
                 RecordingCluster cluster = new RecordingCluster();
-                routed.put(name, cluster.members);
+                membersByCluster.put(name, cluster.members);
                 return cluster;
             },
             probers,
-            new MultiSourceViews(() -> state.clusters(), view -> errantCheck.fill(view, probes, key -> List.of())));
+            new MultiSourceViews(
+                    () -> state.clusters(),
+                    view -> errantCheck.withErrantGtids(view, latestObservations, key -> List.of())));
 
     private void probe(String topologyText, String... names) {
         for (String name : names) {
@@ -53,17 +55,17 @@ class MultiSourceRoutingTest {
                     .member(key(name))
                     .orElseThrow()
                     .observation();
-            probes.put(observation.key(), observation);
+            latestObservations.put(observation.key(), observation);
             router.route(observation, Optional.empty());
         }
     }
 
-    private Map<InstanceKey, Observation> cluster(String primary) {
-        return routed.getOrDefault(key(primary).toString(), Map.of());
+    private Map<InstanceKey, Observation> membersOfCluster(String primary) {
+        return membersByCluster.getOrDefault(key(primary).toString(), Map.of());
     }
 
-    private Observation view(String primary, String server) {
-        return Optional.ofNullable(cluster(primary).get(key(server))).orElseThrow();
+    private Observation observationInCluster(String primary, String server) {
+        return Optional.ofNullable(membersOfCluster(primary).get(key(server))).orElseThrow();
     }
 
     private static NavigableSet<InstanceKey> keys(String... names) {
@@ -71,7 +73,7 @@ class MultiSourceRoutingTest {
     }
 
     @Test
-    void aMultiSourceReplicasOwnWriteIsErrantOnlyInTheClusterOfItsGtidDomain() {
+    void aLocalWriteOnAMultiSourceReplicaIsErrantOnlyInTheClusterOfItsGtidDomain() {
         probe("""
                 * mariadb
                 shop server-id=1 gtid=1-1-10
@@ -80,33 +82,41 @@ class MultiSourceRoutingTest {
                 users server-id=2 gtid=2-2-20
                 """, "shop", "users", "both", "low", "both");
 
-        assertThat(cluster("shop")).containsOnlyKeys(keys("shop", "both", "low"));
-        assertThat(cluster("users")).containsOnlyKeys(keys("users", "both"));
-        assertThat(view("shop", "both").instance().orElseThrow().gtid().hasErrant())
+        assertThat(membersOfCluster("shop")).containsOnlyKeys(keys("shop", "both", "low"));
+        assertThat(membersOfCluster("users")).containsOnlyKeys(keys("users", "both"));
+        assertThat(observationInCluster("shop", "both")
+                        .instance()
+                        .orElseThrow()
+                        .gtid()
+                        .hasErrant())
                 .isFalse();
-        assertThat(view("users", "both").instance().orElseThrow().gtid().errant())
+        assertThat(observationInCluster("users", "both")
+                        .instance()
+                        .orElseThrow()
+                        .gtid()
+                        .errant())
                 .contains(GtidSet.parse("2-3-21"));
     }
 
     @Test
-    void aRecordedPrimaryKeepsItsClusterOnlyIfItIsARecordedReplicaOfItsSource() {
+    void aPrimaryWithASourceKeepsItsOwnClusterOnlyIfItIsRegisteredInBothClusters() {
         String topologyText = "shop\n+ both\n  + users2";
-        state = new ClusterChange.Identify("both:3306", "c1", "users", keys("both", "users2"))
+        state = new ClusterChange.RegisterCluster("both:3306", "c1", "users", keys("both", "users2"))
                 .applyTo(state)
                 .state();
         probe(topologyText, "shop", "both", "users2");
-        assertThat(cluster("shop")).containsOnlyKeys(keys("shop", "both", "users2"));
+        assertThat(membersOfCluster("shop")).containsOnlyKeys(keys("shop", "both", "users2"));
 
-        state = new ClusterChange.Identify("shop:3306", "c2", "shop", keys("shop", "both"))
+        state = new ClusterChange.RegisterCluster("shop:3306", "c2", "shop", keys("shop", "both"))
                 .applyTo(state)
                 .state();
         probe(topologyText, "both");
 
-        assertThat(cluster("shop")).containsOnlyKeys(keys("shop", "both"));
-        assertThat(cluster("both")).containsOnlyKeys(keys("both", "users2"));
-        assertThat(view("both", "both").upstream()).isEmpty();
-        assertThat(view("both", "both").otherChannels()).hasSize(1);
-        assertThat(view("shop", "both").isHome()).isFalse();
+        assertThat(membersOfCluster("shop")).containsOnlyKeys(keys("shop", "both"));
+        assertThat(membersOfCluster("both")).containsOnlyKeys(keys("both", "users2"));
+        assertThat(observationInCluster("both", "both").upstream()).isEmpty();
+        assertThat(observationInCluster("both", "both").otherChannels()).hasSize(1);
+        assertThat(observationInCluster("shop", "both").isHomeCluster()).isFalse();
     }
 
     @Test
@@ -116,15 +126,18 @@ class MultiSourceRoutingTest {
             int server = random.nextInt(7);
             String name = "db" + server;
             // Sources have lower numbers, so there are no rings.
-            int first = random.nextInt(server + 1);
-            int second = random.nextInt(server + 1);
+            int firstSource = random.nextInt(server + 1);
+            int secondSource = random.nextInt(server + 1);
             if (random.nextInt(6) == 0) {
-                probes.remove(key(name));
+                latestObservations.remove(key(name));
                 router.remove(key(name));
-            } else if (first == server) {
+            } else if (firstSource == server) {
                 probe(name, name);
             } else {
-                probe("db" + first + "\n+ " + name + (second == server ? "" : " also-from=db" + second), name);
+                probe(
+                        "db" + firstSource + "\n+ " + name
+                                + (secondSource == server ? "" : " also-from=db" + secondSource),
+                        name);
             }
             assertRouting();
         }
@@ -133,7 +146,7 @@ class MultiSourceRoutingTest {
     private void assertRouting() {
         Set<InstanceKey> sources = new HashSet<>();
         Set<String> expected = new HashSet<>();
-        probes.forEach((key, observation) -> {
+        latestObservations.forEach((key, observation) -> {
             expected.add(key + " has the home cluster " + root(key));
             for (ReplicationChannel channel :
                     observation.instance().map(Instance::channels).orElseThrow()) {
@@ -145,35 +158,35 @@ class MultiSourceRoutingTest {
             }
         });
         Set<String> actual = new HashSet<>();
-        routed.forEach((name, members) -> members.forEach((key, view) -> {
-            actual.add(key + (view.isHome() ? " has the home cluster " : " is also in ") + name);
+        membersByCluster.forEach((name, members) -> members.forEach((key, view) -> {
+            actual.add(key + (view.isHomeCluster() ? " has the home cluster " : " is also in ") + name);
             view.upstream().ifPresent(source -> assertThat(members).containsKey(source));
         }));
         assertThat(actual).isEqualTo(expected);
-        assertThat(probers.pinged).isEqualTo(sources);
+        assertThat(probers.pingedServers).isEqualTo(sources);
     }
 
     private InstanceKey root(InstanceKey key) {
-        return Optional.ofNullable(probes.get(key))
+        return Optional.ofNullable(latestObservations.get(key))
                 .flatMap(Observation::upstream)
                 .map(this::root)
                 .orElse(key);
     }
 
     @Test
-    void clustersThatShareAReplicaEachGetAnIdAtOnceAndKeepIt() {
+    void clustersThatShareAReplicaEachGetAnIdImmediatelyAndKeepIt() {
         ClusterMatcher matcher = new ClusterMatcher(List.of("c1", "c2").iterator()::next);
-        ClusterMatcher.Observed shop =
+        ClusterMatcher.ObservedTopology shop =
                 observedCluster("shop", ClusterMatcher.PrimaryState.WRITABLE, keys("shop", "shop2", "both"));
-        ClusterMatcher.Observed users =
+        ClusterMatcher.ObservedTopology users =
                 observedCluster("users", ClusterMatcher.PrimaryState.WRITABLE, keys("users", "both"));
-        ClusterMatcher.Observed deadUsers =
+        ClusterMatcher.ObservedTopology deadUsers =
                 observedCluster("users", ClusterMatcher.PrimaryState.UNREACHABLE, keys("both"));
-        List<List<ClusterMatcher.Observed>> memberships =
+        List<List<ClusterMatcher.ObservedTopology>> observationRounds =
                 List.of(List.of(shop), List.of(shop, users), List.of(deadUsers, shop), List.of(deadUsers, shop));
-        for (int i = 0; i < memberships.size(); i++) {
+        for (int i = 0; i < observationRounds.size(); i++) {
             for (ClusterChange change : matcher.changes(
-                    memberships.get(i),
+                    observationRounds.get(i),
                     state.clusters(),
                     keys("shop", "users", "both"),
                     Set.of(),
@@ -185,11 +198,11 @@ class MultiSourceRoutingTest {
         assertThat(state.clusters().nameOf("c2")).contains("users:3306");
     }
 
-    private static ClusterMatcher.Observed observedCluster(
-            String primary, ClusterMatcher.PrimaryState primaryState, Set<InstanceKey> reachable) {
+    private static ClusterMatcher.ObservedTopology observedCluster(
+            String primary, ClusterMatcher.PrimaryState primaryState, Set<InstanceKey> reachableServers) {
         Set<InstanceKey> members = keys(primary);
-        members.addAll(reachable);
-        return new ClusterMatcher.Observed(
-                primary + ":3306", primary, primary, primaryState, members, reachable, false, keys("both"));
+        members.addAll(reachableServers);
+        return new ClusterMatcher.ObservedTopology(
+                primary + ":3306", primary, primary, primaryState, members, reachableServers, false, keys("both"));
     }
 }

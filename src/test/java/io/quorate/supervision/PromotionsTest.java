@@ -35,19 +35,19 @@ class PromotionsTest {
     }
 
     @Test
-    void aPlannedTakeoverIsAPromotion() {
+    void aServerPromotedByAPlannedTakeoverAlsoHasNoSource() {
         pastRecoveries.addCompleted(RecoveryKind.TAKEOVER, "db1", "db2");
         assertThat(withoutReplacedSource("timeout seen=2s").upstream()).isEmpty();
     }
 
     @Test
-    void aReachableServerIsNotCorrected() {
+    void aReachablePromotedServerKeepsItsObservedSource() {
         pastRecoveries.addCompleted("db1", "db2");
         assertThat(withoutReplacedSource("seen=2s").upstream()).contains(Topologies.key("db1"));
     }
 
     @Test
-    void aProbeAfterThePromotionIsNotCorrected() {
+    void aServerProbedAfterItsPromotionKeepsItsObservedSource() {
         pastRecoveries.addCompleted("db1", "db2");
         assertThat(withoutReplacedSource("timeout seen=0s").upstream()).contains(Topologies.key("db1"));
     }
@@ -61,20 +61,24 @@ class PromotionsTest {
     }
 
     @Test
-    void aSuccessorThatWasNeverSeenWritableHasInheritedSemiSync() {
+    void anUnreachableSuccessorNeverSeenWritableIsAssumedToInheritSemiSync() {
         pastRecoveries.addCompleted("db1", "db2");
 
-        assertThat(semiSync("semi-sync-active", "timeout").sourceEnabled()).isTrue();
-        assertThat(semiSync("semi-sync-active", "timeout").sourceActive()).isFalse();
-        assertThat(semiSync("semi-sync-active", "timeout writable").sourceEnabled())
+        assertThat(successorSemiSync("semi-sync-active", "timeout").sourceEnabled())
+                .isTrue();
+        assertThat(successorSemiSync("semi-sync-active", "timeout").sourceActive())
                 .isFalse();
-        assertThat(semiSync("semi-sync-active", "read-only").sourceEnabled()).isFalse();
-        assertThat(semiSync("semi-sync-replica", "timeout").sourceEnabled()).isFalse();
+        assertThat(successorSemiSync("semi-sync-active", "timeout writable").sourceEnabled())
+                .isFalse();
+        assertThat(successorSemiSync("semi-sync-active", "read-only").sourceEnabled())
+                .isFalse();
+        assertThat(successorSemiSync("semi-sync-replica", "timeout").sourceEnabled())
+                .isFalse();
     }
 
-    private SemiSync semiSync(String replaced, String successor) {
-        Topology topology =
-                Topologies.parse("db1 timeout " + replaced + "\n+ db2 semi-sync-replica seen=2s " + successor);
+    private SemiSync successorSemiSync(String oldPrimaryFlags, String successorFlags) {
+        Topology topology = Topologies.parse(
+                "db1 timeout " + oldPrimaryFlags + "\n+ db2 semi-sync-replica seen=2s " + successorFlags);
         return Promotions.withInheritedSemiSync(
                         topology.member(Topologies.key("db2")).orElseThrow().observation(),
                         log.state().recoveries().recoveries(),

@@ -22,34 +22,34 @@ class RecentRearrangementTest {
 
     private static final String TOPOLOGY_WITHOUT_DB3 = "db1 primary refused\n+ db2 io-connecting";
 
-    private static Set<InstanceKey> toProbe(String otherTopologyText, Instant changedAt, Instant now) {
+    private static Set<InstanceKey> serversToProbe(String otherTopologyText, Instant changedAt, Instant now) {
         FakeLog log = new FakeLog();
         TreeSet<InstanceKey> members = new TreeSet<>(Set.of(key("db1"), key("db2"), key("db3")));
         log.propose(new FleetChange.Discover(members));
-        log.propose(new ClusterChange.Identify("db3:3306", "c-1", "shop", members));
+        log.propose(new ClusterChange.RegisterCluster("db3:3306", "c-1", "shop", members));
         LiveReadModel model = SampleServers.readModel(log);
         model.publish(Topologies.parse(otherTopologyText));
         Topology topology = Topologies.parse(TOPOLOGY_WITHOUT_DB3);
         RecentRearrangement rearrangement = new RecentRearrangement();
         rearrangement.update(topology, changedAt);
         rearrangement.update(topology, now);
-        return rearrangement.toProbe(key("db1"), topology, model.view(), Duration.ofSeconds(5), now);
+        return rearrangement.serversToProbe(key("db1"), topology, model.view(), Duration.ofSeconds(5), now);
     }
 
     @Test
-    void probesAMemberFirstIfItWasInAnotherTopologyBeforeTheFailure() {
-        assertThat(toProbe("db3 seen=4s", NOW, NOW)).containsExactly(key("db3"));
-        assertThat(toProbe("db3 seen=1s", NOW, NOW)).isEmpty();
+    void aMemberLastSeenInAnotherTopologyMustBeProbedBeforeTheFailover() {
+        assertThat(serversToProbe("db3 seen=4s", NOW, NOW)).containsExactly(key("db3"));
+        assertThat(serversToProbe("db3 seen=1s", NOW, NOW)).isEmpty();
     }
 
     @Test
-    void aStableTopologyOrADeadMemberCausesNoDelay() {
-        assertThat(toProbe("db3 seen=4s", NOW.minusSeconds(60), NOW)).isEmpty();
-        assertThat(toProbe("db3 refused", NOW, NOW)).isEmpty();
+    void aStableTopologyOrADeadMemberDoesNotDelayTheFailover() {
+        assertThat(serversToProbe("db3 seen=4s", NOW.minusSeconds(60), NOW)).isEmpty();
+        assertThat(serversToProbe("db3 refused", NOW, NOW)).isEmpty();
     }
 
     @Test
-    void theDelayIsBounded() {
-        assertThat(toProbe("db3 seen=4s", NOW, NOW.plusSeconds(3))).isEmpty();
+    void theFailoverWaitsForProbesOnlyForALimitedTime() {
+        assertThat(serversToProbe("db3 seen=4s", NOW, NOW.plusSeconds(3))).isEmpty();
     }
 }

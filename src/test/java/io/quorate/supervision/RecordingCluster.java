@@ -17,13 +17,13 @@ final class RecordingCluster implements SupervisedCluster {
 
     final Map<InstanceKey, Observation> members = new ConcurrentHashMap<>();
     final AtomicInteger metadataChanges = new AtomicInteger();
-    final List<RecoveryRecord> resumed = new CopyOnWriteArrayList<>();
+    final List<RecoveryRecord> resumedRecoveries = new CopyOnWriteArrayList<>();
     volatile boolean isStopped;
 
     @Override
     public void observe(Observation observation, Optional<Consumer<Observation>> onPublished) {
         members.put(observation.key(), observation);
-        onPublished.ifPresent(reply -> reply.accept(observation));
+        onPublished.ifPresent(callback -> callback.accept(observation));
     }
 
     @Override
@@ -47,8 +47,8 @@ final class RecordingCluster implements SupervisedCluster {
     }
 
     @Override
-    public void resume(RecoveryRecord interrupted) {
-        resumed.add(interrupted);
+    public void resume(RecoveryRecord interruptedRecovery) {
+        resumedRecoveries.add(interruptedRecovery);
     }
 
     @Override

@@ -17,20 +17,20 @@ import java.util.concurrent.TimeoutException;
 /** Records the requests, and answers probes from {@link #results}. */
 final class RecordingProbers implements Probers {
 
-    final BlockingQueue<Set<InstanceKey>> watched = new LinkedBlockingQueue<>();
-    final List<Set<InstanceKey>> probedNow = new CopyOnWriteArrayList<>();
-    final Set<InstanceKey> pinged = ConcurrentHashMap.newKeySet();
+    final BlockingQueue<Set<InstanceKey>> watchRequests = new LinkedBlockingQueue<>();
+    final List<Set<InstanceKey>> probeNowRequests = new CopyOnWriteArrayList<>();
+    final Set<InstanceKey> pingedServers = ConcurrentHashMap.newKeySet();
     final Map<InstanceKey, Observation> results = new ConcurrentHashMap<>();
-    volatile Set<InstanceKey> awaited = Set.of();
+    volatile Set<InstanceKey> awaitedServers = Set.of();
 
     @Override
     public void watch(Set<InstanceKey> servers) {
-        watched.add(servers);
+        watchRequests.add(servers);
     }
 
     @Override
     public void probeNow(Set<InstanceKey> servers) {
-        probedNow.add(servers);
+        probeNowRequests.add(servers);
     }
 
     @Override
@@ -43,13 +43,13 @@ final class RecordingProbers implements Probers {
 
     @Override
     public void setSource(InstanceKey server, boolean isSource) {
-        if (!(isSource ? pinged.add(server) : pinged.remove(server))) {
+        if (!(isSource ? pingedServers.add(server) : pingedServers.remove(server))) {
             throw new IllegalStateException("redundant setSource call for " + server);
         }
     }
 
     @Override
     public void awaitReturn(Set<InstanceKey> servers) {
-        awaited = servers;
+        awaitedServers = servers;
     }
 }

@@ -21,22 +21,22 @@ class RelatedServersTest {
             """);
 
     @Test
-    void discoversAServersSourcesAndReplicas() {
+    void discoversTheSourcesAndReplicasOfAServer() {
         assertThat(relatedServers("", "", "")).containsExactly("db1:3306", "db3:3306", "db4:3307", "other1:3306");
     }
 
     @Test
-    void ignoredServersAreNotFollowedInEitherDirection() {
+    void theServerFilterExcludesBothSourcesAndReplicas() {
         assertThat(relatedServers("^db[13]:", "", "")).containsExactly("db4:3307", "other1:3306");
     }
 
     @Test
-    void ignoredSourcesAreNotFollowedUpwards() {
+    void theSourceFilterExcludesOnlySources() {
         assertThat(relatedServers("", "db1|db3", "")).containsExactly("db3:3306", "db4:3307", "other1:3306");
     }
 
     @Test
-    void ignoredReplicasAreNotFollowedDownwards() {
+    void theReplicaFilterExcludesOnlyReplicas() {
         assertThat(relatedServers("", "", "db1|:3307$")).containsExactly("db1:3306", "db3:3306", "other1:3306");
     }
 
@@ -54,16 +54,19 @@ class RelatedServersTest {
     }
 
     @Test
-    void invalidNamesAreNotFollowed() {
-        Topology detached = Topologies.parse("""
+    void aDetachedSourceIsNotDiscovered() {
+        Topology detachedTopology = Topologies.parse("""
                 db1 primary
                 + db2 replica detached
                 """);
-        assertThat(relatedServers(detached, "db2", settings("", "", ""))).isEmpty();
+        assertThat(relatedServers(detachedTopology, "db2", settings("", "", "")))
+                .isEmpty();
     }
 
-    private static List<String> relatedServers(String ignored, String sources, String replicas) {
-        return relatedServers(TOPOLOGY, "db2", settings(ignored, sources, replicas));
+    private static List<String> relatedServers(
+            String ignoredServerPattern, String ignoredSourcePattern, String ignoredReplicaPattern) {
+        return relatedServers(
+                TOPOLOGY, "db2", settings(ignoredServerPattern, ignoredSourcePattern, ignoredReplicaPattern));
     }
 
     private static List<String> relatedServers(Topology topology, String host, DiscoverySettings settings) {
@@ -76,8 +79,14 @@ class RelatedServersTest {
                 .toList();
     }
 
-    static DiscoverySettings settings(String ignored, String sources, String replicas) {
-        return new DiscoverySettings(patterns(ignored), patterns(sources), patterns(replicas), List.of(), true);
+    static DiscoverySettings settings(
+            String ignoredServerPattern, String ignoredSourcePattern, String ignoredReplicaPattern) {
+        return new DiscoverySettings(
+                patterns(ignoredServerPattern),
+                patterns(ignoredSourcePattern),
+                patterns(ignoredReplicaPattern),
+                List.of(),
+                true);
     }
 
     private static List<UserPattern> patterns(String text) {

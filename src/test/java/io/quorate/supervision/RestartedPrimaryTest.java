@@ -23,17 +23,17 @@ import org.junit.jupiter.api.Test;
 class RestartedPrimaryTest {
 
     private static final InstanceKey DB1 = Topologies.key("db1");
-    private static final String LOSSLESS = "db1 semi-sync-active wait=1 semi-sync-timeout=1h";
+    private static final String LOSSLESS_PRIMARY = "db1 semi-sync-active wait=1 semi-sync-timeout=1h";
     private static final PrimaryRole ROLE =
             new PrimaryRole(Optional.of(new SemiSyncSettings(Duration.ofHours(1), 1, true, true)), false);
 
     private final FakeLog log = new FakeLog();
-    private int minutes;
+    private int elapsedMinutes;
 
     @BeforeEach
     void recordThePrimary() {
         log.propose(new FleetChange.Discover(new TreeSet<>(Set.of(DB1))));
-        observe(LOSSLESS);
+        observe(LOSSLESS_PRIMARY);
     }
 
     /**
@@ -41,15 +41,17 @@ class RestartedPrimaryTest {
      */
     private void observe(String topologyText) {
         new LastKnownTopology(
-                        log, (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of(), List.of()), any -> {})
-                .observe(Topologies.parse(topologyText, NOW.plusSeconds(60L * minutes++))
+                        log,
+                        (server, seenAt) -> LastKnownServer.of(server, seenAt, List.of(), List.of()),
+                        restoredServer -> {})
+                .observe(Topologies.parse(topologyText, NOW.plusSeconds(60L * elapsedMinutes++))
                         .member(DB1)
                         .orElseThrow()
                         .observation());
     }
 
     private Optional<PrimaryRole> storedRole() {
-        return Optional.ofNullable(log.state().notes().tags().get(DB1))
+        return Optional.ofNullable(log.state().metadata().tags().get(DB1))
                 .map(tags -> tags.get(PrimaryRole.TAG))
                 .flatMap(PrimaryRole::parse);
     }
@@ -61,8 +63,8 @@ class RestartedPrimaryTest {
         observe("db1 uptime=5s");
         assertThat(storedRole()).contains(ROLE);
 
-        observe(LOSSLESS + " uptime=65s");
-        observe(LOSSLESS + " uptime=125s");
+        observe(LOSSLESS_PRIMARY + " uptime=65s");
+        observe(LOSSLESS_PRIMARY + " uptime=125s");
         assertThat(storedRole()).isEmpty();
     }
 
@@ -78,13 +80,13 @@ class RestartedPrimaryTest {
 
     @Test
     void tagsThePrimaryIfItRestartsWithWeakerSemiSyncSettings() {
-        observe(LOSSLESS + " after-commit uptime=5s");
+        observe(LOSSLESS_PRIMARY + " after-commit uptime=5s");
         assertThat(storedRole()).contains(ROLE);
     }
 
     @Test
     void doesNotTagThePrimaryIfSemiSyncIsDisabledWithoutARestart() {
-        observe(LOSSLESS + " uptime=10s");
+        observe(LOSSLESS_PRIMARY + " uptime=10s");
         observe("db1 uptime=70s");
         assertThat(storedRole()).isEmpty();
     }

@@ -106,7 +106,7 @@ class SupervisorTest {
         return enforcesExactSemiSync
                 ? ClusterPolicy.DEFAULT
                         .with(recovery.with(new RecoveryPolicy.OtherFailures(true, false, exactSemiSync())))
-                        .with(AnalysisSettings.DEFAULT.enforcingExactSemiSync(true))
+                        .with(AnalysisSettings.DEFAULT.withExactSemiSync(true))
                 : ClusterPolicy.DEFAULT.with(recovery);
     }
 
@@ -129,7 +129,7 @@ class SupervisorTest {
     /** The pre-failover hook of an intermediate recovery blocks until the test releases it. */
     private HookResult hook(HookPoint point) {
         boolean isIntermediateRecovery = log.state().recoveries().recoveries().stream()
-                .anyMatch(r -> r.isRunning() && r.kind() == RecoveryKind.INTERMEDIATE_SOURCE);
+                .anyMatch(recovery -> recovery.isRunning() && recovery.kind() == RecoveryKind.INTERMEDIATE_SOURCE);
         if (point == HookPoint.PRE_FAILOVER && isIntermediateRecovery) {
             intermediateRecoveryStarted.countDown();
             awaitHookRelease();
@@ -179,7 +179,7 @@ class SupervisorTest {
                 mailbox,
                 SupervisionFixtures.options(() -> SupervisionFixtures.NO_FILTERS, observation -> {}));
         supervisors.stateChanged();
-        supervisors.caughtUp(log.leadership().epoch());
+        supervisors.onLeaderCaughtUp(log.leadership().epoch());
         topology.members().forEach(member -> supervisors.observe(member.observation()));
         return supervisors;
     }
@@ -227,7 +227,7 @@ class SupervisorTest {
     }
 
     @Test
-    void aSuccessorThatHangsDuringItsPromotionIsNotTakenForAnIntermediateSource() {
+    void aSuccessorThatHangsDuringItsPromotionIsNotDetectedAsAFailedIntermediateSource() {
         releaseHooks.countDown();
         String uid = new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db1");
         log.propose(new RecoveryChange.RecordIntent(
@@ -251,41 +251,41 @@ class SupervisorTest {
         observe(supervisor, topology);
         detectionHookStarted.await();
         topology.members().forEach(member -> supervisor.remove(member.key()));
-        CompletableFuture<String> first = new CompletableFuture<>();
-        supervisor.ifIdle(() -> first.complete("early"));
+        CompletableFuture<String> firstIdleCallback = new CompletableFuture<>();
+        supervisor.ifIdle(() -> firstIdleCallback.complete("early"));
         releaseHooks.countDown();
 
         await().until(() -> {
-            supervisor.ifIdle(() -> first.complete("late"));
-            return first.isDone();
+            supervisor.ifIdle(() -> firstIdleCallback.complete("late"));
+            return firstIdleCallback.isDone();
         });
-        assertThat(first).isCompletedWithValue("late");
+        assertThat(firstIdleCallback).isCompletedWithValue("late");
     }
 
     /** The leader votes FAILED, the second node votes REACHED, and the third node casts {@code thirdVote}. */
     private record FixedVotes(AtomicReference<Vote.State> thirdVote) implements Agreement {
         @Override
-        public Set<String> votedCodes() {
+        public Set<String> codesRequiringVote() {
             return PeerSettings.votableCodes();
         }
 
         @Override
-        public Optional<Tally> poll(Observation failing, Runnable onChange) {
-            Vote.State last = Objects.requireNonNull(thirdVote.get());
-            List<Vote> votes = Stream.of(Vote.State.FAILED, Vote.State.REACHED, last)
+        public Optional<Tally> openVote(Observation failingServer, Runnable onChange) {
+            Vote.State thirdState = Objects.requireNonNull(thirdVote.get());
+            List<Vote> votes = Stream.of(Vote.State.FAILED, Vote.State.REACHED, thirdState)
                     .map(state -> new Vote("n", Optional.empty(), true, state, ""))
                     .toList();
-            return Optional.of(new Tally(failing.key(), Instant.EPOCH, votes, last == Vote.State.UNKNOWN));
+            return Optional.of(new Tally(failingServer.key(), Instant.EPOCH, votes, thirdState == Vote.State.UNKNOWN));
         }
 
         @Override
-        public void close(InstanceKey server) {}
+        public void closeVote(InstanceKey server) {}
     }
 
     @Test
-    void recordsADetectionIfAVoteIsOverdueAndRecoversOnlyOnceItIsConfirmed() {
-        AtomicReference<Vote.State> third = new AtomicReference<>(Vote.State.UNKNOWN);
-        agreement = new FixedVotes(third);
+    void recordsADetectionIfAVoteIsOverdueButRecoversOnlyOnceTheFailureIsConfirmed() {
+        AtomicReference<Vote.State> thirdVote = new AtomicReference<>(Vote.State.UNKNOWN);
+        agreement = new FixedVotes(thirdVote);
         releaseHooks.countDown();
         Topology topology =
                 Topologies.parse("db1 primary\n+ db2 refused failing=10s\n  + db3 io-error", clock.instant());
@@ -294,14 +294,14 @@ class SupervisorTest {
 
         DetectionRecord detection = await().until(
                         () -> log.state().recoveries().detections().stream()
-                                .filter(d -> d.failure().key().equals(Topologies.key("db2")))
+                                .filter(candidate -> candidate.failure().key().equals(Topologies.key("db2")))
                                 .findFirst()
                                 .orElseThrow(),
                         Objects::nonNull);
         assertThat(detection.isActionable()).isFalse();
         assertThat(log.state().recoveries().recoveries()).isEmpty();
 
-        third.set(Vote.State.FAILED);
+        thirdVote.set(Vote.State.FAILED);
         await().untilAsserted(
                         () -> assertThat(log.state().recoveries().recoveries()).hasSize(1));
     }
@@ -357,7 +357,7 @@ class SupervisorTest {
 
     /** Without the lease, another node may be the leader and resume the recovery. */
     @Test
-    void aRecoveryThatExitedDuringALeaseLapseIsResumedWhenTheLeaseReturns() {
+    void aRecoveryThatExitedWithoutTheLeaderLeaseIsResumedWhenTheLeaseIsRegained() {
         Supervisors supervisors = supervisors(
                 Topologies.parse("db1 primary refused failing=10s\n+ db2 io-error\n+ db3 io-error", clock.instant()));
         log.rejectNext(RecoveryChange.ResolveRecovery.class);
@@ -368,7 +368,7 @@ class SupervisorTest {
                         .join())
                 .isInstanceOf(RecoveryOutcome.Completed.class);
         losesLeaseInHook = false;
-        await().until(() -> probers.probedNow.stream().anyMatch(servers -> servers.size() == 3));
+        await().until(() -> probers.probeNowRequests.stream().anyMatch(servers -> servers.size() == 3));
 
         log.setLeadership(new Leadership(true, 1, Optional.of("node1")));
 
@@ -377,18 +377,18 @@ class SupervisorTest {
 
     /** A mismatch that has just appeared may only be the result of probes that ran at different times. */
     @Test
-    void aFailureWithNoSettingToChangeIsRecordedOnlyIfItPersists() {
+    void aSemiSyncMismatchThatNeedsNoSettingChangeIsRecordedOnlyIfItPersists() {
         enforcesExactSemiSync = true;
         Instant startedAt = clock.instant();
         String topologyText =
                 "db1 primary semi-sync-active wait=1 clients=2\n+ db2 semi-sync-replica priority=1\n+ db3";
         Supervisor supervisor = supervisor(Topologies.parse(topologyText, startedAt));
         reviewAll(supervisor, topologyText);
-        Topology later = Topologies.parse(topologyText, startedAt.plusSeconds(60));
+        Topology laterTopology = Topologies.parse(topologyText, startedAt.plusSeconds(60));
         // Runs after the queued review, which must not combine the later time with the earlier probes.
         mailbox.execute(() -> {
             clockOffset.set(Duration.ofSeconds(60));
-            observe(supervisor, later);
+            observe(supervisor, laterTopology);
         });
         await().untilAsserted(
                         () -> assertThat(log.state().recoveries().detections()).isNotEmpty());
@@ -414,6 +414,6 @@ class SupervisorTest {
                 .hasSize(2)
                 .noneMatch(RecoveryRecord::isRunning)
                 .last()
-                .matches(second -> second.successor().isPresent(), "has a successor"));
+                .matches(secondRecovery -> secondRecovery.successor().isPresent(), "has a successor"));
     }
 }

@@ -83,7 +83,7 @@ class SupervisorsTest {
     @Test
     void knownServersAreWatched() {
         addKnownServers(DB1, DB2);
-        assertThat(probers.watched).containsExactly(Set.of(DB1, DB2));
+        assertThat(probers.watchRequests).containsExactly(Set.of(DB1, DB2));
     }
 
     @Test
@@ -92,21 +92,21 @@ class SupervisorsTest {
 
         ignore("^db2:");
 
-        assertThat(probers.watched).containsExactly(Set.of(DB1, DB2), Set.of(DB1));
+        assertThat(probers.watchRequests).containsExactly(Set.of(DB1, DB2), Set.of(DB1));
     }
 
     @Test
     void anIgnoredServerIsNotWatchedAlthoughItIsKnown() {
         ignore("^db2:");
         addKnownServers(DB1, DB2, DB3);
-        assertThat(probers.watched).containsExactly(Set.of(DB1, DB3));
+        assertThat(probers.watchRequests).containsExactly(Set.of(DB1, DB3));
     }
 
     @Test
-    void aServersNeighboursAreDiscoveredUnlessTheyAreIgnored() {
+    void theReplicasOfAServerAreDiscoveredUnlessTheyAreIgnored() {
         ignore("^db2:");
         addKnownServers(DB1);
-        assertThat(probers.watched).containsExactly(Set.of(DB1));
+        assertThat(probers.watchRequests).containsExactly(Set.of(DB1));
 
         observe(DB1);
 
@@ -127,7 +127,7 @@ class SupervisorsTest {
     }
 
     @Test
-    void aTagIsReportedOnlyToTheServersOwnCluster() {
+    void aTagChangeIsReportedOnlyToTheClusterOfTheTaggedServer() {
         addKnownServers(DB1, PAY1);
         observe(DB1);
         supervisors.observe(
@@ -144,7 +144,7 @@ class SupervisorsTest {
     }
 
     @Test
-    void aForgottenPrimaryLeavesItsClusterWithItsLastReplica() {
+    void aForgottenPrimaryStaysInItsClusterUntilItsLastReplicaIsForgotten() {
         addKnownServers(DB1, DB2, DB3);
         observe(DB1, DB2, DB3);
         assertThat(cluster(DB1).members).containsOnlyKeys(DB1, DB2, DB3);
@@ -163,7 +163,7 @@ class SupervisorsTest {
         assertThat(supervisors.discover(PAY1).toCompletableFuture().join()).isEqualTo(Observation.unprobed(PAY1));
         assertThat(supervisors.discover(DB1).toCompletableFuture().join()).isEqualTo(observation(DB1));
 
-        assertThat(probers.watched).containsExactly(Set.of(), Set.of(DB1));
+        assertThat(probers.watchRequests).containsExactly(Set.of(), Set.of(DB1));
         assertThat(cluster(DB1).members).containsOnlyKeys(DB1);
     }
 
@@ -177,21 +177,23 @@ class SupervisorsTest {
     }
 
     @Test
-    void anInterruptedRecoveryIsResumedOnlyWithACurrentLogAndProbedServers() {
+    void anInterruptedRecoveryIsResumedOnlyAfterTheRaftLogIsAppliedAndItsServersAreProbed() {
         String uid = new PastRecoveries(log).addRunning(RecoveryKind.PRIMARY, "db1");
         log.setLeadership(new Leadership(true, 2, Optional.of("n1")));
         addKnownServers(DB1, DB2, DB3);
         observe(DB2, DB3);
-        caughtUp(2);
-        assertThat(cluster(DB1).resumed).isEmpty();
+        reportCaughtUp(2);
+        assertThat(cluster(DB1).resumedRecoveries).isEmpty();
 
         log.setLeadership(new Leadership(true, 3, Optional.of("n1")));
         observe(DB1);
-        caughtUp(2);
-        assertThat(cluster(DB1).resumed).isEmpty();
+        reportCaughtUp(2);
+        assertThat(cluster(DB1).resumedRecoveries).isEmpty();
 
-        caughtUp(3);
-        assertThat(cluster(DB1).resumed).extracting(RecoveryRecord::uid).containsExactly(uid);
+        reportCaughtUp(3);
+        assertThat(cluster(DB1).resumedRecoveries)
+                .extracting(RecoveryRecord::uid)
+                .containsExactly(uid);
     }
 
     private RecordingCluster cluster(Object name) {
@@ -215,20 +217,20 @@ class SupervisorsTest {
 
     private void observe(InstanceKey... keys) {
         List.of(keys).forEach(key -> supervisors.observe(observation(key)));
-        drain();
+        awaitEmptyMailbox();
     }
 
-    private void caughtUp(long epoch) {
-        supervisors.caughtUp(epoch);
-        drain();
+    private void reportCaughtUp(long epoch) {
+        supervisors.onLeaderCaughtUp(epoch);
+        awaitEmptyMailbox();
     }
 
     private void applyState() {
         supervisors.stateChanged();
-        drain();
+        awaitEmptyMailbox();
     }
 
-    private void drain() {
+    private void awaitEmptyMailbox() {
         CompletableFuture.runAsync(() -> {}, supervisors::afterBacklog).join();
     }
 

@@ -22,19 +22,19 @@ class KeyStoresTest {
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("ca");
         Certificates.IssuedCertificate issuedCertificate = certificates.issue("ca", "client", "DNS:client");
-        Passphrases none = any -> Optional.empty();
+        Passphrases noPassphrases = keyFile -> Optional.empty();
         X509Certificate[] chain = {Pem.certificates(issuedCertificate.chain()).get(0)};
         KeyStore store = KeyStore.getInstance(type);
         store.load(null, null);
-        store.setKeyEntry("client", Pem.privateKey(issuedCertificate.key(), none), new char[0], chain);
+        store.setKeyEntry("client", Pem.privateKey(issuedCertificate.key(), noPassphrases), new char[0], chain);
         Path file = folder.resolve("store");
         try (OutputStream out = Files.newOutputStream(file)) {
             store.store(out, new char[0]);
         }
 
-        assertThat(TlsContexts.trust(Optional.of(file), false).getAcceptedIssuers())
+        assertThat(TlsContexts.trustManager(Optional.of(file), false).getAcceptedIssuers())
                 .isEqualTo(chain);
-        assertThat(((X509KeyManager) TlsContexts.identity(file, file, none)).getCertificateChain("client"))
+        assertThat(((X509KeyManager) TlsContexts.keyManager(file, file, noPassphrases)).getCertificateChain("client"))
                 .isEqualTo(chain);
     }
 }

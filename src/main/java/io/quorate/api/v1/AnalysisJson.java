@@ -52,11 +52,16 @@ final class AnalysisJson implements Json.Body {
             boolean isBinlogServer,
             boolean isReadOnly) {}
 
-    record ProbeStatus(boolean isValid, boolean isPartialSuccess, boolean isFailingToConnect) {}
+    record ProbeStatus(boolean isReachable, boolean isPartialSuccess, boolean isFailingToConnect) {}
 
     /** The server's direct replicas. */
     record Replicas(
-            Collection<InstanceKey> keys, int count, int valid, int replicating, int failingToConnect, int downtimed) {}
+            Collection<InstanceKey> keys,
+            int count,
+            int reachable,
+            int replicating,
+            int failingToConnect,
+            int downtimed) {}
 
     /**
      * Whether the reachable direct replicas all use Pseudo-GTID, MySQL GTIDs or MariaDB GTIDs, or are all binlog servers.
@@ -64,16 +69,23 @@ final class AnalysisJson implements Json.Body {
     record ReplicaTraits(boolean pseudoGtid, boolean oracleGtid, boolean mariaDbGtid, boolean binlogServers) {}
 
     /** Counts of the direct replicas that write a binary log, and so could be sources. */
-    record LoggingReplicas(int all, int statement, int mixed, int row, int versions, int delayed, int lagging) {}
+    record LoggingReplicas(
+            int total,
+            int statementFormat,
+            int mixedFormat,
+            int rowFormat,
+            int releaseSeriesCount,
+            int delayed,
+            int lagging) {}
 
     /**
      * The server's own GTID mode, followed by three values over its direct replicas: the lowest GTID mode, the highest
      * GTID mode and the greatest errant GTID set.
      */
-    record Gtids(String mode, String minReplicaMode, String maxReplicaMode, String errant) {}
+    record Gtids(String mode, String minReplicaMode, String maxReplicaMode, String maxErrantGtidSet) {}
 
-    /** @param skippable whether a downtime suppresses the recovery */
-    record Downtimes(Optional<Downtime> own, boolean areReplicasDowntimed, boolean skippable) {}
+    /** @param suppressesRecovery whether a downtime suppresses the recovery */
+    record Downtimes(Optional<Downtime> serverDowntime, boolean areReplicasDowntimed, boolean suppressesRecovery) {}
 
     AnalysisJson key(InstanceKey newKey) {
         this.key = newKey;
@@ -90,8 +102,8 @@ final class AnalysisJson implements Json.Body {
         return this;
     }
 
-    AnalysisJson location(ServerLocation newPlace, BinlogCoordinates newCoordinates) {
-        this.serverLocation = newPlace;
+    AnalysisJson location(ServerLocation newLocation, BinlogCoordinates newCoordinates) {
+        this.serverLocation = newLocation;
         this.coordinates = newCoordinates;
         return this;
     }
@@ -169,13 +181,13 @@ final class AnalysisJson implements Json.Body {
         json.writeBooleanField("IsMaster", role.isPrimary());
         json.writeBooleanField("IsReplicationGroupMember", role.isGroupMember());
         json.writeBooleanField("IsCoMaster", role.isCoPrimary());
-        json.writeBooleanField("LastCheckValid", probeStatus.isValid());
+        json.writeBooleanField("LastCheckValid", probeStatus.isReachable());
         json.writeBooleanField("LastCheckPartialSuccess", probeStatus.isPartialSuccess());
     }
 
     private void writeReplicas(JsonGenerator json) throws IOException {
         json.writeNumberField("CountReplicas", replicas.count());
-        json.writeNumberField("CountValidReplicas", replicas.valid());
+        json.writeNumberField("CountValidReplicas", replicas.reachable());
         json.writeNumberField("CountValidReplicatingReplicas", replicas.replicating());
         json.writeNumberField("CountReplicasFailingToConnectToMaster", replicas.failingToConnect());
         json.writeNumberField("CountDowntimedReplicas", replicas.downtimed());
@@ -190,14 +202,15 @@ final class AnalysisJson implements Json.Body {
         json.writeStringField("Description", description);
         json.writeFieldName("StructureAnalysis");
         Json.arrayOrNull(structureWarnings, JsonGenerator::writeString).writeTo(json);
-        json.writeBooleanField("IsDowntimed", downtimes.own().isPresent());
+        json.writeBooleanField("IsDowntimed", downtimes.serverDowntime().isPresent());
         json.writeBooleanField("IsReplicasDowntimed", downtimes.areReplicasDowntimed());
         json.writeStringField(
-                "DowntimeEndTimestamp", Timestamps.format(downtimes.own().map(Downtime::ends)));
+                "DowntimeEndTimestamp",
+                Timestamps.format(downtimes.serverDowntime().map(Downtime::ends)));
         json.writeNumberField(
                 "DowntimeRemainingSeconds",
                 downtimes
-                        .own()
+                        .serverDowntime()
                         .map(d -> Duration.between(d.ends(), now).toSeconds())
                         .orElse(0L));
         json.writeBooleanField("IsBinlogServer", role.isBinlogServer());
@@ -213,11 +226,11 @@ final class AnalysisJson implements Json.Body {
         json.writeNumberField("SemiSyncMasterWaitForReplicaCount", semiSync.waitForReplicas());
         json.writeNumberField("SemiSyncMasterClients", semiSync.sourceClients());
         json.writeNumberField("CountSemiSyncReplicasEnabled", semiSyncReplicas);
-        json.writeNumberField("CountLoggingReplicas", loggingReplicas.all());
-        json.writeNumberField("CountStatementBasedLoggingReplicas", loggingReplicas.statement());
-        json.writeNumberField("CountMixedBasedLoggingReplicas", loggingReplicas.mixed());
-        json.writeNumberField("CountRowBasedLoggingReplicas", loggingReplicas.row());
-        json.writeNumberField("CountDistinctMajorVersionsLoggingReplicas", loggingReplicas.versions());
+        json.writeNumberField("CountLoggingReplicas", loggingReplicas.total());
+        json.writeNumberField("CountStatementBasedLoggingReplicas", loggingReplicas.statementFormat());
+        json.writeNumberField("CountMixedBasedLoggingReplicas", loggingReplicas.mixedFormat());
+        json.writeNumberField("CountRowBasedLoggingReplicas", loggingReplicas.rowFormat());
+        json.writeNumberField("CountDistinctMajorVersionsLoggingReplicas", loggingReplicas.releaseSeriesCount());
         json.writeNumberField("CountDelayedReplicas", loggingReplicas.delayed());
         json.writeNumberField("CountLaggingReplicas", loggingReplicas.lagging());
     }
@@ -228,11 +241,11 @@ final class AnalysisJson implements Json.Body {
         json.writeStringField("ProcessingNodeToken", nodeToken);
         json.writeNumberField("CountAdditionalAgreeingNodes", 0);
         json.writeStringField("StartActivePeriod", startActivePeriod);
-        json.writeBooleanField("SkippableDueToDowntime", downtimes.skippable());
+        json.writeBooleanField("SkippableDueToDowntime", downtimes.suppressesRecovery());
         json.writeStringField("GTIDMode", gtids.mode());
         json.writeStringField("MinReplicaGTIDMode", gtids.minReplicaMode());
         json.writeStringField("MaxReplicaGTIDMode", gtids.maxReplicaMode());
-        json.writeStringField("MaxReplicaGTIDErrant", gtids.errant());
+        json.writeStringField("MaxReplicaGTIDErrant", gtids.maxErrantGtidSet());
         json.writeStringField("CommandHint", commandHint);
         json.writeBooleanField("IsReadOnly", role.isReadOnly());
     }

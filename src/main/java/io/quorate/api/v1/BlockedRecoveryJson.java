@@ -12,10 +12,10 @@ public final class BlockedRecoveryJson {
 
     public static void write(JsonGenerator json, BlockedRecovery blocked) throws IOException {
         json.writeStartObject();
-        KeyJson.writeField(json, "FailedInstanceKey", blocked.failed());
+        KeyJson.writeField(json, "FailedInstanceKey", blocked.failedServer());
         json.writeStringField("ClusterName", blocked.clusterName());
         json.writeStringField("Analysis", blocked.analysis());
-        json.writeStringField("LastBlockedTimestamp", Timestamps.format(blocked.at()));
+        json.writeStringField("LastBlockedTimestamp", Timestamps.format(blocked.blockedAt()));
         json.writeNumberField("BlockingRecoveryId", blocked.blockingRecoveryId());
         json.writeStringField("Reason", blocked.reason());
         json.writeEndObject();

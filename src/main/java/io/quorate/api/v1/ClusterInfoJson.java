@@ -19,7 +19,7 @@ public record ClusterInfoJson(
         String name,
         String alias,
         String domain,
-        int instances,
+        int instanceCount,
         long lagSeconds,
         boolean recoversPrimary,
         boolean recoversIntermediate)
@@ -30,10 +30,10 @@ public record ClusterInfoJson(
             String name,
             String alias,
             String domain,
-            int instances,
+            int instanceCount,
             boolean recoversPrimary,
             boolean recoversIntermediate) {
-        this(name, alias, domain, instances, 0, recoversPrimary, recoversIntermediate);
+        this(name, alias, domain, instanceCount, 0, recoversPrimary, recoversIntermediate);
     }
 
     @Override
@@ -42,7 +42,7 @@ public record ClusterInfoJson(
         json.writeStringField("ClusterName", name);
         json.writeStringField("ClusterAlias", alias);
         json.writeStringField("ClusterDomain", domain);
-        json.writeNumberField("CountInstances", instances);
+        json.writeNumberField("CountInstances", instanceCount);
         json.writeNumberField("HeuristicLag", lagSeconds);
         json.writeBooleanField("HasAutomatedMasterRecovery", recoversPrimary);
         json.writeBooleanField("HasAutomatedIntermediateMasterRecovery", recoversIntermediate);

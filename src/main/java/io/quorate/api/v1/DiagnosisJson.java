@@ -39,31 +39,31 @@ public final class DiagnosisJson {
      *
      * @param cluster the diagnosed server's cluster. The entry always has a server count of 0, and has the cluster name
      *     as the domain if the domain is empty.
-     * @param refusal why a possible recovery was not started; appended to the description
+     * @param refusalReason why a possible recovery was not started; appended to the description
      */
-    public void write(JsonGenerator json, Diagnosis diagnosis, ClusterInfoJson cluster, Optional<String> refusal)
+    public void write(JsonGenerator json, Diagnosis diagnosis, ClusterInfoJson cluster, Optional<String> refusalReason)
             throws IOException {
         Facts facts = diagnosis.facts();
         String description = diagnosis.description()
-                + refusal.map(reason -> "; not repaired: " + reason).orElse("");
+                + refusalReason.map(reason -> "; not repaired: " + reason).orElse("");
         new AnalysisJson()
                 .key(diagnosis.key())
                 .source(facts.source().orElse(EMPTY_KEY))
-                .cluster(details(cluster))
-                .location(facts.member().place(), facts.binlogCoordinates())
+                .cluster(clusterDetails(cluster))
+                .location(facts.member().location(), facts.binlogCoordinates())
                 .role(role(facts))
                 .probeStatus(new AnalysisJson.ProbeStatus(
-                        facts.isValid(), facts.isPartialSuccess(), facts.isFailingToConnect()))
+                        facts.isReachable(), facts.isPartialSuccess(), facts.isFailingToConnect()))
                 .replicas(replicas(facts))
-                .replicaTraits(replicaTraits(facts), loggingReplicas(facts.replicas()), gtids(facts))
-                .semiSync(facts.semiSync(), facts.replicas().semiSync())
+                .replicaTraits(replicaTraits(facts), loggingReplicas(facts.replicaCounts()), gtids(facts))
+                .semiSync(facts.semiSync(), facts.replicaCounts().withSemiSync())
                 .diagnosis(diagnosis.code().apiName(), description, warnings(diagnosis), "")
                 .downtimes(downtimes(diagnosis), now)
                 .processingNode(node, nodeToken, "")
                 .writeTo(json);
     }
 
-    private static ClusterInfoJson details(ClusterInfoJson cluster) {
+    private static ClusterInfoJson clusterDetails(ClusterInfoJson cluster) {
         return new ClusterInfoJson(
                 cluster.name(),
                 cluster.alias(),
@@ -84,36 +84,37 @@ public final class DiagnosisJson {
     }
 
     private static AnalysisJson.Replicas replicas(Facts facts) {
-        ReplicaCounts counts = facts.replicas();
+        ReplicaCounts counts = facts.replicaCounts();
         return new AnalysisJson.Replicas(
                 facts.replicaKeys(),
                 counts.count(),
-                counts.valid(),
+                counts.reachable(),
                 counts.replicating(),
                 counts.failingToConnect(),
                 counts.downtimed());
     }
 
     private static AnalysisJson.ReplicaTraits replicaTraits(Facts facts) {
-        ReplicaCounts counts = facts.replicas();
+        ReplicaCounts counts = facts.replicaCounts();
         return new AnalysisJson.ReplicaTraits(
                 facts.usesPseudoGtid(), counts.allOracleGtid(), counts.allMariaDbGtid(), counts.allBinlogServers());
     }
 
     private static AnalysisJson.LoggingReplicas loggingReplicas(ReplicaCounts counts) {
         return new AnalysisJson.LoggingReplicas(
-                counts.logging(),
-                counts.statement(),
-                counts.mixed(),
-                counts.row(),
-                counts.versions(),
+                counts.withBinlog(),
+                counts.withStatementFormat(),
+                counts.withMixedFormat(),
+                counts.withRowFormat(),
+                counts.releaseSeriesCount(),
                 counts.delayed(),
                 counts.lagging());
     }
 
     private static AnalysisJson.Gtids gtids(Facts facts) {
-        ReplicaCounts counts = facts.replicas();
-        return new AnalysisJson.Gtids(facts.gtidMode(), counts.minGtidMode(), counts.maxGtidMode(), counts.maxErrant());
+        ReplicaCounts counts = facts.replicaCounts();
+        return new AnalysisJson.Gtids(
+                facts.gtidMode(), counts.minGtidMode(), counts.maxGtidMode(), counts.maxErrantGtidSet());
     }
 
     private static List<String> warnings(Diagnosis diagnosis) {
@@ -122,7 +123,8 @@ public final class DiagnosisJson {
 
     private AnalysisJson.Downtimes downtimes(Diagnosis diagnosis) {
         Optional<Downtime> serverDowntime = diagnosis.facts().member().downtimeAt(now);
-        return new AnalysisJson.Downtimes(serverDowntime, diagnosis.areReplicasDowntimed(), diagnosis.isSkippable());
+        return new AnalysisJson.Downtimes(
+                serverDowntime, diagnosis.areReplicasDowntimed(), diagnosis.isSuppressedByDowntime());
     }
 
     /** Writes the history of one server's analysis code, each entry as {@code time;code,}. */

@@ -31,8 +31,9 @@ public final class Envelope {
         if (!envelopeJson.startsWith("{\"Code\":\"") || detailsIndex < 0) {
             return Optional.empty();
         }
-        String before = envelopeJson.substring(1, keepsDetails ? envelopeJson.lastIndexOf('}') : detailsIndex + 1);
-        return Optional.of("{\"HttpStatus\":" + status + "," + before + ",\"Detail\":"
+        String leadingFields =
+                envelopeJson.substring(1, keepsDetails ? envelopeJson.lastIndexOf('}') : detailsIndex + 1);
+        return Optional.of("{\"HttpStatus\":" + status + "," + leadingFields + ",\"Detail\":"
                 + envelopeJson.substring(detailsIndex + "\",\"Details\":".length()));
     }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
  * A node's health in orchestrator's format.
  *
  * @param token 64 hexadecimal digits, generated at each start
- * @param trouble why the node is unhealthy; empty if it is healthy
+ * @param unhealthyReason why the node is unhealthy; empty if it is healthy
  * @param database a file or {@code host:port}
  * @param lastReported when this document was created
  * @param membership empty without Raft
@@ -25,7 +25,7 @@ public record HealthJson(
         String hostname,
         String token,
         boolean isLeader,
-        Optional<String> trouble,
+        Optional<String> unhealthyReason,
         String version,
         String database,
         Instant startedAt,
@@ -42,10 +42,10 @@ public record HealthJson(
      *
      * @param leader the leader's Raft address; an empty string if unknown
      * @param leaderUri the leader's HTTP address; an empty string if unknown
-     * @param advertise this node's Raft address
+     * @param advertisedAddress this node's Raft address
      * @param healthyMembers the addresses of the active members
      */
-    public record Membership(String leader, String leaderUri, String advertise, List<String> healthyMembers) {
+    public record Membership(String leader, String leaderUri, String advertisedAddress, List<String> healthyMembers) {
         public Membership {
             healthyMembers = List.copyOf(healthyMembers);
         }
@@ -54,12 +54,12 @@ public record HealthJson(
     /**
      * An external key-value store.
      *
-     * @param pending the number of entries that are not written yet
+     * @param pendingEntries the number of entries that are not written yet
      * @param error the store's last error; empty while writes succeed
      */
     public record Store(
             String name,
-            int pending,
+            int pendingEntries,
             Optional<Instant> lastWritten,
             Optional<Instant> failingSince,
             Optional<String> error) {}
@@ -69,7 +69,7 @@ public record HealthJson(
     @Override
     public void writeTo(JsonGenerator json) throws IOException {
         json.writeStartObject();
-        json.writeBooleanField("Healthy", trouble.isEmpty());
+        json.writeBooleanField("Healthy", unhealthyReason.isEmpty());
         json.writeStringField("Hostname", hostname);
         json.writeStringField("Token", token);
         json.writeBooleanField("IsActiveNode", isLeader);
@@ -97,7 +97,7 @@ public record HealthJson(
         json.writeStringField(
                 "RaftLeaderURI", membership.map(Membership::leaderUri).orElse(""));
         json.writeStringField(
-                "RaftAdvertise", membership.map(Membership::advertise).orElse(""));
+                "RaftAdvertise", membership.map(Membership::advertisedAddress).orElse(""));
         if (membership.isPresent()) {
             Json.writeStrings(json, "RaftHealthyMembers", membership.get().healthyMembers());
         } else {
@@ -127,7 +127,7 @@ public record HealthJson(
             json.writeStartObject();
             json.writeStringField("Name", store.name());
             json.writeBooleanField("Healthy", store.error().isEmpty());
-            json.writeNumberField("Pending", store.pending());
+            json.writeNumberField("Pending", store.pendingEntries());
             json.writeStringField(
                     "LastWritten", store.lastWritten().map(Timestamps::rfc3339).orElse(""));
             json.writeStringField(
@@ -169,11 +169,11 @@ public record HealthJson(
     }
 
     private void writeError(JsonGenerator json) throws IOException {
-        if (trouble.isEmpty()) {
+        if (unhealthyReason.isEmpty()) {
             json.writeNullField("Error");
         } else {
             json.writeObjectFieldStart("Error");
-            json.writeStringField("Message", trouble.get());
+            json.writeStringField("Message", unhealthyReason.get());
             json.writeEndObject();
         }
     }
@@ -185,7 +185,7 @@ public record HealthJson(
             String version,
             String firstSeen,
             String backend,
-            String reported)
+            String lastReportedText)
             throws IOException {
         json.writeStartObject();
         json.writeStringField("Hostname", hostname);
@@ -196,7 +196,7 @@ public record HealthJson(
         json.writeStringField("ExtraInfo", "");
         json.writeStringField("Command", "");
         json.writeStringField("DBBackend", backend);
-        json.writeStringField("LastReported", reported);
+        json.writeStringField("LastReported", lastReportedText);
         json.writeEndObject();
     }
 }

@@ -123,17 +123,17 @@ public final class InstanceJson {
     }
 
     private static void writeThreads(JsonGenerator json, Optional<ReplicationChannel> channel) throws IOException {
-        boolean sql = channel.map(c -> c.sqlThread().isRunning()).orElse(false);
-        boolean io = channel.map(c -> c.ioThread().isRunning()).orElse(false);
-        json.writeBooleanField("Slave_SQL_Running", sql);
-        json.writeBooleanField("ReplicationSQLThreadRuning", sql);
-        json.writeBooleanField("Slave_IO_Running", io);
-        json.writeBooleanField("ReplicationIOThreadRuning", io);
-        json.writeNumberField("ReplicationSQLThreadState", state(channel.map(ReplicationChannel::sqlThread)));
-        json.writeNumberField("ReplicationIOThreadState", state(channel.map(ReplicationChannel::ioThread)));
+        boolean isSqlThreadRunning = channel.map(c -> c.sqlThread().isRunning()).orElse(false);
+        boolean isIoThreadRunning = channel.map(c -> c.ioThread().isRunning()).orElse(false);
+        json.writeBooleanField("Slave_SQL_Running", isSqlThreadRunning);
+        json.writeBooleanField("ReplicationSQLThreadRuning", isSqlThreadRunning);
+        json.writeBooleanField("Slave_IO_Running", isIoThreadRunning);
+        json.writeBooleanField("ReplicationIOThreadRuning", isIoThreadRunning);
+        json.writeNumberField("ReplicationSQLThreadState", threadStateCode(channel.map(ReplicationChannel::sqlThread)));
+        json.writeNumberField("ReplicationIOThreadState", threadStateCode(channel.map(ReplicationChannel::ioThread)));
     }
 
-    private static int state(Optional<ThreadState> thread) {
+    private static int threadStateCode(Optional<ThreadState> thread) {
         if (thread.isEmpty()) {
             return -1;
         }
@@ -191,14 +191,16 @@ public final class InstanceJson {
                 instance.map(Instance::configuredDelay).orElse(Duration.ZERO).toSeconds());
         json.writeStringField(
                 "ExecutedGtidSet",
-                text(member.observation().whole().flatMap(whole -> whole.gtid().executed())));
-        json.writeStringField("GtidPurged", text(gtid.purged()));
-        json.writeStringField("GtidErrant", text(gtid.errant()));
+                formatGtidSet(member.observation()
+                        .fullInstance()
+                        .flatMap(allChannels -> allChannels.gtid().executed())));
+        json.writeStringField("GtidPurged", formatGtidSet(gtid.purged()));
+        json.writeStringField("GtidErrant", formatGtidSet(gtid.errant()));
         KeyJson.writeNullableLong(json, "SlaveLagSeconds", member.lag().seconds());
         KeyJson.writeNullableLong(json, "ReplicationLagSeconds", member.lag().seconds());
     }
 
-    private static String text(Optional<GtidSet> set) {
+    private static String formatGtidSet(Optional<GtidSet> set) {
         return set.map(GtidSet::toString).orElse("");
     }
 
@@ -218,7 +220,7 @@ public final class InstanceJson {
         KeyJson.writeKeys(json, "Replicas", replicas);
         json.writeStringField("ClusterName", topology.name());
         json.writeStringField("SuggestedClusterAlias", clusterAlias);
-        ServerLocation serverLocation = member.place();
+        ServerLocation serverLocation = member.location();
         json.writeStringField("DataCenter", serverLocation.dataCenter());
         json.writeStringField("Region", serverLocation.region());
         json.writeStringField("PhysicalEnvironment", serverLocation.environment());

@@ -43,19 +43,19 @@ public final class KeyJson {
         Json.writeArray(json, keys, KeyJson::write);
     }
 
-    public static void writeServerCoordinates(JsonGenerator json, InstanceKey server, BinlogCoordinates at)
+    public static void writeServerCoordinates(JsonGenerator json, InstanceKey server, BinlogCoordinates coordinates)
             throws IOException {
         json.writeStartObject();
         writeField(json, "Key", Optional.of(server));
-        writeCoordinates(json, "Coordinates", at);
+        writeCoordinates(json, "Coordinates", coordinates);
         json.writeEndObject();
     }
 
-    static void writeCoordinates(JsonGenerator json, String name, BinlogCoordinates at) throws IOException {
+    static void writeCoordinates(JsonGenerator json, String name, BinlogCoordinates coordinates) throws IOException {
         json.writeObjectFieldStart(name);
-        json.writeStringField("LogFile", at.file());
-        json.writeNumberField("LogPos", at.position());
-        json.writeNumberField("Type", at.kind() == BinlogCoordinates.Kind.RELAY_LOG ? 1 : 0);
+        json.writeStringField("LogFile", coordinates.file());
+        json.writeNumberField("LogPos", coordinates.position());
+        json.writeNumberField("Type", coordinates.kind() == BinlogCoordinates.Kind.RELAY_LOG ? 1 : 0);
         json.writeEndObject();
     }
 

@@ -13,7 +13,7 @@ public final class MaintenanceJson {
 
     private MaintenanceJson() {}
 
-    public static Json.Element<Maintenance> at(Instant now) {
+    public static Json.Element<Maintenance> writerAt(Instant now) {
         return (json, maintenance) -> write(json, maintenance, now);
     }
 

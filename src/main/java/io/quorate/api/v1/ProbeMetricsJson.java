@@ -20,12 +20,12 @@ public final class ProbeMetricsJson {
 
     public static void write(JsonGenerator json, ProbeSample sample) throws IOException {
         json.writeStartObject();
-        json.writeStringField("Timestamp", Timestamps.rfc3339(sample.at()));
+        json.writeStringField("Timestamp", Timestamps.rfc3339(sample.endedAt()));
         json.writeStringField("Hostname", sample.key().host());
         json.writeNumberField("Port", sample.key().port());
-        json.writeNumberField("BackendLatencySeconds", seconds(sample.own()));
-        json.writeNumberField("InstanceLatencySeconds", seconds(sample.server()));
-        json.writeNumberField("TotalLatencySeconds", seconds(sample.total()));
+        json.writeNumberField("BackendLatencySeconds", seconds(sample.storageTime()));
+        json.writeNumberField("InstanceLatencySeconds", seconds(sample.serverTime()));
+        json.writeNumberField("TotalLatencySeconds", seconds(sample.totalTime()));
         if (sample.error().isEmpty()) {
             json.writeNullField("Err");
         } else {
@@ -42,47 +42,48 @@ public final class ProbeMetricsJson {
      */
     public static Json.Body aggregated(List<ProbeSample> samples) {
         return json -> {
-            List<ProbeSample> failed =
+            List<ProbeSample> failedSamples =
                     samples.stream().filter(s -> s.error().isPresent()).toList();
             json.writeStartObject();
-            writeCounts(json, samples, failed);
+            writeCounts(json, samples, failedSamples);
             for (SummaryStatistic statistic : STATISTICS) {
                 write(json, statistic.label(), statistic, samples);
-                write(json, "Failed" + statistic.label(), statistic, failed);
+                write(json, "Failed" + statistic.label(), statistic, failedSamples);
             }
             json.writeEndObject();
         };
     }
 
-    private static void writeCounts(JsonGenerator json, List<ProbeSample> samples, List<ProbeSample> failed)
+    private static void writeCounts(JsonGenerator json, List<ProbeSample> samples, List<ProbeSample> failedSamples)
             throws IOException {
         boolean isEmpty = samples.isEmpty();
         json.writeStringField(
                 "FirstSeen",
-                isEmpty ? GO_ZERO_TIME : Timestamps.rfc3339(samples.get(0).at()));
+                isEmpty ? GO_ZERO_TIME : Timestamps.rfc3339(samples.get(0).endedAt()));
         json.writeStringField(
                 "LastSeen",
                 isEmpty
                         ? GO_ZERO_TIME
-                        : Timestamps.rfc3339(samples.get(samples.size() - 1).at()));
-        json.writeNumberField("CountDistinctInstanceKeys", distinct(samples));
+                        : Timestamps.rfc3339(samples.get(samples.size() - 1).endedAt()));
+        json.writeNumberField("CountDistinctInstanceKeys", distinctServerCount(samples));
         json.writeNumberField(
                 "CountDistinctOkInstanceKeys",
-                distinct(samples.stream().filter(s -> s.error().isEmpty()).toList()));
-        json.writeNumberField("CountDistinctFailedInstanceKeys", distinct(failed));
-        json.writeNumberField("FailedDiscoveries", failed.size());
-        json.writeNumberField("SuccessfulDiscoveries", samples.size() - failed.size());
+                distinctServerCount(
+                        samples.stream().filter(s -> s.error().isEmpty()).toList()));
+        json.writeNumberField("CountDistinctFailedInstanceKeys", distinctServerCount(failedSamples));
+        json.writeNumberField("FailedDiscoveries", failedSamples.size());
+        json.writeNumberField("SuccessfulDiscoveries", samples.size() - failedSamples.size());
     }
 
-    private static long distinct(List<ProbeSample> samples) {
+    private static long distinctServerCount(List<ProbeSample> samples) {
         return samples.stream().map(ProbeSample::key).distinct().count();
     }
 
     private static void write(JsonGenerator json, String prefix, SummaryStatistic statistic, List<ProbeSample> samples)
             throws IOException {
-        json.writeNumberField(prefix + "TotalSeconds", compute(statistic, samples, ProbeSample::total));
-        json.writeNumberField(prefix + "BackendSeconds", compute(statistic, samples, ProbeSample::own));
-        json.writeNumberField(prefix + "InstanceSeconds", compute(statistic, samples, ProbeSample::server));
+        json.writeNumberField(prefix + "TotalSeconds", compute(statistic, samples, ProbeSample::totalTime));
+        json.writeNumberField(prefix + "BackendSeconds", compute(statistic, samples, ProbeSample::storageTime));
+        json.writeNumberField(prefix + "InstanceSeconds", compute(statistic, samples, ProbeSample::serverTime));
     }
 
     private static double seconds(Duration duration) {
@@ -90,9 +91,9 @@ public final class ProbeMetricsJson {
     }
 
     private static double compute(
-            SummaryStatistic summary, List<ProbeSample> samples, Function<ProbeSample, Duration> part) {
-        return summary.of(samples.stream()
-                .mapToDouble(s -> seconds(part.apply(s)))
+            SummaryStatistic statistic, List<ProbeSample> samples, Function<ProbeSample, Duration> durationOf) {
+        return statistic.of(samples.stream()
+                .mapToDouble(s -> seconds(durationOf.apply(s)))
                 .sorted()
                 .toArray());
     }

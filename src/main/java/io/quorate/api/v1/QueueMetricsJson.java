@@ -40,39 +40,39 @@ public final class QueueMetricsJson {
     private QueueMetricsJson() {}
 
     /** {@code {"Active":3,"Queued":0}}. */
-    public static void write(JsonGenerator json, ProbeConcurrency.Second second) throws IOException {
+    public static void write(JsonGenerator json, ProbeConcurrency.Second sample) throws IOException {
         json.writeStartObject();
-        json.writeNumberField("Active", second.active());
+        json.writeNumberField("Active", sample.activeProbes());
         json.writeNumberField("Queued", 0);
         json.writeEndObject();
     }
 
-    public static Json.Body queue(List<ProbeConcurrency.Second> seconds) {
-        double[] active = seconds.stream()
-                .mapToDouble(ProbeConcurrency.Second::active)
+    public static Json.Body aggregatedQueueMetrics(List<ProbeConcurrency.Second> samples) {
+        double[] activeProbeCounts = samples.stream()
+                .mapToDouble(ProbeConcurrency.Second::activeProbes)
                 .sorted()
                 .toArray();
         return json -> {
             json.writeStartObject();
-            for (SummaryStatistic summary : SummaryStatistic.values()) {
-                json.writeNumberField("Active" + summary.label() + "Entries", summary.of(active));
+            for (SummaryStatistic statistic : SummaryStatistic.values()) {
+                json.writeNumberField("Active" + statistic.label() + "Entries", statistic.of(activeProbeCounts));
             }
-            for (SummaryStatistic summary : SummaryStatistic.values()) {
-                json.writeNumberField("Queued" + summary.label() + "Entries", 0);
+            for (SummaryStatistic statistic : SummaryStatistic.values()) {
+                json.writeNumberField("Queued" + statistic.label() + "Entries", 0);
             }
             json.writeEndObject();
         };
     }
 
-    public static Json.Body noQueries() {
-        return zeros(List.of("Count"), QUERY_STATISTICS);
+    public static Json.Body emptyQueryMetrics() {
+        return zeroValuedFields(List.of("Count"), QUERY_STATISTICS);
     }
 
-    public static Json.Body noWriteBuffer() {
-        return zeros(BUFFER_COUNTS, BUFFER_STATISTICS);
+    public static Json.Body emptyWriteBufferMetrics() {
+        return zeroValuedFields(BUFFER_COUNTS, BUFFER_STATISTICS);
     }
 
-    private static Json.Body zeros(List<String> counts, List<String> statistics) {
+    private static Json.Body zeroValuedFields(List<String> counts, List<String> statistics) {
         return json -> {
             json.writeStartObject();
             for (String name : counts) {

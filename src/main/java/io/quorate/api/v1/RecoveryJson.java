@@ -24,9 +24,9 @@ public final class RecoveryJson {
 
     /** Whether a cluster's primary and intermediate sources are recovered automatically. */
     public interface AutoRecoveryFilter {
-        boolean primary(String clusterName, String clusterAlias);
+        boolean recoversPrimary(String clusterName, String clusterAlias);
 
-        boolean intermediate(String clusterName, String clusterAlias);
+        boolean recoversIntermediate(String clusterName, String clusterAlias);
     }
 
     /** @param now the time at which to decide whether a recovery still blocks further recoveries */
@@ -69,15 +69,15 @@ public final class RecoveryJson {
 
     private static void writeParticipants(JsonGenerator json, Optional<RecoveryRecord.Result> result)
             throws IOException {
-        List<InstanceKey> none = List.of();
+        List<InstanceKey> noServers = List.of();
         KeyJson.writeKeys(
                 json,
                 "LostReplicas",
-                new TreeSet<>(result.map(RecoveryRecord.Result::lostReplicas).orElse(none)));
+                new TreeSet<>(result.map(RecoveryRecord.Result::lostReplicas).orElse(noServers)));
         KeyJson.writeKeys(
                 json,
                 "ParticipatingInstanceKeys",
-                new TreeSet<>(result.map(RecoveryRecord.Result::participants).orElse(none)));
+                new TreeSet<>(result.map(RecoveryRecord.Result::participants).orElse(noServers)));
         List<String> errors = result.map(RecoveryRecord.Result::errors).orElse(List.of());
         Json.writeStrings(json, "AllErrors", errors.isEmpty() ? List.of("") : errors);
     }
@@ -98,15 +98,15 @@ public final class RecoveryJson {
     /**
      * Writes a detection in the format of a recovery.
      *
-     * @param relatedRecovery the ID of the recovery that followed, or 0
+     * @param relatedRecoveryId the ID of the recovery that followed, or 0
      */
-    public void write(JsonGenerator json, DetectionRecord detection, long relatedRecovery) throws IOException {
-        String started = Timestamps.format(detection.startedAt());
+    public void write(JsonGenerator json, DetectionRecord detection, long relatedRecoveryId) throws IOException {
+        String startTimestamp = Timestamps.format(detection.startedAt());
         json.writeStartObject();
         json.writeNumberField("Id", detection.id());
         json.writeStringField("UID", "");
         json.writeFieldName("AnalysisEntry");
-        writeFailure(json, detection.failure(), started);
+        writeFailure(json, detection.failure(), startTimestamp);
         json.writeNullField("SuccessorKey");
         json.writeStringField("SuccessorAlias", "");
         json.writeNullField("SuccessorBinlogCoordinates");
@@ -115,13 +115,13 @@ public final class RecoveryJson {
         KeyJson.writeKeys(json, "LostReplicas", List.of());
         KeyJson.writeKeys(json, "ParticipatingInstanceKeys", List.of());
         json.writeNullField("AllErrors");
-        json.writeStringField("RecoveryStartTimestamp", started);
+        json.writeStringField("RecoveryStartTimestamp", startTimestamp);
         json.writeStringField("RecoveryEndTimestamp", "");
         json.writeStringField("ProcessingNodeHostname", detection.node());
         json.writeStringField("ProcessingNodeToken", "");
         writeAcknowledgement(json, Optional.empty());
         json.writeNumberField("LastDetectionId", 0);
-        json.writeNumberField("RelatedRecoveryId", relatedRecovery);
+        json.writeNumberField("RelatedRecoveryId", relatedRecoveryId);
         json.writeStringField("Type", "");
         json.writeStringField("RecoveryType", "");
         json.writeEndObject();
@@ -136,8 +136,8 @@ public final class RecoveryJson {
                         alias,
                         failure.clusterDomain(),
                         0,
-                        autoRecovery.primary(failure.clusterName(), alias),
-                        autoRecovery.intermediate(failure.clusterName(), alias)))
+                        autoRecovery.recoversPrimary(failure.clusterName(), alias),
+                        autoRecovery.recoversIntermediate(failure.clusterName(), alias)))
                 .role(new AnalysisJson.TopologyRole(failure.isPrimary(), false, failure.isCoPrimary(), 0, false, false))
                 .replicas(new AnalysisJson.Replicas(
                         new TreeSet<>(failure.replicas()), failure.replicas().size(), 0, 0, 0, 0))

@@ -18,7 +18,7 @@ public final class RegistrationJson {
     private RegistrationJson() {}
 
     /** {@code {"Key":…,"Value":…}}. */
-    public static void pair(JsonGenerator json, Map.Entry<String, String> pair) throws IOException {
+    public static void writeKeyValuePair(JsonGenerator json, Map.Entry<String, String> pair) throws IOException {
         json.writeStartObject();
         json.writeStringField("Key", pair.getKey());
         json.writeStringField("Value", pair.getValue());
@@ -40,7 +40,7 @@ public final class RegistrationJson {
     public record PoolMember(String cluster, String alias, String pool, InstanceKey key) {}
 
     /** {@code {"ClusterName":…,"ClusterAlias":…,"Pool":…,"Hostname":…,"Port":…}}. */
-    public static void member(JsonGenerator json, PoolMember member) throws IOException {
+    public static void writePoolMember(JsonGenerator json, PoolMember member) throws IOException {
         json.writeStartObject();
         json.writeStringField("ClusterName", member.cluster());
         json.writeStringField("ClusterAlias", member.alias());
@@ -51,7 +51,7 @@ public final class RegistrationJson {
     }
 
     /** @param lifetime how long a promotion rule is valid unless it is registered again */
-    public static Json.Element<Map.Entry<InstanceKey, ServerMetadata.Candidate>> candidates(Duration lifetime) {
+    public static Json.Element<Map.Entry<InstanceKey, ServerMetadata.Candidate>> candidateWriter(Duration lifetime) {
         return (json, entry) -> {
             ServerMetadata.Candidate candidate = entry.getValue();
             json.writeStartObject();
@@ -69,7 +69,7 @@ public final class RegistrationJson {
     /**
      * Writes host attributes with the given name. Attributes do not expire, so {@code ExpireTimestamp} is always empty.
      */
-    public static Json.Element<Map.Entry<String, HostAttribute>> attributes(String name) {
+    public static Json.Element<Map.Entry<String, HostAttribute>> attributeWriter(String name) {
         return (json, entry) -> {
             json.writeStartObject();
             json.writeStringField("Hostname", entry.getKey());

@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.AuditRecord;
 import io.quorate.model.InstanceKey;
 import java.time.Instant;
@@ -15,8 +16,8 @@ public record AuditDocument(
 
         @ApiDoc("The affected server, if any.") Optional<String> instance,
 
-        @ApiDoc("Who made the change: a user name, an address or both; null when neither is known.")
-        Optional<String> by,
+        @JsonProperty("by") @ApiDoc("Who made the change: a user name, an address or both; null when neither is known.")
+        Optional<String> actor,
 
         String message) {
 
@@ -26,7 +27,7 @@ public record AuditDocument(
                 record.at(),
                 record.type(),
                 record.key().map(InstanceKey::toString),
-                Optional.of(record.by()).filter(by -> !by.isEmpty()),
+                Optional.of(record.requestedBy()).filter(actor -> !actor.isEmpty()),
                 record.message());
     }
 }

@@ -1,8 +1,10 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.api.ClusterHealth;
-import io.quorate.api.v2.NotesDocument.ClusterDowntimeDocument;
+import io.quorate.api.v2.ServerMetadataDocument.ClusterDowntimeDocument;
 import io.quorate.model.Condition;
 import io.quorate.model.Member;
 import io.quorate.model.Thresholds;
@@ -22,8 +24,8 @@ public record ClusterDocument(
         @ApiDoc("The alias, or the cluster name if there is none.")
         String alias,
 
-        @ApiDoc("Set if another cluster already has this cluster's alias.")
-        Optional<Dispute> aliasDispute,
+        @JsonProperty("aliasDispute") @ApiDoc("Set if another cluster already has this cluster's alias.")
+        Optional<AliasConflictDocument> aliasConflict,
 
         @ApiDoc("The result of DetectClusterDomainQuery, if any.")
         Optional<String> domain,
@@ -34,10 +36,11 @@ public record ClusterDocument(
         @ApiDoc("Null when no primary is known.") Optional<String> primary,
         @ApiDoc("The number of servers in the cluster.") int size,
 
-        @ApiDoc("The number of servers with a problem and no downtime.")
-        int troubled,
+        @JsonProperty("troubled") @ApiDoc("The number of servers with a problem and no downtime.")
+        int problemServerCount,
 
-        @ApiDoc("The cluster's active downtime; null if there is none.") Optional<ClusterDowntimeDocument> downtime,
+        @ApiDoc("The cluster's active downtime; null if there is none.")
+        Optional<ClusterDowntimeDocument> downtime,
 
         @ApiDoc("Whether a failed primary is recovered automatically.")
         boolean recoversPrimary,
@@ -48,23 +51,29 @@ public record ClusterDocument(
         List<DiagnosisDocument> diagnoses) {
 
     @ApiDoc("Two clusters claim one alias. The current holder keeps it.")
-    public record Dispute(
+    @JsonTypeName("Dispute")
+    public record AliasConflictDocument(
             @ApiDoc("The alias.") String alias,
-            @ApiDoc("The name of the cluster that holds the alias.") String holder,
 
-            @ApiDoc("The conflict and its remedy.") String sentence) {}
+            @ApiDoc("The name of the cluster that holds the alias.")
+            String holder,
+
+            @JsonProperty("sentence") @ApiDoc("The conflict and its remedy.")
+            String description) {}
 
     /** Whether a cluster's primary and intermediate sources are recovered automatically. */
-    public record Recovers(boolean primary, boolean intermediate) {}
+    @JsonTypeName("Recovers")
+    public record AutoRecovery(boolean primary, boolean intermediate) {}
 
-    public static ClusterDocument of(ClusterView cluster, Recovers autoRecovery, Thresholds thresholds, Instant now) {
+    public static ClusterDocument of(
+            ClusterView cluster, AutoRecovery autoRecovery, Thresholds thresholds, Instant now) {
         return new ClusterDocument(
                 cluster.name(),
                 cluster.id(),
                 cluster.alias(),
                 cluster.aliasConflict()
-                        .map(dispute ->
-                                new Dispute(dispute.alias(), dispute.holder(), dispute.describe(cluster.name()))),
+                        .map(conflict -> new AliasConflictDocument(
+                                conflict.alias(), conflict.holder(), conflict.describe(cluster.name()))),
                 Optional.of(cluster.domain()).filter(domain -> !domain.isEmpty()),
                 ClusterHealth.of(cluster, thresholds, now),
                 cluster.topology().primary().map(primary -> primary.key().toString()),

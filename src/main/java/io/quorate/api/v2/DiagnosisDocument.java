@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.analysis.Evidence;
@@ -37,10 +38,13 @@ public record DiagnosisDocument(
     public record WarningDocument(StructureWarning code, String meaning) {}
 
     @ApiDoc("One observation of a server.")
-    public record EvidenceDocument(String instance, Instant at, String sentence) {
+    public record EvidenceDocument(
+            String instance,
+            Instant at,
+            @JsonProperty("sentence") String description) {
 
         static EvidenceDocument of(Evidence evidence) {
-            return new EvidenceDocument(evidence.server().toString(), evidence.at(), evidence.sentence());
+            return new EvidenceDocument(evidence.server().toString(), evidence.at(), evidence.description());
         }
     }
 
@@ -58,7 +62,7 @@ public record DiagnosisDocument(
         static ReplicaCountsDocument of(ReplicaCounts counts) {
             return new ReplicaCountsDocument(
                     counts.count(),
-                    counts.valid(),
+                    counts.reachable(),
                     counts.replicating(),
                     counts.failingToConnect(),
                     counts.downtimed());
@@ -75,13 +79,13 @@ public record DiagnosisDocument(
                 diagnosis.description(),
                 diagnosis.isActionable(),
                 diagnosis.actionability().reason(),
-                cluster.refusal(diagnosis.key()),
-                diagnosis.isSkippable(),
+                cluster.recoveryRefusalReason(diagnosis.key()),
+                diagnosis.isSuppressedByDowntime(),
                 diagnosis.warnings().stream()
                         .sorted()
                         .map(warning -> new WarningDocument(warning, warning.meaning()))
                         .toList(),
                 diagnosis.evidence().stream().map(EvidenceDocument::of).toList(),
-                ReplicaCountsDocument.of(diagnosis.facts().replicas()));
+                ReplicaCountsDocument.of(diagnosis.facts().replicaCounts()));
     }
 }

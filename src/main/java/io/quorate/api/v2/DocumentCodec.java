@@ -137,19 +137,20 @@ public final class DocumentCodec {
         if (message.startsWith("Unrecognized field")) {
             return "there is no such field";
         }
-        if (e.getCause() instanceof IllegalArgumentException illegal && illegal.getMessage() != null) {
-            return illegal.getMessage();
+        if (e.getCause() instanceof IllegalArgumentException cause && cause.getMessage() != null) {
+            return cause.getMessage();
         }
-        if (e instanceof InvalidFormatException invalid
-                && invalid.getTargetType().isEnum()) {
-            return "the value is '" + invalid.getValue() + "'; expected one of " + enumNames(invalid.getTargetType());
+        if (e instanceof InvalidFormatException formatError
+                && formatError.getTargetType().isEnum()) {
+            return "the value is '" + formatError.getValue() + "'; expected one of "
+                    + enumNames(formatError.getTargetType());
         }
         // Jackson's own message would expose Java class names.
         return "the value is missing or has the wrong type";
     }
 
-    private static String enumNames(Class<?> enumeration) {
-        return Arrays.stream(enumeration.getEnumConstants())
+    private static String enumNames(Class<?> enumType) {
+        return Arrays.stream(enumType.getEnumConstants())
                 .map(constant -> enumName((Enum<?>) constant))
                 .collect(Collectors.joining(", "));
     }

@@ -12,7 +12,9 @@ public record FenceDocument(
         boolean isConfirmed,
 
         @ApiDoc("When the server's status last changed.") Instant since,
-        @ApiDoc("The UID of the recovery that fenced the server.") String recovery) {
+
+        @ApiDoc("The UID of the recovery that fenced the server.")
+        String recovery) {
 
     public static FenceDocument of(ServerStatus status) {
         return new FenceDocument(

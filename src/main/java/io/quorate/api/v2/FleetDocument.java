@@ -1,5 +1,7 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +22,8 @@ public record FleetDocument(
             String version,
             boolean isHealthy,
 
-            @ApiDoc("Why the node is unhealthy; null if it is healthy.")
-            Optional<String> trouble,
+            @JsonProperty("trouble") @ApiDoc("Why the node is unhealthy; null if it is healthy.")
+            Optional<String> unhealthyReason,
 
             boolean isLeader,
             @ApiDoc("Null while no leader is known.") Optional<String> leader) {}
@@ -34,7 +36,8 @@ public record FleetDocument(
             @ApiDoc("Stable across failovers; null until the cluster has been identified.")
             Optional<String> id,
 
-            @ApiDoc("The alias conflict, if any.") Optional<String> aliasDispute,
+            @JsonProperty("aliasDispute") @ApiDoc("The alias conflict, if any.")
+            Optional<String> aliasConflict,
 
             @ApiDoc("healthy, degraded or failing.") String health,
             String domain,
@@ -42,7 +45,7 @@ public record FleetDocument(
             boolean recoversPrimary,
 
             @ApiDoc("Null unless a recovery separated these servers from their cluster.")
-            Optional<FleetLeftBehind> leftBehind,
+            Optional<FleetSeparatedServer> leftBehind,
 
             @ApiDoc("The most urgent first.") List<FleetDiagnosis> diagnoses,
             List<FleetMember> members) {}
@@ -92,25 +95,32 @@ public record FleetDocument(
             Optional<FleetChannel> channel,
             String status,
             List<String> problems,
-            Optional<FleetNote> downtime,
-            Optional<FleetNote> maintenance) {}
+            Optional<FleetDowntime> downtime,
+            Optional<FleetDowntime> maintenance) {}
 
     @ApiDoc("How a server replicates.")
     public record FleetChannel(
             String io,
             String sql,
-            @ApiDoc("The I/O or SQL thread's error, if any.") Optional<String> error,
+
+            @ApiDoc("The I/O or SQL thread's error, if any.")
+            Optional<String> error,
+
             boolean isDetached,
             long delaySeconds) {}
 
     @ApiDoc("A downtime or a maintenance.")
-    public record FleetNote(
+    @JsonTypeName("FleetNote")
+    public record FleetDowntime(
             String owner,
             String reason,
-            @ApiDoc("The end time; null if the period does not expire.") Optional<Instant> until) {}
+
+            @ApiDoc("The end time; null if the period does not expire.")
+            Optional<Instant> until) {}
 
     @ApiDoc("The status of a former primary or lost replica.")
-    public record FleetLeftBehind(
+    @JsonTypeName("FleetLeftBehind")
+    public record FleetSeparatedServer(
             @ApiDoc("The current primary of the server's cluster.")
             String primary,
 

@@ -8,10 +8,10 @@ import io.quorate.api.ClusterHealth;
 import io.quorate.api.v2.FleetDocument.FleetChannel;
 import io.quorate.api.v2.FleetDocument.FleetCluster;
 import io.quorate.api.v2.FleetDocument.FleetDiagnosis;
-import io.quorate.api.v2.FleetDocument.FleetLeftBehind;
+import io.quorate.api.v2.FleetDocument.FleetDowntime;
 import io.quorate.api.v2.FleetDocument.FleetMember;
 import io.quorate.api.v2.FleetDocument.FleetNode;
-import io.quorate.api.v2.FleetDocument.FleetNote;
+import io.quorate.api.v2.FleetDocument.FleetSeparatedServer;
 import io.quorate.model.Condition;
 import io.quorate.model.GroupMembership;
 import io.quorate.model.Instance;
@@ -61,7 +61,7 @@ public final class FleetDocuments {
         return new FleetDocument(
                 now,
                 new FleetNode(node.hostname(), node.version(), node.isHealthy(), node.problem(), isLeader, leader),
-                !history.areDisabled(),
+                !history.areRecoveriesDisabled(),
                 view.clusters().stream().map(this::cluster).toList(),
                 recentRecoveries(history));
     }
@@ -87,17 +87,17 @@ public final class FleetDocuments {
                 cluster.domain(),
                 cluster.topology().primary().map(primary -> primary.key().toString()),
                 recoversPrimary.test(cluster),
-                cluster.leftBehind().map(FleetDocuments::leftBehind),
+                cluster.leftBehindStatus().map(FleetDocuments::toLeftBehindStatus),
                 cluster.diagnoses().stream()
                         .filter(diagnosis -> !diagnosis.isIgnored())
                         .sorted(Comparator.comparing(ClusterHealth::severity))
-                        .map(diagnosis -> diagnosis(diagnosis, cluster.refusal(diagnosis.key())))
+                        .map(diagnosis -> diagnosis(diagnosis, cluster.recoveryRefusalReason(diagnosis.key())))
                         .toList(),
                 cluster.topology().members().stream().map(this::member).toList());
     }
 
-    private static FleetLeftBehind leftBehind(ServerStatus status) {
-        return new FleetLeftBehind(
+    private static FleetSeparatedServer toLeftBehindStatus(ServerStatus status) {
+        return new FleetSeparatedServer(
                 status.primary().toString(),
                 DocumentCodec.enumName(status.state()),
                 status.key().equals(status.failed()),
@@ -113,7 +113,7 @@ public final class FleetDocuments {
                 diagnosis.description(),
                 diagnosis.actionability().reason(),
                 refusal,
-                diagnosis.isSkippable(),
+                diagnosis.isSuppressedByDowntime(),
                 diagnosis.warnings().stream().map(StructureWarning::meaning).toList(),
                 diagnosis.evidence().stream().map(Evidence::toString).toList());
     }
@@ -129,7 +129,7 @@ public final class FleetDocuments {
                 member.observation().upstream().map(InstanceKey::toString),
                 member.depth(),
                 member.isCoPrimary(),
-                member.place().dataCenter(),
+                member.location().dataCenter(),
                 member.isLastCheckValid(),
                 member.observation().failure().map(failure -> failure.message()),
                 member.observation().failingSince(),
@@ -145,11 +145,11 @@ public final class FleetDocuments {
                 instance.flatMap(Instance::channel).map(FleetDocuments::channel),
                 condition.status(),
                 condition.problems().stream().map(Problem::apiName).toList(),
-                member.downtimeAt(now).map(d -> new FleetNote(d.owner(), d.reason(), Optional.of(d.ends()))),
+                member.downtimeAt(now).map(d -> new FleetDowntime(d.owner(), d.reason(), Optional.of(d.ends()))),
                 member.annotations()
                         .maintenance()
                         .filter(m -> m.isActiveAt(now))
-                        .map(m -> new FleetNote(m.owner(), m.reason(), m.ends())));
+                        .map(m -> new FleetDowntime(m.owner(), m.reason(), m.ends())));
     }
 
     private static FleetChannel channel(ReplicationChannel channel) {

@@ -7,7 +7,9 @@ import java.util.Optional;
 
 @ApiDoc("The state of an orchestrator or ham4db installation. Servers are written as host:port.")
 public record ImportRequest(
-        @ApiDoc("Where the state was read from; recorded in the audit log.") String source,
+        @ApiDoc("Where the state was read from; recorded in the audit log.")
+        String source,
+
         boolean recoveriesDisabled,
         List<String> servers,
         List<ImportedAlias> aliases,
@@ -53,7 +55,9 @@ public record ImportRequest(
             String alias,
             String node,
             Instant startedAt,
-            @ApiDoc("Null if the recovery has not finished.") Optional<Instant> endedAt,
+
+            @ApiDoc("Null if the recovery has not finished.")
+            Optional<Instant> endedAt,
 
             @ApiDoc("Whether the recovery still blocked other recoveries.")
             boolean isActive,

@@ -1,5 +1,7 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.Condition;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
@@ -42,17 +44,18 @@ public record InstanceDocument(
         Optional<Boolean> isReplicating,
 
         @ApiDoc("Null if unknown.") Optional<Long> lagSeconds,
-        Reach reach,
-        PlaceDocument place,
+        @JsonProperty("reach") ProbeStatusDocument probeStatus,
+        @JsonProperty("place") LocationDocument location,
 
         @ApiDoc("The registered rule if there is one, otherwise the result of DetectPromotionRuleQuery, or neutral.")
         PromotionRule promotionRule,
 
-        NotesDocument notes,
+        @JsonProperty("notes") ServerMetadataDocument metadata,
         @ApiDoc("Null if the server was never reached.") Optional<ServerDocument> server) {
 
     @ApiDoc("The latest probes of a server.")
-    public record Reach(
+    @JsonTypeName("Reach")
+    public record ProbeStatusDocument(
             @ApiDoc("Null if never probed.") Optional<Boolean> isReachable,
             @ApiDoc("Why the latest attempt failed.") Optional<String> failure,
             Optional<Instant> failingSince,
@@ -61,8 +64,8 @@ public record InstanceDocument(
             @ApiDoc("The node that made the probe; null for the answering node.")
             Optional<String> probedBy) {
 
-        static Reach of(Observation observation) {
-            return new Reach(
+        static ProbeStatusDocument of(Observation observation) {
+            return new ProbeStatusDocument(
                     observation.lastChecked().map(at -> observation.isLastCheckValid()),
                     observation.failure().map(failure -> failure.message()),
                     observation.failingSince(),
@@ -72,10 +75,11 @@ public record InstanceDocument(
     }
 
     @ApiDoc("A server's location; a field is null if its detection is not configured.")
-    public record PlaceDocument(Optional<String> dataCenter, Optional<String> region, Optional<String> environment) {
+    @JsonTypeName("Place")
+    public record LocationDocument(Optional<String> dataCenter, Optional<String> region, Optional<String> environment) {
 
-        static PlaceDocument of(ServerLocation serverLocation) {
-            return new PlaceDocument(
+        static LocationDocument of(ServerLocation serverLocation) {
+            return new LocationDocument(
                     nonEmpty(serverLocation.dataCenter()),
                     nonEmpty(serverLocation.region()),
                     nonEmpty(serverLocation.environment()));
@@ -107,12 +111,12 @@ public record InstanceDocument(
                 condition.problems(),
                 instance.filter(Instance::isReplica).map(Instance::isReplicating),
                 member.lag().seconds(),
-                Reach.of(member.observation()),
-                PlaceDocument.of(member.place()),
+                ProbeStatusDocument.of(member.observation()),
+                LocationDocument.of(member.location()),
                 member.promotionRule(),
-                NotesDocument.of(member.annotations(), now),
-                instance.map(view ->
-                        ServerDocument.of(view, member.observation().whole().orElse(view))));
+                ServerMetadataDocument.of(member.annotations(), now),
+                instance.map(server -> ServerDocument.of(
+                        server, member.observation().fullInstance().orElse(server))));
     }
 
     public static boolean isPrimary(ClusterView cluster, Member member) {

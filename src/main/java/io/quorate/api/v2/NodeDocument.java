@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.log.Leadership;
 import io.quorate.readmodel.NodeFacts;
 import java.time.Instant;
@@ -13,7 +14,10 @@ public record NodeDocument(
         @ApiDoc("Where the node stores its state.") String database,
         Instant startedAt,
         boolean isHealthy,
-        @ApiDoc("Why the node is unhealthy; null if it is healthy.") Optional<String> trouble,
+
+        @JsonProperty("trouble") @ApiDoc("Why the node is unhealthy; null if it is healthy.")
+        Optional<String> unhealthyReason,
+
         boolean isLeader,
         @ApiDoc("Null while no leader is known.") Optional<String> leader,
         @ApiDoc("Increases each time a leader is elected.") long epoch,

@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.PeerNode;
 import java.time.Duration;
@@ -10,7 +11,9 @@ import java.util.Optional;
 public record NodesDocument(
         String self,
         Optional<String> leader,
-        @ApiDoc("Who must confirm a failure, as configured on the leader: 'leader' or 'quorum'.") String failureAgreement,
+
+        @ApiDoc("Who must confirm a failure, as configured on the leader: 'leader' or 'quorum'.")
+        String failureAgreement,
 
         @ApiDoc("How probes are assigned to nodes, as configured on the responding node: 'all' or 'shared'.")
         String probeAssignment,
@@ -21,7 +24,7 @@ public record NodesDocument(
     @ApiDoc("One node; null means unknown.")
     public record NodeStatus(
             String id,
-            boolean leads,
+            @JsonProperty("leads") boolean isLeader,
             boolean voter,
 
             @ApiDoc("Whether the leader has had recent contact with the node.")
@@ -38,12 +41,14 @@ public record NodesDocument(
             @ApiDoc("The number of Raft log entries that the node lacks.")
             Optional<Long> logLag,
 
-            @ApiDoc("Whether the node can currently confirm a failure.") boolean canVote,
+            @ApiDoc("Whether the node can currently confirm a failure.")
+            boolean canVote,
 
             @ApiDoc("Whether the node cannot reach most servers, while a majority of the nodes can.")
             boolean impaired,
 
-            @ApiDoc("The number of servers assigned to the node.") Optional<Integer> probedServers,
+            @ApiDoc("The number of servers assigned to the node.")
+            Optional<Integer> probedServers,
 
             @ApiDoc("The fraction of all servers that is assigned to the node; 0 when unknown.")
             double probeShare,
@@ -64,9 +69,9 @@ public record NodesDocument(
                     node.logLag(),
                     entry.canVote(),
                     entry.isImpaired(),
-                    entry.probedServers(),
-                    entry.probedServers()
-                            .map(count -> Math.min(1.0, (double) count / Math.max(1, report.servers())))
+                    entry.probedServerCount(),
+                    entry.probedServerCount()
+                            .map(count -> Math.min(1.0, (double) count / Math.max(1, report.serverCount())))
                             .orElse(0.0),
                     entry.clockSkew().map(Duration::toMillis));
         }
@@ -74,9 +79,9 @@ public record NodesDocument(
 
     public static NodesDocument of(NodesReport report) {
         return new NodesDocument(
-                report.self(),
+                report.localNodeId(),
                 report.leader(),
-                report.votedCodes().isEmpty() ? "leader" : "quorum",
+                report.codesRequiringVote().isEmpty() ? "leader" : "quorum",
                 report.sharesProbes() ? "shared" : "all",
                 report.warnings(),
                 report.nodes().stream()

@@ -1,5 +1,7 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Preview;
 import java.util.List;
@@ -10,7 +12,9 @@ import java.util.Optional;
 public record OperationDocument(
         @ApiDoc("The name to use in a request.") String operation,
         String summary,
-        @ApiDoc("What the request's 'instance' field means for this operation.") String instance,
+
+        @ApiDoc("What the request's 'instance' field means for this operation.")
+        String instance,
 
         @ApiDoc("What the request's 'target' field means; null if the operation takes no target.")
         Optional<String> target,
@@ -53,8 +57,8 @@ public record OperationDocument(
 
             @ApiDoc("The resulting topology.") List<String> tree,
 
-            @ApiDoc("Selected servers that would be skipped.")
-            List<Left> left,
+            @JsonProperty("left") @ApiDoc("Selected servers that would be skipped.")
+            List<ServerReason> skipped,
 
             List<String> risks) {
 
@@ -64,7 +68,7 @@ public record OperationDocument(
                     preview.operation(),
                     preview.lines().stream().map(PlannedStep::of).toList(),
                     preview.tree().lines().toList(),
-                    Left.of(preview.skipped()),
+                    ServerReason.of(preview.skipped()),
                     preview.risks());
         }
     }
@@ -73,7 +77,7 @@ public record OperationDocument(
     public record PlannedStep(
             String stage,
             String instance,
-            String what,
+            @JsonProperty("what") String description,
 
             @ApiDoc("The SQL statements in the server's dialect, without secrets; empty for a step that only waits.")
             List<String> statements) {
@@ -84,11 +88,12 @@ public record OperationDocument(
     }
 
     @ApiDoc("A server that was skipped or failed, with the reason.")
-    public record Left(String instance, String reason) {
+    @JsonTypeName("Left")
+    public record ServerReason(String instance, String reason) {
 
-        public static List<Left> of(Map<InstanceKey, String> reasons) {
+        public static List<ServerReason> of(Map<InstanceKey, String> reasons) {
             return reasons.entrySet().stream()
-                    .map(entry -> new Left(entry.getKey().toString(), entry.getValue()))
+                    .map(entry -> new ServerReason(entry.getKey().toString(), entry.getValue()))
                     .toList();
         }
     }
@@ -101,8 +106,9 @@ public record OperationDocument(
             @ApiDoc("Servers that now replicate from the intended source.")
             List<String> moved,
 
-            @ApiDoc("Selected servers that were skipped.") List<Left> left,
+            @JsonProperty("left") @ApiDoc("Selected servers that were skipped.")
+            List<ServerReason> skipped,
 
             @ApiDoc("The state of each server whose steps did not complete.")
-            List<Left> failed) {}
+            List<ServerReason> failed) {}
 }

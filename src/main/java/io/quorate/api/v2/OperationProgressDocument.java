@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,7 +12,7 @@ public record OperationProgressDocument(
     @ApiDoc("A step that succeeded or failed.")
     public record FinishedStep(
             String instance,
-            String what,
+            @JsonProperty("what") String description,
             long millis,
             @ApiDoc("Null if the step succeeded.") Optional<String> error) {}
 }

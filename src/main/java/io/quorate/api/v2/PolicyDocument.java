@@ -43,18 +43,19 @@ public record PolicyDocument(
             Map<String, Optional<String>> settings) {}
 
     /** @param settings the cluster's overrides */
-    public static PolicyDocument of(ClusterView cluster, ConfiguredPolicy configured, Map<String, String> settings) {
-        ClusterPolicy policy = configured.forCluster(settings);
-        Setting.Cluster names = new Setting.Cluster(cluster.name(), cluster.alias());
+    public static PolicyDocument of(
+            ClusterView cluster, ConfiguredPolicy configuredPolicy, Map<String, String> settings) {
+        ClusterPolicy policy = configuredPolicy.forCluster(settings);
+        Setting.Cluster clusterIdentity = new Setting.Cluster(cluster.name(), cluster.alias());
         return new PolicyDocument(
                 cluster.name(),
                 cluster.id(),
                 Setting.ALL.stream()
                         .map(setting -> new SettingDocument(
                                 setting.label(),
-                                setting.valueIn(policy, names),
-                                configured.source(setting, settings),
-                                configured.keys(setting),
+                                setting.valueIn(policy, clusterIdentity),
+                                configuredPolicy.source(setting, settings),
+                                configuredPolicy.keys(setting),
                                 setting.expectation(),
                                 setting.description()))
                         .toList());

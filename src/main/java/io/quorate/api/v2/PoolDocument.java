@@ -18,5 +18,6 @@ public record PoolDocument(
 
     @ApiDoc("The new members of a pool, which replace its current members.")
     public record PoolRequest(
-            @ApiDoc("The host:port of each member; must not be empty.") List<String> instances) {}
+            @ApiDoc("The host:port of each member; must not be empty.")
+            List<String> instances) {}
 }

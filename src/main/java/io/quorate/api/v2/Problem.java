@@ -8,7 +8,9 @@ public record Problem(
         @ApiDoc("urn:quorate:problem: followed by a stable code. Programs should match on this field.")
         String type,
 
-        @ApiDoc("A short summary that is the same for every problem of this type.") String title,
+        @ApiDoc("A short summary that is the same for every problem of this type.")
+        String title,
+
         @ApiDoc("The HTTP status.") int status,
 
         @ApiDoc("The cause of this occurrence.") String detail,

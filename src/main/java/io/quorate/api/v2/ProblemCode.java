@@ -4,7 +4,8 @@ import java.util.Locale;
 
 /** The problem types of API v2. Clients match on their names, so the names must not change. */
 public enum ProblemCode {
-    INVALID_PARAMETER(400, "Invalid parameter", "Correct the parameter; the OpenAPI document describes all parameters."),
+    INVALID_PARAMETER(
+            400, "Invalid parameter", "Correct the parameter; the OpenAPI document describes all parameters."),
     INVALID_BODY(400, "Invalid request body", "Send the JSON object that the OpenAPI document describes."),
     INVALID_REQUEST(400, "Invalid request", "Correct the request as described in 'detail'."),
     NOT_AUTHENTICATED(401, "Authentication required", "Send the credentials of an account of this node."),
@@ -13,7 +14,8 @@ public enum ProblemCode {
     CROSS_SITE_REQUEST(403, "Cross-site request", "Add the page's origin to HTTPAllowedOrigins if you trust it."),
     UNKNOWN_PATH(404, "Unknown path", "GET /api/v2/openapi.json lists all paths."),
     UNKNOWN_CLUSTER(404, "Unknown cluster", "GET /api/v2/clusters lists the known clusters."),
-    UNKNOWN_INSTANCE(404, "Unknown server", "GET /api/v2/instances lists the known servers; POST to that path to add one."),
+    UNKNOWN_INSTANCE(
+            404, "Unknown server", "GET /api/v2/instances lists the known servers; POST to that path to add one."),
     UNKNOWN_RECOVERY(404, "Unknown recovery", "GET /api/v2/recoveries lists the recorded recoveries."),
     UNKNOWN_DETECTION(404, "Unknown detection", "GET /api/v2/detections lists the recorded detections."),
     NOT_RECORDED(
@@ -40,7 +42,8 @@ public enum ProblemCode {
     NO_LEADER(503, "No leader available", "Nothing was changed: repeat the request after Retry-After seconds."),
     TOO_MANY_WATCHERS(503, "Too many event streams", "Close some streams, or use another node."),
     STORE_FULL(507, "The store is full", "Delete entries, or raise StoreQuotaMegabytes and the heap on every node."),
-    OUTCOME_UNKNOWN(504, "Outcome unknown", "Repeat the request with the same X-Request-Id; it takes effect only once.");
+    OUTCOME_UNKNOWN(
+            504, "Outcome unknown", "Repeat the request with the same X-Request-Id; it takes effect only once.");
 
     private final int status;
     private final String title;

@@ -22,7 +22,10 @@ public record ProgressDocument(
         @ApiDoc("The node that runs the recovery.") String node,
         Instant startedAt,
         @ApiDoc("Null while the recovery runs.") Optional<Instant> endedAt,
-        @ApiDoc("The duration; null while the recovery runs.") Optional<Long> millis,
+
+        @ApiDoc("The duration; null while the recovery runs.")
+        Optional<Long> millis,
+
         @ApiDoc("Null while the recovery runs.") Optional<Boolean> isSuccessful,
         @ApiDoc("Null if no server was promoted.") Optional<String> successor,
         List<String> lostReplicas,

@@ -5,7 +5,9 @@ import io.quorate.readmodel.QuarantinedServer;
 @ApiDoc("A server that returned after a recovery with errant transactions.")
 public record QuarantinedDocument(
         String instance,
-        @ApiDoc("The current primary of the server's cluster.") String successor,
+
+        @ApiDoc("The current primary of the server's cluster.")
+        String successor,
 
         @ApiDoc("The errant GTID set.") String transactions,
 
@@ -13,15 +15,16 @@ public record QuarantinedDocument(
 
         @ApiDoc("Whether the server is read-only.") boolean isReadOnly,
 
-        @ApiDoc("The UID of the recovery that separated the server from its cluster.") String recovery) {
+        @ApiDoc("The UID of the recovery that separated the server from its cluster.")
+        String recovery) {
 
-    public static QuarantinedDocument of(QuarantinedServer found) {
+    public static QuarantinedDocument of(QuarantinedServer server) {
         return new QuarantinedDocument(
-                found.key().toString(),
-                found.currentPrimary().toString(),
-                found.errantGtids().toLine(),
-                found.errantGtids().count(),
-                found.isReadOnly(),
-                found.recoveryUid());
+                server.key().toString(),
+                server.currentPrimary().toString(),
+                server.errantGtids().toLine(),
+                server.errantGtids().count(),
+                server.isReadOnly(),
+                server.recoveryUid());
     }
 }

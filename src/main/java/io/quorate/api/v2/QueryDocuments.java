@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.analysis.AnalysisChangelog;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.readmodel.ProbeSample;
@@ -13,7 +14,8 @@ public final class QueryDocuments {
     private QueryDocuments() {}
 
     @ApiDoc("Whether one server can replicate from another.")
-    public record Compatible(
+    @JsonTypeName("Compatible")
+    public record CompatibilityDocument(
             String instance,
             String source,
             boolean canReplicate,
@@ -23,7 +25,8 @@ public final class QueryDocuments {
             @ApiDoc("The reason; null if compatible.") Optional<String> reason) {}
 
     @ApiDoc("The result of a query about a server.")
-    public record Told(String instance, List<String> lines) {}
+    @JsonTypeName("Told")
+    public record QueryResultDocument(String instance, List<String> lines) {}
 
     @ApiDoc("One event of a server's binary or relay log.")
     public record LoggedEventDocument(
@@ -45,10 +48,10 @@ public final class QueryDocuments {
 
         public static ProbeDocument of(ProbeSample sample) {
             return new ProbeDocument(
-                    sample.at(),
+                    sample.endedAt(),
                     sample.key().toString(),
-                    sample.total().toNanos() / 1_000,
-                    sample.server().toNanos() / 1_000,
+                    sample.totalTime().toNanos() / 1_000,
+                    sample.serverTime().toNanos() / 1_000,
                     sample.error());
         }
     }

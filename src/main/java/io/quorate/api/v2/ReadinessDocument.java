@@ -1,5 +1,7 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.analysis.StallPolicy;
 import io.quorate.model.nodes.ServiceHealth;
 import io.quorate.operations.plan.Preview;
@@ -22,9 +24,9 @@ public record ReadinessDocument(
         ReadinessSummary summary,
 
         @ApiDoc("The prediction for the primary; null if none is known.")
-        Optional<OutlookDocument> primary,
+        Optional<RecoveryForecastDocument> primary,
 
-        @ApiDoc("The predictions for intermediate sources.") List<OutlookDocument> intermediates,
+        @ApiDoc("The predictions for intermediate sources.") List<RecoveryForecastDocument> intermediates,
         @ApiDoc("Null on a node that monitors no servers.") Optional<ReadinessNodes> nodes) {
 
     @ApiDoc("A summary of a cluster's failover readiness.")
@@ -35,8 +37,8 @@ public record ReadinessDocument(
             @ApiDoc("left_alone means that the cluster, or its only server (such as a replaced primary), is downtimed.")
             Readiness.State state,
 
-            @ApiDoc("The expected successor, or why there is none.")
-            String sentence,
+            @JsonProperty("sentence") @ApiDoc("The expected successor, or why there is none.")
+            String description,
 
             @ApiDoc("The first failed precondition, if any.")
             Optional<Gate> obstacle,
@@ -72,7 +74,7 @@ public record ReadinessDocument(
                     readiness.state(),
                     readiness.sentence(),
                     obstacle.map(Check::gate),
-                    obstacle.flatMap(check -> OutlookDocument.nonEmpty(check.remedy()))
+                    obstacle.flatMap(check -> RecoveryForecastDocument.nonEmpty(check.remedy()))
                             .or(() -> readiness.defect().map(Defect::remedy)),
                     readiness
                             .primaryForecast()
@@ -90,10 +92,10 @@ public record ReadinessDocument(
                     readiness.maxLoss(),
                     readiness.primaryForecast().stream()
                             .flatMap(primaryForecast ->
-                                    primaryForecast.successorForecast().inFlight().alternatives().stream())
+                                    primaryForecast.successorForecast().inFlightRisk().alternativeSuccessors().stream())
                             .map(Object::toString)
                             .toList(),
-                    readiness.stall().map(ReadinessStall::of),
+                    readiness.stallPolicy().map(ReadinessStall::of),
                     readiness.warnings().stream()
                             .map(warning -> new ReadinessWarning(warning.kind(), warning.sentence()))
                             .toList());
@@ -102,10 +104,11 @@ public record ReadinessDocument(
 
     @ApiDoc("How long a failover waits for a primary that hangs without refusing connections.")
     public record ReadinessStall(
-            StallPolicy.Case kind,
+            StallPolicy.Kind kind,
 
+            @JsonProperty("isFast")
             @ApiDoc("The old primary cannot acknowledge a commit, so PrimaryStallSeconds does not apply.")
-            boolean isFast,
+            boolean skipsStallWait,
 
             @ApiDoc("The minimum wait before a failover.") long waitMilliseconds,
 
@@ -118,7 +121,8 @@ public record ReadinessDocument(
     }
 
     @ApiDoc("A risk that does not block a recovery.")
-    public record ReadinessWarning(Warning.Kind kind, String sentence) {}
+    public record ReadinessWarning(
+            Warning.Kind kind, @JsonProperty("sentence") String description) {}
 
     @ApiDoc("The failover readiness of every cluster.")
     public record FleetReadiness(
@@ -129,17 +133,19 @@ public record ReadinessDocument(
 
             @ApiDoc("Worst first.") List<ReadinessSummary> clusters,
 
-            @ApiDoc("Filter entries that match nothing, and may be mistyped or outdated.")
-            List<IdleEntryDocument> idleEntries,
+            @JsonProperty("idleEntries") @ApiDoc("Filter entries that match nothing, and may be mistyped or outdated.")
+            List<UnmatchedFilterDocument> unmatchedFilterEntries,
 
             @ApiDoc("Null on a node that monitors no servers.")
             Optional<ReadinessNodes> nodes) {
 
         public FleetReadiness withNodes(ServiceHealth health) {
-            return new FleetReadiness(now, isReady, clusters, idleEntries, Optional.of(ReadinessNodes.of(health)));
+            return new FleetReadiness(
+                    now, isReady, clusters, unmatchedFilterEntries, Optional.of(ReadinessNodes.of(health)));
         }
 
-        public static FleetReadiness of(Instant now, List<Readiness> clusters, List<UnmatchedFilterEntry> idle) {
+        public static FleetReadiness of(
+                Instant now, List<Readiness> clusters, List<UnmatchedFilterEntry> unmatchedEntries) {
             return new FleetReadiness(
                     now,
                     !clusters.isEmpty()
@@ -152,26 +158,31 @@ public record ReadinessDocument(
                                     .thenComparing(Readiness::alias))
                             .map(ReadinessSummary::of)
                             .toList(),
-                    idle.stream()
-                            .map(entry -> new IdleEntryDocument(entry.key(), entry.entry(), entry.sentence()))
+                    unmatchedEntries.stream()
+                            .map(entry -> new UnmatchedFilterDocument(entry.key(), entry.entry(), entry.sentence()))
                             .toList(),
                     Optional.empty());
         }
     }
 
     @ApiDoc("A filter entry that matches nothing.")
-    public record IdleEntryDocument(
-            @ApiDoc("The configuration key.") String key, String entry, String sentence) {}
+    @JsonTypeName("IdleEntry")
+    public record UnmatchedFilterDocument(
+            @ApiDoc("The configuration key.") String key,
+            String entry,
+            @JsonProperty("sentence") String description) {}
 
-    /** @param steps renders the planned steps of a predicted recovery with their SQL statements */
-    public static ReadinessDocument of(Readiness readiness, Function<ReadinessForecast, List<Preview.Line>> steps) {
+    /** @param stepRenderer renders the planned steps of a predicted recovery with their SQL statements */
+    public static ReadinessDocument of(
+            Readiness readiness, Function<ReadinessForecast, List<Preview.Line>> stepRenderer) {
         return new ReadinessDocument(
                 ReadinessSummary.of(readiness),
                 readiness
                         .primaryForecast()
-                        .map(primaryForecast -> OutlookDocument.of(primaryForecast, steps.apply(primaryForecast))),
+                        .map(primaryForecast ->
+                                RecoveryForecastDocument.of(primaryForecast, stepRenderer.apply(primaryForecast))),
                 readiness.sourceForecasts().stream()
-                        .map(source -> OutlookDocument.of(source, steps.apply(source)))
+                        .map(source -> RecoveryForecastDocument.of(source, stepRenderer.apply(source)))
                         .toList(),
                 Optional.empty());
     }

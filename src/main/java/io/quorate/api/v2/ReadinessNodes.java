@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.nodes.MemberHealth;
 import io.quorate.model.nodes.ServiceHealth;
 import java.util.List;
@@ -9,8 +10,8 @@ public record ReadinessNodes(
         @ApiDoc("The number of nodes, without Raft learners.")
         int total,
 
-        @ApiDoc("The number of nodes that could run a failover as the leader.")
-        int able,
+        @JsonProperty("able") @ApiDoc("The number of nodes that could run a failover as the leader.")
+        int failoverCapableCount,
 
         @ApiDoc("Whether enough nodes work for a failover now.")
         boolean canFailOver,
@@ -18,8 +19,8 @@ public record ReadinessNodes(
         @ApiDoc("How many more nodes may fail before no failover is possible.")
         int survivableFailures,
 
-        @ApiDoc("The voting nodes that could not run a failover.")
-        List<UnableNode> unable) {
+        @JsonProperty("unable") @ApiDoc("The voting nodes that could not run a failover.")
+        List<UnableNode> incapableNodes) {
 
     @ApiDoc("A node that could not run a failover.")
     public record UnableNode(
@@ -32,7 +33,7 @@ public record ReadinessNodes(
 
     public static ReadinessNodes of(ServiceHealth health) {
         return new ReadinessNodes(
-                health.voters(),
+                health.voterCount(),
                 health.failoverCapableNodes(),
                 health.canFailOver(),
                 health.survivableFailures(),

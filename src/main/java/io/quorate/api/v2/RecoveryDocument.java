@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.model.DetectionRecord;
 import io.quorate.model.FailureSummary;
@@ -81,7 +82,7 @@ public record RecoveryDocument(
                     keys(result.participants()),
                     keys(result.lostReplicas()),
                     result.errors(),
-                    result.loss().map(loss -> new LossDocument(loss.transactions(), loss.count(), loss.executedBy())));
+                    result.loss().map(loss -> new LossDocument(loss.transactions(), loss.count(), loss.observedAt())));
         }
     }
 
@@ -91,9 +92,11 @@ public record RecoveryDocument(
             @ApiDoc("A GTID set or, without GTIDs, a range of the primary's binary log.")
             String transactions,
 
-            @ApiDoc("The number of transactions; null without GTIDs.") Optional<Long> count,
+            @ApiDoc("The number of transactions; null without GTIDs.")
+            Optional<Long> count,
 
-            @ApiDoc("When the transactions were observed.") Instant executedBy) {}
+            @JsonProperty("executedBy") @ApiDoc("When the transactions were observed.")
+            Instant observedAt) {}
 
     @ApiDoc("An acknowledgement of a recovery.")
     public record AcknowledgementDocument(String owner, String comment, Instant at) {}
@@ -118,7 +121,10 @@ public record RecoveryDocument(
     public record DetectionDocument(
             long id,
             FailureDocument failure,
-            @ApiDoc("Whether the failure justified a recovery.") boolean isActionable,
+
+            @ApiDoc("Whether the failure justified a recovery.")
+            boolean isActionable,
+
             String node,
             Instant at,
 
@@ -157,10 +163,10 @@ public record RecoveryDocument(
 
         public static BlockedDocument of(BlockedRecovery blocked) {
             return new BlockedDocument(
-                    blocked.failed().toString(),
+                    blocked.failedServer().toString(),
                     blocked.clusterName(),
                     DiagnosisCode.ofApiName(blocked.analysis()),
-                    blocked.at(),
+                    blocked.blockedAt(),
                     Optional.of(blocked.blockingRecoveryId()).filter(id -> id != 0),
                     blocked.reason());
         }
@@ -178,7 +184,9 @@ public record RecoveryDocument(
                 recovery.ended(),
                 recovery.activeUntil(),
                 recovery.result().map(result -> ResultDocument.of(result, recovery.reportedSuccessor())),
-                recovery.acknowledgement().map(by -> new AcknowledgementDocument(by.owner(), by.comment(), by.at())));
+                recovery.acknowledgement()
+                        .map(acknowledgement -> new AcknowledgementDocument(
+                                acknowledgement.owner(), acknowledgement.comment(), acknowledgement.at())));
     }
 
     private static List<String> keys(List<InstanceKey> keys) {

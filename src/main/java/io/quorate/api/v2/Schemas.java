@@ -1,5 +1,7 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -22,7 +24,7 @@ import java.util.TreeMap;
  */
 public final class Schemas {
 
-    private static final String REFERENCE = "#/components/schemas/";
+    private static final String REFERENCE_PREFIX = "#/components/schemas/";
     private static final Map<Class<?>, Map<String, Object>> SCALAR_SCHEMAS = Map.of(
             String.class, Map.of("type", "string"),
             boolean.class, Map.of("type", "boolean"),
@@ -55,7 +57,7 @@ public final class Schemas {
 
     /** The schema of a page of these items. */
     public Map<String, Object> ofPage(Class<?> item) {
-        return record(Page.class, Map.of("T", item), false);
+        return recordSchema(Page.class, Map.of("T", item), false);
     }
 
     private Map<String, Object> of(Type type, Map<String, Type> typeArguments, boolean isRequest) {
@@ -66,18 +68,18 @@ public final class Schemas {
                     isRequest);
         }
         if (type instanceof ParameterizedType parameterized) {
-            return parameterized(parameterized, typeArguments, isRequest);
+            return parameterizedSchema(parameterized, typeArguments, isRequest);
         }
         Class<?> rawClass = (Class<?>) type;
-        Map<String, Object> known = SCALAR_SCHEMAS.get(rawClass);
-        if (known != null) {
-            return known;
+        Map<String, Object> scalarSchema = SCALAR_SCHEMAS.get(rawClass);
+        if (scalarSchema != null) {
+            return scalarSchema;
         }
         if (rawClass.isEnum()) {
             return Map.of("type", "string", "enum", enumNames(rawClass));
         }
         if (rawClass.isRecord()) {
-            return record(rawClass, typeArguments, isRequest);
+            return recordSchema(rawClass, typeArguments, isRequest);
         }
         throw new IllegalArgumentException("no schema for " + type);
     }
@@ -88,12 +90,12 @@ public final class Schemas {
                 .toList();
     }
 
-    private Map<String, Object> parameterized(
+    private Map<String, Object> parameterizedSchema(
             ParameterizedType type, Map<String, Type> typeArguments, boolean isRequest) {
         Class<?> raw = (Class<?>) type.getRawType();
         Type[] arguments = type.getActualTypeArguments();
         if (raw == Optional.class) {
-            return orNull(of(arguments[0], typeArguments, isRequest));
+            return nullableSchema(of(arguments[0], typeArguments, isRequest));
         }
         if (Collection.class.isAssignableFrom(raw)) {
             return Map.of("type", "array", "items", of(arguments[0], typeArguments, isRequest));
@@ -104,7 +106,7 @@ public final class Schemas {
         throw new IllegalArgumentException("no schema for " + type);
     }
 
-    private static Map<String, Object> orNull(Map<String, Object> schema) {
+    private static Map<String, Object> nullableSchema(Map<String, Object> schema) {
         if (!(schema.get("type") instanceof String type)) {
             return schema.isEmpty() ? schema : Map.of("anyOf", List.of(schema, Map.of("type", "null")));
         }
@@ -118,59 +120,69 @@ public final class Schemas {
         return nullable;
     }
 
-    private Map<String, Object> record(Class<?> type, Map<String, Type> typeArguments, boolean isRequest) {
+    private Map<String, Object> recordSchema(Class<?> type, Map<String, Type> typeArguments, boolean isRequest) {
         String name = name(type, typeArguments);
-        Class<?> other = types.putIfAbsent(name, type);
-        if (other != null && other != type) {
-            throw new IllegalStateException("two records have the schema name " + name + ": " + other + " and " + type);
+        Class<?> registeredType = types.putIfAbsent(name, type);
+        if (registeredType != null && registeredType != type) {
+            throw new IllegalStateException(
+                    "two records have the schema name " + name + ": " + registeredType + " and " + type);
         }
         if (!components.containsKey(name)) {
             components.put(name, Map.of());
-            components.put(name, object(type, typeArguments, isRequest));
+            components.put(name, objectSchema(type, typeArguments, isRequest));
         }
-        return Map.of("$ref", REFERENCE + name);
+        return Map.of("$ref", REFERENCE_PREFIX + name);
     }
 
     /**
      * Returns the schema name of a type. For example, {@code InstanceDocument} is named {@code Instance}, and a page of
-     * instances is named {@code InstancePage}.
+     * instances is named {@code InstancePage}. {@link JsonTypeName} keeps a released schema name that differs from the
+     * Java name.
      */
     static String name(Class<?> type, Map<String, Type> typeArguments) {
-        String baseName = type.getSimpleName().replaceFirst("Document$", "");
+        JsonTypeName releasedName = type.getAnnotation(JsonTypeName.class);
+        String baseName =
+                releasedName == null ? type.getSimpleName().replaceFirst("Document$", "") : releasedName.value();
         return typeArguments.get("T") instanceof Class<?> item ? name(item, Map.of()) + baseName : baseName;
     }
 
-    private Map<String, Object> object(Class<?> type, Map<String, Type> typeArguments, boolean isRequest) {
+    private Map<String, Object> objectSchema(Class<?> type, Map<String, Type> typeArguments, boolean isRequest) {
         Map<String, Object> properties = new LinkedHashMap<>();
         List<String> required = new ArrayList<>();
         for (RecordComponent component : type.getRecordComponents()) {
-            properties.put(component.getName(), property(component, typeArguments, isRequest));
+            properties.put(fieldName(component), propertySchema(component, typeArguments, isRequest));
             if (!isRequest || component.getType() != Optional.class) {
-                required.add(component.getName());
+                required.add(fieldName(component));
             }
         }
-        Map<String, Object> object = new LinkedHashMap<>();
-        object.put("type", "object");
-        Optional.ofNullable(type.getAnnotation(ApiDoc.class)).ifPresent(doc -> object.put("description", doc.value()));
-        object.put("properties", properties);
+        Map<String, Object> objectSchema = new LinkedHashMap<>();
+        objectSchema.put("type", "object");
+        Optional.ofNullable(type.getAnnotation(ApiDoc.class))
+                .ifPresent(doc -> objectSchema.put("description", doc.value()));
+        objectSchema.put("properties", properties);
         if (!required.isEmpty()) {
-            object.put("required", required);
+            objectSchema.put("required", required);
         }
         if (isRequest) {
-            object.put("additionalProperties", false);
+            objectSchema.put("additionalProperties", false);
         }
-        return object;
+        return objectSchema;
     }
 
-    private Map<String, Object> property(
+    private static String fieldName(RecordComponent component) {
+        JsonProperty property = component.getAccessor().getAnnotation(JsonProperty.class);
+        return property == null ? component.getName() : property.value();
+    }
+
+    private Map<String, Object> propertySchema(
             RecordComponent component, Map<String, Type> typeArguments, boolean isRequest) {
         Map<String, Object> schema = of(component.getGenericType(), typeArguments, isRequest);
         ApiDoc doc = component.getAnnotation(ApiDoc.class);
         if (doc == null) {
             return schema;
         }
-        Map<String, Object> described = new LinkedHashMap<>(schema);
-        described.put("description", doc.value());
-        return described;
+        Map<String, Object> describedSchema = new LinkedHashMap<>(schema);
+        describedSchema.put("description", doc.value());
+        return describedSchema;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.BinaryLog;
 import io.quorate.model.GroupMembership;
 import io.quorate.model.GtidState;
@@ -32,7 +33,9 @@ public record ServerDocument(
     @ApiDoc("A server's own binary log.")
     public record BinaryLogDocument(
             String format,
-            @ApiDoc("Null if the server has no binlog_row_image.") Optional<String> rowImage,
+
+            @ApiDoc("Null if the server has no binlog_row_image.")
+            Optional<String> rowImage,
 
             @ApiDoc("Whether log_replica_updates is on.") boolean logsReplicaUpdates,
 
@@ -98,7 +101,12 @@ public record ServerDocument(
     }
 
     @ApiDoc("Group Replication membership.")
-    public record GroupDocument(String name, String state, String role, List<String> others, Optional<String> primary) {
+    public record GroupDocument(
+            String name,
+            String state,
+            String role,
+            @JsonProperty("others") List<String> otherMembers,
+            Optional<String> primary) {
 
         static GroupDocument of(GroupMembership group) {
             return new GroupDocument(

@@ -10,7 +10,8 @@ public record SessionDocument(
         @ApiDoc("Whether this node serves the raft resource.")
         boolean hasRaft,
 
-        @ApiDoc("The value of the WebMessage setting; empty if not set.") String message,
+        @ApiDoc("The value of the WebMessage setting; empty if not set.")
+        String message,
 
         @ApiDoc("The value of the RemoveTextFromHostnameDisplay setting; empty if not set.")
         String hiddenHostText) {}

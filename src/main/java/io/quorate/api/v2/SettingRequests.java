@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.statemachine.ServerMetadata;
@@ -63,13 +64,16 @@ public final class SettingRequests {
             @ApiDoc("Skip all hooks.") Optional<Boolean> skipHooks) {}
 
     @ApiDoc("The result of a requested recovery.")
-    public record Recovered(String promoted, String message) {}
+    @JsonTypeName("Recovered")
+    public record RecoveryResponse(String promoted, String message) {}
 
     @ApiDoc("The number of recoveries that were acknowledged.")
-    public record Acknowledged(long count) {}
+    @JsonTypeName("Acknowledged")
+    public record AcknowledgedCount(long count) {}
 
     @ApiDoc("The servers that were changed.")
-    public record Affected(List<String> instances) {}
+    @JsonTypeName("Affected")
+    public record AffectedServers(List<String> instances) {}
 
     @ApiDoc("One tag of one server.")
     public record TagDocument(String instance, String name, String value) {}
@@ -83,13 +87,13 @@ public final class SettingRequests {
             @ApiDoc("When the rule expires unless it is registered again.")
             Instant expiresAt) {
 
-        /** @param life how long a rule is valid unless it is registered again */
-        public static CandidateDocument of(InstanceKey key, ServerMetadata.Candidate candidate, Duration life) {
+        /** @param lifetime how long a rule is valid unless it is registered again */
+        public static CandidateDocument of(InstanceKey key, ServerMetadata.Candidate candidate, Duration lifetime) {
             return new CandidateDocument(
                     key.toString(),
                     candidate.rule(),
                     candidate.registeredAt(),
-                    candidate.registeredAt().plus(life));
+                    candidate.registeredAt().plus(lifetime));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.api.v2;
 
-import io.quorate.api.v2.OperationDocument.Left;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.api.v2.OperationDocument.ServerReason;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,9 @@ public final class SubmissionDocuments {
             String instance,
             @ApiDoc("Null if no replica qualifies.") Optional<String> candidate,
             @ApiDoc("Reachable replicas, best first.") List<String> ranked,
-            @ApiDoc("Unreachable replicas.") List<Left> silent) {}
+
+            @JsonProperty("silent") @ApiDoc("Unreachable replicas.")
+            List<ServerReason> unreachableReplicas) {}
 
     @ApiDoc("How far a replica has executed its source's log.")
     public record ExecutedPosition(String instance, String file, long position) {}

@@ -1,5 +1,6 @@
 package io.quorate.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.model.nodes.Tally;
 import io.quorate.model.nodes.Vote;
@@ -25,8 +26,8 @@ public record VotesDocument(
             @ApiDoc("Whether the vote has been open for longer than FailureAgreementTimeoutSeconds.")
             boolean overdue,
 
-            @ApiDoc("The number of nodes that must vote 'failed' to confirm the failure.")
-            int needed,
+            @JsonProperty("needed") @ApiDoc("The number of nodes that must vote 'failed' to confirm the failure.")
+            int requiredVotes,
 
             @ApiDoc("When the leader first failed to reach the server.")
             Instant since,
@@ -39,12 +40,16 @@ public record VotesDocument(
                     tally.server().toString(),
                     tally.verdict(),
                     tally.isOverdue(),
-                    tally.needed(),
+                    tally.requiredVotes(),
                     tally.since(),
                     tally.describe(),
                     tally.votes().stream()
                             .map(vote -> new VoteDocument(
-                                    vote.node(), vote.dataCenter(), vote.counts(), vote.state(), vote.detail()))
+                                    vote.node(),
+                                    vote.dataCenter(),
+                                    vote.countsTowardMajority(),
+                                    vote.state(),
+                                    vote.detail()))
                             .toList());
         }
     }
@@ -53,7 +58,10 @@ public record VotesDocument(
     public record VoteDocument(
             String node,
             Optional<String> dataCenter,
-            @ApiDoc("Whether the vote counts; false for a Raft learner.") boolean counts,
+
+            @JsonProperty("counts") @ApiDoc("Whether the vote counts; false for a Raft learner.")
+            boolean isCounted,
+
             Vote.State state,
 
             @ApiDoc("The node's error, or why it has no vote.")
@@ -61,8 +69,8 @@ public record VotesDocument(
 
     public static VotesDocument of(NodesReport report) {
         return new VotesDocument(
-                report.refuted(),
-                report.overdue(),
+                report.refutedVoteCount(),
+                report.overdueVoteCount(),
                 report.tallies().stream().map(TallyDocument::of).toList());
     }
 }

@@ -65,35 +65,37 @@ public final class AccessTokenCommand implements Callable<Integer> {
         if (response.statusCode() != 200) {
             spec.commandLine()
                     .getErr()
-                    .println("quorate: " + Printable.line(body.path("Message").asText(response.body())));
+                    .println("quorate: "
+                            + Printable.escapeLine(body.path("Message").asText(response.body())));
             return 1;
         }
         spec.commandLine().getOut().println(body.path("Details").asText());
         return 0;
     }
 
-    private HttpResponse<String> requestToken(Configuration c) throws IOException, InterruptedException {
-        String node = baseUrl(c);
-        String path = c.get(ProcessKeys.URL_PREFIX) + "/api/generate-access-token/"
+    private HttpResponse<String> requestToken(Configuration configuration) throws IOException, InterruptedException {
+        String nodeUrl = baseUrl(configuration);
+        String path = configuration.get(ProcessKeys.URL_PREFIX) + "/api/generate-access-token/"
                 + URLEncoder.encode(owner, StandardCharsets.UTF_8).replace("+", "%20") + "?reentrant=" + isReentrant;
         try {
-            return new PeerHttpClient(c, TIMEOUT).send("POST", node, path, "");
+            return new PeerHttpClient(configuration, TIMEOUT).send("POST", nodeUrl, path, "");
         } catch (IOException e) {
-            throw new IOException("the node at " + baseUrl(c) + " does not answer: " + ErrorText.of(e), e);
+            throw new IOException("the node at " + baseUrl(configuration) + " does not answer: " + ErrorText.of(e), e);
         }
     }
 
-    private static String baseUrl(Configuration c) throws IOException {
-        if (!c.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
-            return c.get(RaftKeys.HTTP_ADVERTISE);
+    private static String baseUrl(Configuration configuration) throws IOException {
+        if (!configuration.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
+            return configuration.get(RaftKeys.HTTP_ADVERTISE);
         }
-        if (!c.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
+        if (!configuration.get(ProcessKeys.LISTEN_SOCKET).isEmpty()) {
             throw new IOException("the node listens on a Unix socket; run: curl -X POST --unix-socket "
-                    + c.get(ProcessKeys.LISTEN_SOCKET) + " http://localhost/api/generate-access-token/NAME");
+                    + configuration.get(ProcessKeys.LISTEN_SOCKET)
+                    + " http://localhost/api/generate-access-token/NAME");
         }
-        String host = ToHttp.settings(c).listenHost();
+        String host = ToHttp.settings(configuration).listenHost();
         boolean isWildcard = host.isEmpty() || host.equals("0.0.0.0") || host.equals("[::]");
-        return (c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://") + (isWildcard ? "127.0.0.1" : host) + ":"
-                + ToHttp.port(c);
+        return (configuration.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://")
+                + (isWildcard ? "127.0.0.1" : host) + ":" + ToHttp.port(configuration);
     }
 }

@@ -34,29 +34,29 @@ public final class BackupCommand implements Callable<Integer> {
     private Path file = Path.of("");
 
     @Option(names = "--overwrite", description = "Replaces the file if it exists.")
-    private boolean overwrites;
+    private boolean overwriteExisting;
 
     @Option(names = "--stale", description = "Works without a leader; recent changes may be missing.")
-    private boolean mayBeStale;
+    private boolean allowStale;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder == null || (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))) {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null || (Files.exists(file) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))) {
             throw new IOException(file + " is not a regular file; name the file to write");
         }
-        if (Files.exists(file) && !overwrites) {
+        if (Files.exists(file) && !overwriteExisting) {
             throw new IOException(file + " exists; choose another name or add --overwrite");
         }
-        if (!Files.isDirectory(folder) || !Files.isWritable(folder)) {
-            throw new IOException("cannot write " + file + ": " + folder + " is not a writable directory");
+        if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            throw new IOException("cannot write " + file + ": " + directory + " is not a writable directory");
         }
-        Path tempFile = Files.createTempFile(folder, ".quorate-backup-", ".part");
+        Path tempFile = Files.createTempFile(directory, ".quorate-backup-", ".part");
         try {
-            node.download("/backup?stale=" + mayBeStale, tempFile);
+            node.download("/backup?stale=" + allowStale, tempFile);
             try (InputStream in = Files.newInputStream(tempFile)) {
                 Backup.verify(in);
-            } catch (Backup.Unreadable e) {
+            } catch (Backup.UnreadableException e) {
                 throw new IOException(
                         node.baseUrl() + " sent an incomplete or corrupt backup, so " + file
                                 + " was not written; check the node's log and try again",
@@ -64,7 +64,7 @@ public final class BackupCommand implements Callable<Integer> {
             }
             sync(tempFile);
             Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
-            sync(folder);
+            sync(directory);
         } finally {
             Files.deleteIfExists(tempFile);
         }

@@ -34,9 +34,9 @@ public final class CheckConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Path> all =
+        List<Path> allFiles =
                 Stream.concat(configFiles.files().stream(), files.stream()).toList();
-        CheckConfig.Report report = CheckConfig.run(all, ConfigEnvironment.ofProcess());
+        CheckConfig.Report report = CheckConfig.run(allFiles, ConfigEnvironment.ofProcess());
         spec.commandLine().getOut().print(report.text());
         spec.commandLine().getOut().flush();
         return report.exitCode();

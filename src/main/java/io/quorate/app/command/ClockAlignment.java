@@ -26,29 +26,29 @@ final class ClockAlignment {
 
     /** Waits until the node has stopped. Returns true if it stopped for a clock shift and must be restarted. */
     static boolean awaitStopAndShiftClock(Node node) {
-        CompletableFuture<Duration> shift = new CompletableFuture<>();
-        CompletableFuture<Boolean> hasEnded = new CompletableFuture<>();
+        CompletableFuture<Duration> requestedShift = new CompletableFuture<>();
+        CompletableFuture<Boolean> nodeStopped = new CompletableFuture<>();
         ProcessClock.onShiftRequest(offset -> {
-            if (shift.complete(offset)) {
+            if (requestedShift.complete(offset)) {
                 LOG.warn(
                         "This node's clock is {} s {} the majority of the nodes, so it would misjudge downtimes and recovery"
                                 + " blocks. The node restarts in this process to adopt their time. Synchronize the host's clock"
                                 + " before Quorate starts.",
                         offset.abs().toSeconds(),
                         offset.isNegative() ? "ahead of" : "behind");
-                new Thread(() -> stop(node, hasEnded), "clock-alignment").start();
+                new Thread(() -> stop(node, nodeStopped), "clock-alignment").start();
             }
         });
         boolean hasFailed = node.awaitTermination().isPresent();
-        hasEnded.complete(true);
-        if (hasFailed || !shift.isDone()) {
+        nodeStopped.complete(true);
+        if (hasFailed || !requestedShift.isDone()) {
             return false;
         }
-        ProcessClock.get().shift(shift.join());
+        ProcessClock.get().shift(requestedShift.join());
         return true;
     }
 
-    private static void stop(Node node, CompletableFuture<Boolean> hasEnded) {
+    private static void stop(Node node, CompletableFuture<Boolean> nodeStopped) {
         try {
             // Let the start-up finish first. A node that is stopped during start-up fails, and may leave its HTTP port
             // bound.
@@ -57,7 +57,8 @@ final class ClockAlignment {
             LOG.debug("The node has no TCP address: {}", e.getMessage());
         }
         node.close();
-        if (!hasEnded.completeOnTimeout(false, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        if (!nodeStopped
+                .completeOnTimeout(false, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join()) {
             LOG.error("The node did not stop for the clock adjustment, so the process exits; start it again");
             Runtime.getRuntime().exit(1);

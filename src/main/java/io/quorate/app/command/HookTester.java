@@ -18,19 +18,19 @@ import java.util.function.Consumer;
 final class HookTester {
 
     private final HookSettings settings;
-    private final SampleEvent sample;
+    private final SampleEvent sampleEvent;
     private final Consumer<String> out;
 
     /** @param out receives the output line by line */
-    HookTester(HookSettings settings, SampleEvent sample, Consumer<String> out) {
+    HookTester(HookSettings settings, SampleEvent sampleEvent, Consumer<String> out) {
         this.settings = settings;
-        this.sample = sample;
+        this.sampleEvent = sampleEvent;
         this.out = out;
     }
 
     /** Prints the hooks without running them. */
     void list(List<HookPoint> points) {
-        settings.findings().forEach(finding -> out.accept("warning: " + finding));
+        settings.warnings().forEach(finding -> out.accept("warning: " + finding));
         for (HookPoint point : points) {
             List<Hook> hooks = settings.hooks(point);
             out.accept(point.key() + (hooks.isEmpty() ? ": no hooks" : ""));
@@ -40,7 +40,7 @@ final class HookTester {
     }
 
     private void list(Hook hook) {
-        out.accept("  " + hook.position() + "  " + hook.describe(sample.values(hook.point())));
+        out.accept("  " + hook.position() + "  " + hook.describe(sampleEvent.values(hook.point())));
         Duration timeout = hook.options().timeout().orElse(settings.timeout());
         String behavior = hook.isAsynchronous()
                 ? "asynchronous"
@@ -63,21 +63,21 @@ final class HookTester {
      * @param asyncTimeout how long to wait for asynchronous hooks
      */
     boolean run(List<HookPoint> points, Duration asyncTimeout) {
-        ExecutorService background = Executors.newCachedThreadPool(task -> {
+        ExecutorService asyncExecutor = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "detached-hook");
             thread.setDaemon(true);
             return thread;
         });
-        HookRunner runner = new HookRunner(settings, background);
+        HookRunner runner = new HookRunner(settings, asyncExecutor);
         boolean allSucceeded = true;
         for (HookPoint point : points) {
-            HookResult result = runner.run(point, sample.values(point), this::print);
-            result.veto().ifPresent(reason -> out.accept("=> would veto the operation: " + reason));
+            HookResult result = runner.run(point, sampleEvent.values(point), this::print);
+            result.vetoReason().ifPresent(reason -> out.accept("=> would veto the operation: " + reason));
             allSucceeded &= result.fold(passed -> true, failed -> false);
         }
-        background.shutdown();
+        asyncExecutor.shutdown();
         try {
-            if (!background.awaitTermination(asyncTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!asyncExecutor.awaitTermination(asyncTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 out.accept("=> asynchronous hooks are still running; no longer waiting");
             }
         } catch (InterruptedException e) {

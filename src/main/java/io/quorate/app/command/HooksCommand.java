@@ -56,10 +56,10 @@ public final class HooksCommand implements Runnable {
                             description = "The hook list to run, such as PreFailoverProcesses; 'all' runs every list.")
                     Optional<String> event,
             @Option(names = "--set", paramLabel = "NAME", description = "Use the named hook set from HookSets.")
-                    Optional<String> set,
+                    Optional<String> hookSetName,
             @Option(names = "--dry-run", description = "Only list the hooks, even with --event.") boolean isDryRun,
             @Option(names = "--failed", paramLabel = "HOST[:PORT]", description = "The server that failed.")
-                    Optional<String> failed,
+                    Optional<String> failedServer,
             @Option(names = "--successor", paramLabel = "HOST[:PORT]", description = "The promoted server.")
                     Optional<String> successor,
             @Option(names = "--alias", paramLabel = "NAME", description = "Alias of the cluster.")
@@ -70,43 +70,43 @@ public final class HooksCommand implements Runnable {
                             defaultValue = "60",
                             description = "How long to wait for asynchronous hooks. Default: ${DEFAULT-VALUE}.")
                     int waitSeconds) {
-        CommandLine line = spec.commandLine();
-        List<HookPoint> points = points(event);
+        CommandLine commandLine = spec.commandLine();
+        List<HookPoint> hookPoints = hookPoints(event);
         SampleEvent defaults = SampleEvent.DEFAULT;
         SampleEvent sample = new SampleEvent(
-                key(failed, defaults.failed()),
-                key(successor, defaults.successor()),
+                parseServer(failedServer, defaults.failedServer()),
+                parseServer(successor, defaults.successor()),
                 alias.orElse(defaults.alias()),
                 NodeIdentity.hostname());
-        Optional<Configuration> configuration = files.load(line.getErr());
+        Optional<Configuration> configuration = files.load(commandLine.getErr());
         if (configuration.isEmpty()) {
             return 1;
         }
-        PrintWriter out = line.getOut();
-        HookTester tester = new HookTester(hooks(configuration.get(), set), sample, out::println);
+        PrintWriter out = commandLine.getOut();
+        HookTester tester = new HookTester(hookSettings(configuration.get(), hookSetName), sample, out::println);
         int exitCode = 0;
         if (event.isPresent() && !isDryRun) {
-            exitCode = tester.run(points, Duration.ofSeconds(waitSeconds)) ? 0 : 1;
+            exitCode = tester.run(hookPoints, Duration.ofSeconds(waitSeconds)) ? 0 : 1;
         } else {
-            tester.list(points);
+            tester.list(hookPoints);
         }
         out.flush();
         return exitCode;
     }
 
-    private HookSettings hooks(Configuration configuration, Optional<String> set) {
-        if (set.isEmpty()) {
+    private HookSettings hookSettings(Configuration configuration, Optional<String> hookSetName) {
+        if (hookSetName.isEmpty()) {
             return ToHooks.settings(configuration);
         }
-        Map<String, HookSettings> sets = ToHooks.sets(configuration);
-        return Optional.ofNullable(sets.get(set.get()))
+        Map<String, HookSettings> hookSets = ToHooks.sets(configuration);
+        return Optional.ofNullable(hookSets.get(hookSetName.get()))
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
-                        "--set " + set.get() + ": HookSets defines "
-                                + (sets.isEmpty() ? "no set" : String.join(", ", sets.keySet()))));
+                        "--set " + hookSetName.get() + ": HookSets defines "
+                                + (hookSets.isEmpty() ? "no set" : String.join(", ", hookSets.keySet()))));
     }
 
-    private List<HookPoint> points(Optional<String> event) {
+    private List<HookPoint> hookPoints(Optional<String> event) {
         if (event.isEmpty() || event.get().equalsIgnoreCase("all")) {
             return List.of(HookPoint.values());
         }
@@ -119,8 +119,8 @@ public final class HooksCommand implements Runnable {
                                         .collect(Collectors.joining(", ")))));
     }
 
-    private InstanceKey key(Optional<String> given, InstanceKey fallback) {
-        return given.map(text -> InstanceKey.parse(text, DEFAULT_PORT)
+    private InstanceKey parseServer(Optional<String> address, InstanceKey fallback) {
+        return address.map(text -> InstanceKey.parse(text, DEFAULT_PORT)
                         .orElseThrow(() -> new ParameterException(
                                 spec.commandLine(), "'" + text + "' is not a server address; expected HOST[:PORT]")))
                 .orElse(fallback);

@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
                 "Imports the state of orchestrator or ham4db into the running node at --url. Never changes the source, and can be repeated.")
 public final class ImportCommand implements Callable<Integer> {
 
-    private static final String ROW = "%-16s %9s %10s %8s %8s%n";
+    private static final String ROW_FORMAT = "%-16s %9s %10s %8s %8s%n";
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before call()
@@ -59,8 +59,9 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Option(
             names = "--replace",
-            description = "Gives the source precedence: overwrites entries that differ, removes downtimes and promotion rules"
-                    + " that no longer exist in the source, and copies the global recovery switch.")
+            description =
+                    "Gives the source precedence: overwrites entries that differ, removes downtimes and promotion rules"
+                            + " that no longer exist in the source, and copies the global recovery switch.")
     private boolean replace;
 
     @Override
@@ -79,19 +80,20 @@ public final class ImportCommand implements Callable<Integer> {
     private Optional<ImportRequest> readSource() {
         if (source.matches("(?i)https?://.*")) {
             return Optional.of(ApiReader.read(
-                    new SourceApi(node.client(), source, NodeClient.ofEnvironment("ORCHESTRATOR")), Instant.now()));
+                    new SourceApi(node.client(), source, NodeClient.credentialsFromEnvironment("ORCHESTRATOR")),
+                    Instant.now()));
         }
         if (source.contains("://") || source.contains("@tcp(") || source.endsWith(".json")) {
             throw new ParameterException(
                     spec.commandLine(),
                     "SOURCE must be a SQLite file or an HTTP URL; for a configuration file or a MySQL backend, use --config FILE");
         }
-        return BackendSource.sqlite(Path.of(source));
+        return BackendSource.readSqlite(Path.of(source));
     }
 
-    private int send(Optional<ImportRequest> found, Values settings) throws IOException, InterruptedException {
+    private int send(Optional<ImportRequest> sourceState, Values settings) throws IOException, InterruptedException {
         ImportRequest request =
-                found.orElseThrow(() -> new IOException((source.isEmpty() ? "the configured backend" : source)
+                sourceState.orElseThrow(() -> new IOException((source.isEmpty() ? "the configured backend" : source)
                         + " has no orchestrator or ham4db tables; check the file or schema name"));
         try {
             JsonNode response =
@@ -114,13 +116,19 @@ public final class ImportCommand implements Callable<Integer> {
 
     private void print(ImportRequest request, ImportReport report) {
         PrintWriter out = spec.commandLine().getOut();
-        out.println((isDryRun ? "Dry run; would import from " : "Imported from ") + Printable.line(request.source()));
-        out.printf(ROW, "", "imported", "unchanged", "skipped", "removed");
+        out.println(
+                (isDryRun ? "Dry run; would import from " : "Imported from ") + Printable.escapeLine(request.source()));
+        out.printf(ROW_FORMAT, "", "imported", "unchanged", "skipped", "removed");
         report.counts()
                 .forEach(count -> out.printf(
-                        ROW, count.kind(), count.imported(), count.unchanged(), count.skipped(), count.removed()));
+                        ROW_FORMAT,
+                        count.kind(),
+                        count.imported(),
+                        count.unchanged(),
+                        count.skipped(),
+                        count.removed()));
         out.println("Global recovery switch: " + (report.recoveriesDisabled() ? "disabled" : "enabled"));
-        report.warnings().forEach(warning -> out.println("warning: " + Printable.line(warning)));
+        report.warnings().forEach(warning -> out.println("warning: " + Printable.escapeLine(warning)));
         out.flush();
     }
 }

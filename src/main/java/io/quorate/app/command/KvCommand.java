@@ -47,25 +47,26 @@ public final class KvCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         DnsCache.shorten();
-        Configuration given = requireValid(load(options.configFiles()));
-        List<String> join = options.join(new PeerCheck(given)::isInCluster);
-        Path folder = folder();
-        Configuration configuration = configuration(folder, join, given.get(HttpSecurityKeys.USE_SSL));
+        Configuration baseConfiguration = requireValid(load(options.configFiles()));
+        List<String> joinAddresses = options.joinAddresses(new PeerCheck(baseConfiguration)::isInCluster);
+        Path dataFolder = dataFolder();
+        Configuration configuration =
+                generateConfiguration(dataFolder, joinAddresses, baseConfiguration.get(HttpSecurityKeys.USE_SSL));
         SecurityChecks.of(configuration).forEach(spec.commandLine().getErr()::println);
-        TlsFileChecks.atStart(configuration).forEach(spec.commandLine().getErr()::println);
+        TlsFileChecks.checkAtStartup(configuration).forEach(spec.commandLine().getErr()::println);
         try {
             ListenerCheck.requireFree(configuration);
         } catch (IOException e) {
-            deleteIfTemporary(folder);
+            deleteIfTemporary(dataFolder);
             throw e;
         }
         Node node = Node.start(configuration, NodeMode.KEYS_ONLY);
-        NodeProcess process = NodeProcess.of(node, () -> deleteIfTemporary(folder));
+        NodeProcess process = NodeProcess.install(node, () -> deleteIfTemporary(dataFolder));
         PeersFileUpdater.start(node, options.folder());
         return process.awaitExit(spec.commandLine().getErr());
     }
 
-    private Path folder() throws IOException {
+    private Path dataFolder() throws IOException {
         Files.createDirectories(options.folder());
         if (!options.isInMemory()) {
             return options.folder();
@@ -82,30 +83,31 @@ public final class KvCommand implements Callable<Integer> {
      * Call only after the node has stopped, because a stopping node still writes to its Raft log while it transfers
      * leadership.
      */
-    private void deleteIfTemporary(Path folder) {
+    private void deleteIfTemporary(Path dataFolder) {
         if (!options.isInMemory()) {
             return;
         }
         try {
-            Folders.delete(folder);
+            Folders.delete(dataFolder);
         } catch (IOException e) {
-            spec.commandLine().getErr().println("quorate: could not delete " + folder + ": " + ErrorText.of(e));
+            spec.commandLine().getErr().println("quorate: could not delete " + dataFolder + ": " + ErrorText.of(e));
         }
     }
 
-    private Configuration configuration(Path folder, List<String> join, boolean usesTls) throws IOException {
+    private Configuration generateConfiguration(Path dataFolder, List<String> joinAddresses, boolean usesTls)
+            throws IOException {
         KvAddresses addresses = options.addresses();
         Map<String, Object> values = new LinkedHashMap<>();
         values.put("BackendDB", "sqlite");
-        values.put("SQLite3DataFile", folder.resolve("quorate.db").toString());
+        values.put("SQLite3DataFile", dataFolder.resolve("quorate.db").toString());
         values.put("RaftEnabled", true);
-        values.put("RaftDataDir", folder.toString());
+        values.put("RaftDataDir", dataFolder.toString());
         values.put("NodeId", addresses.nodeId());
         values.put("RaftBind", addresses.raft());
         values.put("HTTPAdvertise", (usesTls ? "https://" : "http://") + addresses.reachableHttp());
         values.put("ListenAddress", addresses.listen());
-        values.put("RaftJoin", join);
-        Path file = folder.resolve(KvOptions.GENERATED_CONFIG);
+        values.put("RaftJoin", joinAddresses);
+        Path file = dataFolder.resolve(KvOptions.GENERATED_CONFIG);
         Files.writeString(
                 file, new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(values));
         LoadResult result = load(

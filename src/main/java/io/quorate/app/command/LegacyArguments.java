@@ -27,11 +27,11 @@ public final class LegacyArguments {
         if (args.equals(List.of("-version"))) {
             return List.of("--version");
         }
-        List<String> server = new ArrayList<>(List.of("server"));
+        List<String> serverArgs = new ArrayList<>(List.of("server"));
         for (int index = 0; index < args.size(); index++) {
             String arg = args.get(index);
             if (arg.equals("http") && index > 0) {
-                return server;
+                return serverArgs;
             }
             String flag = arg.replaceFirst("^--?", "");
             String name = flag.replaceFirst("=.*", "");
@@ -40,14 +40,15 @@ public final class LegacyArguments {
                 if (!hasInlineValue && index + 1 == args.size()) {
                     return args;
                 }
-                server.addAll(
+                serverArgs.addAll(
                         List.of("--config", hasInlineValue ? flag.substring(name.length() + 1) : args.get(++index)));
             } else if (SERVER_FLAGS.contains(name) && !arg.equals(flag)) {
                 // Go's flag package, which orchestrator uses, also accepts 1, t and T for true, and 0, f and F for
                 // false.
-                server.add("--" + flag.replaceFirst("=[1tT]$", "=true").replaceFirst("=[0fF]$", "=false"));
+                serverArgs.add("--" + flag.replaceFirst("=[1tT]$", "=true").replaceFirst("=[0fF]$", "=false"));
             } else if (flag.equals("discovery=false") && args.contains("http")) {
-                throw new IllegalArgumentException(arg + ": a node always watches its servers, so discovery cannot be disabled");
+                throw new IllegalArgumentException(
+                        arg + ": a node always watches its servers, so discovery cannot be disabled");
             } else if (arg.equals(flag) || !IGNORED_FLAGS.contains(name)) {
                 return args;
             }

@@ -30,47 +30,47 @@ final class ListenerCheck {
      * The sockets stay open until all ports have been checked, so that two settings with the same port also cause a
      * conflict.
      */
-    private final List<ServerSocket> bound = new ArrayList<>();
+    private final List<ServerSocket> boundSockets = new ArrayList<>();
 
     private ListenerCheck() {}
 
     /** @throws IOException naming the setting whose address cannot be used */
-    static void requireFree(Configuration c) throws IOException {
+    static void requireFree(Configuration configuration) throws IOException {
         ListenerCheck check = new ListenerCheck();
         try {
-            check.bindAll(c);
+            check.bindAll(configuration);
         } finally {
-            for (ServerSocket socket : check.bound) {
+            for (ServerSocket socket : check.boundSockets) {
                 socket.close();
             }
         }
     }
 
-    private void bindAll(Configuration c) throws IOException {
-        Optional<String> socket = c.optionalText(ProcessKeys.LISTEN_SOCKET);
+    private void bindAll(Configuration configuration) throws IOException {
+        Optional<String> socket = configuration.optionalText(ProcessKeys.LISTEN_SOCKET);
         if (socket.isPresent()) {
             requireUnused(Path.of(socket.get()));
         } else {
-            HttpSettings http = ToHttp.settings(c);
+            HttpSettings http = ToHttp.settings(configuration);
             bind("ListenAddress", http.listenHost(), http.listenPort());
         }
-        if (ToRaft.isRaftMode(c)) {
-            RaftNodeSettings raft = ToRaft.settings(c);
+        if (ToRaft.isRaftMode(configuration)) {
+            RaftNodeSettings raft = ToRaft.settings(configuration);
             bind("RaftBind", raft.bindHost(), raft.bindPort());
         }
-        Optional<RemoteJmx.Listener> jmx = ToMonitoring.remoteJmx(c);
+        Optional<RemoteJmx.Listener> jmx = ToMonitoring.remoteJmx(configuration);
         if (jmx.isPresent()) {
             bind("JmxListenAddress", jmx.get().host(), jmx.get().port());
         }
     }
 
-    private void bind(String key, String host, int port) throws IOException {
+    private void bind(String settingName, String host, int port) throws IOException {
         ServerSocket socket = new ServerSocket();
-        bound.add(socket);
+        boundSockets.add(socket);
         try {
             socket.bind(host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port));
         } catch (IOException e) {
-            throw new IOException("cannot listen on " + host + ":" + port + " (" + key + "): " + e.getMessage()
+            throw new IOException("cannot listen on " + host + ":" + port + " (" + settingName + "): " + e.getMessage()
                     + ". Choose a free port on an address of this host, or stop the process that uses the port");
         }
     }
@@ -85,7 +85,8 @@ final class ListenerCheck {
         }
         Path directory = socket.toAbsolutePath().getParent();
         if (directory != null && Files.exists(directory) && !Files.isWritable(directory)) {
-            throw new IOException(prefix + "its directory is not writable. Fix the permissions, or choose another path");
+            throw new IOException(
+                    prefix + "its directory is not writable. Fix the permissions, or choose another path");
         }
     }
 

@@ -35,22 +35,22 @@ public final class LocalCommand {
      * @param err receives the reason for a refusal
      */
     public static int run(List<String> arguments, PrintStream err) {
-        LegacyCommandLine program;
+        LegacyCommandLine commandLine;
         try {
-            program = LegacyCommandLine.parse(arguments);
+            commandLine = LegacyCommandLine.parse(arguments);
         } catch (IllegalArgumentException e) {
             return refuse(String.valueOf(e.getMessage()), err);
         }
         ConfigurationLoader loader = new ConfigurationLoader(ConfigEnvironment.ofProcess());
-        LoadResult result = program.configurations().isEmpty()
+        LoadResult result = commandLine.configFiles().isEmpty()
                 ? loader.loadDefaultFiles()
-                : loader.load(program.configurations().stream().map(Path::of).toList());
+                : loader.load(commandLine.configFiles().stream().map(Path::of).toList());
         Optional<Configuration> configuration = result.configuration();
         if (configuration.isEmpty()) {
             result.findings().forEach(err::println);
             return 1;
         }
-        if (configuration.get().get(RaftKeys.RAFT_ENABLED) && !program.ignoresRaft()) {
+        if (configuration.get().get(RaftKeys.RAFT_ENABLED) && !commandLine.ignoresRaft()) {
             return refuse(
                     "RaftEnabled: the configuration describes a Raft cluster member, and this command"
                             + " would query only that node. Use quorate-client, which finds the leader, or pass"
@@ -60,7 +60,8 @@ public final class LocalCommand {
         HttpSettings http = ToHttp.settings(configuration.get());
         ServerKey localServer =
                 new ServerKey(NodeIdentity.hostname(), configuration.get().get(TopologyKeys.DEFAULT_INSTANCE_PORT));
-        return program.run(address(configuration.get(), http), localServer, variables(configuration.get(), http));
+        return commandLine.run(
+                nodeAddress(configuration.get(), http), localServer, clientEnvironment(configuration.get(), http));
     }
 
     private static int refuse(String reason, PrintStream err) {
@@ -69,7 +70,7 @@ public final class LocalCommand {
     }
 
     /** The address at which the configured node is reached from its own machine. */
-    private static String address(Configuration c, HttpSettings http) {
+    private static String nodeAddress(Configuration c, HttpSettings http) {
         Optional<String> socket = c.optionalText(ProcessKeys.LISTEN_SOCKET);
         if (socket.isPresent()) {
             return "unix:" + Path.of(socket.get()).toAbsolutePath()
@@ -85,15 +86,15 @@ public final class LocalCommand {
      * Returns the environment variables for the client: those of this process, with the credentials and the CA file
      * taken from the node's configuration if they are set there.
      */
-    private static Map<String, String> variables(Configuration c, HttpSettings http) {
-        Map<String, String> variables = new TreeMap<>(System.getenv());
+    private static Map<String, String> clientEnvironment(Configuration c, HttpSettings http) {
+        Map<String, String> clientEnvironment = new TreeMap<>(System.getenv());
         if (!http.authentication().user().isEmpty()) {
-            variables.put("QUORATE_AUTH_USER", http.authentication().user());
-            variables.put("QUORATE_AUTH_PASSWORD", http.authentication().password());
+            clientEnvironment.put("QUORATE_AUTH_USER", http.authentication().user());
+            clientEnvironment.put("QUORATE_AUTH_PASSWORD", http.authentication().password());
         }
         c.optionalText(HttpSecurityKeys.SSL_CA_FILE)
                 .filter(file -> c.get(HttpSecurityKeys.USE_SSL))
-                .ifPresent(file -> variables.put("QUORATE_CA", file));
-        return variables;
+                .ifPresent(file -> clientEnvironment.put("QUORATE_CA", file));
+        return clientEnvironment;
     }
 }

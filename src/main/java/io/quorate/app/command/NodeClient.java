@@ -62,15 +62,15 @@ final class NodeClient {
 
     /** Sends a GET to a path below {@code /api/v2/raft}. */
     JsonNode get(String path) throws IOException, InterruptedException {
-        return send(HttpRequest.newBuilder(uri(path)).GET());
+        return send(HttpRequest.newBuilder(raftUri(path)).GET());
     }
 
     /** Sends a modifying request to a path below {@code /api/v2/raft}, and returns the response's message. */
-    String change(String method, String path, Optional<Object> body) throws IOException, InterruptedException {
+    String sendChange(String method, String path, Optional<Object> body) throws IOException, InterruptedException {
         HttpRequest.BodyPublisher content = body.isEmpty()
                 ? HttpRequest.BodyPublishers.noBody()
                 : HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body.get()));
-        JsonNode result = send(HttpRequest.newBuilder(uri(path))
+        JsonNode result = send(HttpRequest.newBuilder(raftUri(path))
                 .header("Content-Type", "application/json")
                 .method(method, content));
         return result.path("message").asText(result.toString());
@@ -98,13 +98,13 @@ final class NodeClient {
         return post(path, "application/json", HttpRequest.BodyPublishers.ofByteArray(json));
     }
 
-    private JsonNode post(String path, String type, HttpRequest.BodyPublisher body)
+    private JsonNode post(String path, String contentType, HttpRequest.BodyPublisher body)
             throws IOException, InterruptedException {
         return requireOk(exchange(
                 HttpRequest.newBuilder(URI.create(baseUrl() + "/api/v2" + path))
                         .version(HttpClient.Version.HTTP_1_1)
                         .timeout(UPLOAD_TIMEOUT)
-                        .header("Content-Type", type)
+                        .header("Content-Type", contentType)
                         .POST(body),
                 HttpResponse.BodyHandlers.ofString()));
     }
@@ -136,32 +136,34 @@ final class NodeClient {
         if (response.statusCode() != 200) {
             throw toException(response);
         }
-        return read(response);
+        return parseJson(response);
     }
 
     private IOException toException(HttpResponse<String> response) throws IOException {
         return new IOException(baseUrl() + " answers " + response.statusCode() + ": "
-                + Printable.line(read(response).path("detail").asText(response.body())));
+                + Printable.escapeLine(parseJson(response).path("detail").asText(response.body())));
     }
 
     HttpClient client() {
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT);
-        Optional<Path> trusted = file(caFile, "QUORATE_CA");
-        Optional<Path> clientCertificate = file(certificate, "QUORATE_CERT");
-        if (trusted.isPresent() || clientCertificate.isPresent()) {
+        Optional<Path> trustedCertificates = pathFromOptionOrEnvironment(caFile, "QUORATE_CA");
+        Optional<Path> clientCertificate = pathFromOptionOrEnvironment(certificate, "QUORATE_CERT");
+        if (trustedCertificates.isPresent() || clientCertificate.isPresent()) {
             String password =
                     Optional.ofNullable(System.getenv("QUORATE_STORE_PASSWORD")).orElse("");
-            builder.sslContext(ClientTls.context(trusted, password, clientCertificate, file(key, "QUORATE_KEY")));
+            builder.sslContext(ClientTls.context(
+                    trustedCertificates, password, clientCertificate, pathFromOptionOrEnvironment(key, "QUORATE_KEY")));
         }
         return builder.build();
     }
 
-    private static Optional<Path> file(Optional<String> given, String variable) {
-        return given.or(() -> Optional.ofNullable(System.getenv(variable)).filter(text -> !text.isEmpty()))
+    private static Optional<Path> pathFromOptionOrEnvironment(Optional<String> optionValue, String variable) {
+        return optionValue
+                .or(() -> Optional.ofNullable(System.getenv(variable)).filter(text -> !text.isEmpty()))
                 .map(Path::of);
     }
 
-    private JsonNode read(HttpResponse<String> response) throws IOException {
+    private JsonNode parseJson(HttpResponse<String> response) throws IOException {
         try {
             return JSON.readTree(response.body());
         } catch (JsonProcessingException e) {
@@ -174,20 +176,20 @@ final class NodeClient {
 
     /** Taken from {@code --user}, then from the URL, then from the environment. */
     Optional<Credentials> credentials() {
-        return user.map(NodeClient::basic)
+        return user.map(NodeClient::parseBasicCredentials)
                 .or(() -> Endpoints.credentials(configuredUrl()))
-                .or(() -> ofEnvironment("QUORATE"))
-                .or(() -> ofEnvironment("ORCHESTRATOR"));
+                .or(() -> credentialsFromEnvironment("QUORATE"))
+                .or(() -> credentialsFromEnvironment("ORCHESTRATOR"));
     }
 
-    private static Credentials basic(String pair) {
-        int colon = pair.indexOf(':');
+    private static Credentials parseBasicCredentials(String userAndPassword) {
+        int colon = userAndPassword.indexOf(':');
         return colon < 0
-                ? Credentials.basic(pair, "")
-                : Credentials.basic(pair.substring(0, colon), pair.substring(colon + 1));
+                ? Credentials.basic(userAndPassword, "")
+                : Credentials.basic(userAndPassword.substring(0, colon), userAndPassword.substring(colon + 1));
     }
 
-    static Optional<Credentials> ofEnvironment(String prefix) {
+    static Optional<Credentials> credentialsFromEnvironment(String prefix) {
         return Optional.ofNullable(System.getenv(prefix + "_AUTH_USER"))
                 .filter(name -> !name.isEmpty())
                 .map(name -> Credentials.basic(
@@ -196,13 +198,13 @@ final class NodeClient {
                                 .orElse("")));
     }
 
-    private URI uri(String path) {
+    private URI raftUri(String path) {
         return URI.create(baseUrl() + "/api/v2/raft" + path);
     }
 
     private String configuredUrl() {
-        return url.or(() -> environment("QUORATE_API"))
-                .or(() -> environment("ORCHESTRATOR_API"))
+        return url.or(() -> firstUrlInVariable("QUORATE_API"))
+                .or(() -> firstUrlInVariable("ORCHESTRATOR_API"))
                 .orElse("http://127.0.0.1:3000");
     }
 
@@ -217,7 +219,7 @@ final class NodeClient {
         return withScheme.replaceAll("/+$", "").replaceAll("/api$", "");
     }
 
-    private static Optional<String> environment(String name) {
+    private static Optional<String> firstUrlInVariable(String name) {
         return Optional.ofNullable(System.getenv(name))
                 .map(list -> list.strip().split("[\\s,]+", -1)[0])
                 .filter(first -> !first.isEmpty());

@@ -44,7 +44,7 @@ final class NodeProcess {
     }
 
     /** @param cleanUp runs once the node has stopped */
-    static NodeProcess of(Node node, Runnable cleanUp) {
+    static NodeProcess install(Node node, Runnable cleanUp) {
         NodeProcess process = new NodeProcess(node);
         Thread.setDefaultUncaughtExceptionHandler(NodeProcess::onUncaught);
         Thread hook = new Thread(() -> process.shutDown(cleanUp), "shutdown");
@@ -89,7 +89,7 @@ final class NodeProcess {
     }
 
     private void scheduleHalt(String reason) {
-        var unused = PeriodicTask.onOwnThread("exit-limit")
+        var unused = PeriodicTask.newDaemonScheduler("exit-limit")
                 .schedule(() -> halt(reason), SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -20,7 +20,7 @@ final class PeersFileUpdater implements Runnable {
 
     private final Node node;
     private final PeersFile file;
-    private List<String> written = List.of();
+    private List<String> writtenMemberIds = List.of();
 
     private PeersFileUpdater(Node node, PeersFile file) {
         this.node = node;
@@ -29,29 +29,29 @@ final class PeersFileUpdater implements Runnable {
 
     static void start(Node node, Path folder) {
         PeersFileUpdater updater = new PeersFileUpdater(node, new PeersFile(folder));
-        var unused = PeriodicTask.onOwnThread("peers-file")
+        var unused = PeriodicTask.newDaemonScheduler("peers-file")
                 .scheduleWithFixedDelay(updater, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
     public void run() {
-        written = update();
+        writtenMemberIds = writeIfChanged();
     }
 
-    private List<String> update() {
+    private List<String> writeIfChanged() {
         List<String> memberIds =
-                node.group().map(nodeCluster -> nodeCluster.status().members()).orElse(List.of()).stream()
+                node.nodeCluster().map(nodeCluster -> nodeCluster.status().members()).orElse(List.of()).stream()
                         .map(NodeClusterStatus.MemberStatus::id)
                         .toList();
-        if (memberIds.isEmpty() || memberIds.equals(written)) {
-            return written;
+        if (memberIds.isEmpty() || memberIds.equals(writtenMemberIds)) {
+            return writtenMemberIds;
         }
         try {
             file.write(memberIds);
             return memberIds;
         } catch (IOException e) {
             LOG.warn("peers.json could not be written: {}", e.getMessage());
-            return written;
+            return writtenMemberIds;
         }
     }
 }

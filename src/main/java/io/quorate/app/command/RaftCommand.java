@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         subcommands = {RecoverCommand.class, SkipEntryCommand.class})
 public final class RaftCommand implements Runnable {
 
-    private static final String MEMBER = "Node ID or address; the default port may be omitted.";
+    private static final String NODE_DESCRIPTION = "Node ID or address; the default port may be omitted.";
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before a command runs
@@ -45,7 +45,8 @@ public final class RaftCommand implements Runnable {
             description = "Adds a node as a learner, which votes once it has caught up. The node may be started later.")
     int add(
             @Mixin NodeClient node,
-            @Parameters(paramLabel = "HOST[:PORT]", description = "The new node's RaftAdvertise address.") String address,
+            @Parameters(paramLabel = "HOST[:PORT]", description = "The new node's RaftAdvertise address.")
+                    String address,
             @Option(names = "--id", description = "The new node's NodeId, if set.") Optional<String> id,
             @Option(names = "--data-center", description = "The new node's DataCenter.") Optional<String> dataCenter,
             @Option(names = "--http", description = "The new node's HTTPAdvertise URL.") Optional<String> http)
@@ -55,19 +56,20 @@ public final class RaftCommand implements Runnable {
         id.ifPresent(text -> body.put("id", text));
         dataCenter.ifPresent(text -> body.put("dataCenter", text));
         http.ifPresent(text -> body.put("httpUri", text));
-        return print(node.change("POST", "/members", Optional.of(body)));
+        return print(node.sendChange("POST", "/members", Optional.of(body)));
     }
 
     @Command(mixinStandardHelpOptions = true, description = "Removes a node.")
-    int remove(@Mixin NodeClient node, @Parameters(paramLabel = "NODE", description = MEMBER) String id)
+    int remove(@Mixin NodeClient node, @Parameters(paramLabel = "NODE", description = NODE_DESCRIPTION) String id)
             throws IOException, InterruptedException {
-        return print(node.change("DELETE", "/members/" + NodeClient.encodeSegment(id), Optional.empty()));
+        return print(node.sendChange("DELETE", "/members/" + NodeClient.encodeSegment(id), Optional.empty()));
     }
 
     @Command(mixinStandardHelpOptions = true, description = "Makes a learner a voter.")
-    int promote(@Mixin NodeClient node, @Parameters(paramLabel = "NODE", description = MEMBER) String id)
+    int promote(@Mixin NodeClient node, @Parameters(paramLabel = "NODE", description = NODE_DESCRIPTION) String id)
             throws IOException, InterruptedException {
-        return print(node.change("POST", "/members/" + NodeClient.encodeSegment(id) + "/promote", Optional.empty()));
+        return print(
+                node.sendChange("POST", "/members/" + NodeClient.encodeSegment(id) + "/promote", Optional.empty()));
     }
 
     @Command(
@@ -75,10 +77,10 @@ public final class RaftCommand implements Runnable {
             description = "Sets a node's priority. Leadership moves to the caught-up node with the highest priority.")
     int prefer(
             @Mixin NodeClient node,
-            @Parameters(paramLabel = "NODE", description = MEMBER) String id,
+            @Parameters(paramLabel = "NODE", description = NODE_DESCRIPTION) String id,
             @Parameters(paramLabel = "0-100") int priority)
             throws IOException, InterruptedException {
-        return print(node.change(
+        return print(node.sendChange(
                 "POST", "/members/" + NodeClient.encodeSegment(id) + "/priority/" + priority, Optional.empty()));
     }
 
@@ -88,20 +90,21 @@ public final class RaftCommand implements Runnable {
             @Parameters(
                             arity = "0..1",
                             paramLabel = "NODE",
-                            description = MEMBER + " Default: the most up-to-date voter.")
+                            description = NODE_DESCRIPTION + " Default: the most up-to-date voter.")
                     Optional<String> id)
             throws IOException, InterruptedException {
-        String path = id.map(to -> "/transfer/" + NodeClient.encodeSegment(to)).orElse("/transfer");
-        return print(node.change("POST", path, Optional.empty()));
+        String path = id.map(targetId -> "/transfer/" + NodeClient.encodeSegment(targetId))
+                .orElse("/transfer");
+        return print(node.sendChange("POST", path, Optional.empty()));
     }
 
     @Command(mixinStandardHelpOptions = true, description = "Takes a snapshot on the node at --url.")
     int snapshot(@Mixin NodeClient node) throws IOException, InterruptedException {
-        return print(node.change("POST", "/snapshot", Optional.empty()));
+        return print(node.sendChange("POST", "/snapshot", Optional.empty()));
     }
 
     private int print(String text) {
-        spec.commandLine().getOut().println(TerminalText.block(text));
+        spec.commandLine().getOut().println(TerminalText.escapeMultiLine(text));
         spec.commandLine().getOut().flush();
         return 0;
     }

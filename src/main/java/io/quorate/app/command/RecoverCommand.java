@@ -30,7 +30,7 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--accept-data-loss",
             description = "Apply the change. Without this option, the command only reports what would be lost.")
-    private boolean isAccepted;
+    private boolean isDataLossAccepted;
 
     @Override
     public Integer call() {
@@ -48,8 +48,8 @@ final class RecoverCommand implements Callable<Integer> {
             return 1;
         }
         try (StoppedNode node = StoppedNode.open(configuration.get())) {
-            out.println(TerminalText.block(node.describe()));
-            if (!isAccepted) {
+            out.println(TerminalText.escapeMultiLine(node.describe()));
+            if (!isDataLossAccepted) {
                 out.println("Nothing was changed. To proceed, repeat the command with --accept-data-loss.");
                 return 2;
             }

@@ -35,7 +35,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private Path file = Path.of("");
 
     @Option(names = "--replace", description = "Also overwrites and removes entries that differ from the backup.")
-    private boolean replaces;
+    private boolean replaceExisting;
 
     @Option(names = "--dry-run", description = "Reports what would change, and changes nothing.")
     private boolean isDryRun;
@@ -47,28 +47,28 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         try (InputStream in = Files.newInputStream(file)) {
             Backup.verify(in);
-        } catch (Backup.Unreadable e) {
+        } catch (Backup.UnreadableException e) {
             throw new IOException(file + ": " + e.getMessage() + ". Nothing was changed", e);
         }
-        JsonNode report = node.upload("/restore?replace=" + replaces + "&dryRun=" + isDryRun, file);
+        JsonNode report = node.upload("/restore?replace=" + replaceExisting + "&dryRun=" + isDryRun, file);
         PrintWriter out = spec.commandLine().getOut();
         out.println(
                 "Backup of " + report.path("takenAt").asText() + (isDryRun ? " (dry run: nothing was changed)" : ""));
-        out.println("Restored: " + counts(report.path("restored")));
-        if (replaces) {
-            out.println("Removed: " + counts(report.path("removed")));
+        out.println("Restored: " + formatCounts(report.path("restored")));
+        if (replaceExisting) {
+            out.println("Removed: " + formatCounts(report.path("removed")));
         }
         if (!report.path("kept").isEmpty()) {
-            out.println("Differs from the backup but was kept (see --replace): " + counts(report.path("kept")));
+            out.println("Differs from the backup but was kept (see --replace): " + formatCounts(report.path("kept")));
         }
-        report.path("warnings").forEach(warning -> out.println("Warning: " + Printable.line(warning.asText())));
+        report.path("warnings").forEach(warning -> out.println("Warning: " + Printable.escapeLine(warning.asText())));
         return 0;
     }
 
-    private static String counts(JsonNode byKind) {
-        return byKind.isEmpty()
+    private static String formatCounts(JsonNode countsByKind) {
+        return countsByKind.isEmpty()
                 ? "nothing"
-                : byKind.properties().stream()
+                : countsByKind.properties().stream()
                         .map(kind -> kind.getKey() + "=" + kind.getValue())
                         .collect(Collectors.joining(", "));
     }

@@ -4,7 +4,7 @@ import io.quorate.app.log.AbandonedStoreCheck;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.Signals;
-import io.quorate.app.rehearsal.RehearsalSchedule;
+import io.quorate.app.rehearsal.WarmUpSchedule;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.Finding;
@@ -61,18 +61,20 @@ public final class ServerCommand implements Callable<Integer> {
         // perform lookups.
         DnsCache.shorten();
         Optional<Configuration> configuration =
-                configFiles.load(spec.commandLine().getErr()).map(this::withFlags);
+                configFiles.load(spec.commandLine().getErr()).map(this::withCommandLineFlags);
         if (configuration.isEmpty()) {
             return 1;
         }
         SecurityChecks.of(configuration.get()).forEach(spec.commandLine().getErr()::println);
-        TlsFileChecks.atStart(configuration.get()).forEach(spec.commandLine().getErr()::println);
-        if (!report(UsabilityChecks.of(configuration.get(), Path.of("")))
-                || !report(NodeNames.atStart(configuration.get(), ConfigEnvironment.ofProcess()))) {
+        TlsFileChecks.checkAtStartup(configuration.get())
+                .forEach(spec.commandLine().getErr()::println);
+        if (!printAndCheckFindings(UsabilityChecks.of(configuration.get(), Path.of("")))
+                || !printAndCheckFindings(
+                        NodeNames.checkAtStartup(configuration.get(), ConfigEnvironment.ofProcess()))) {
             return 1;
         }
         ListenerCheck.requireFree(configuration.get());
-        if (!report(AbandonedStoreCheck.check(configuration.get()))) {
+        if (!printAndCheckFindings(AbandonedStoreCheck.check(configuration.get()))) {
             return 1;
         }
         return run(configuration.get());
@@ -81,35 +83,36 @@ public final class ServerCommand implements Callable<Integer> {
     private int run(Configuration initial) {
         Configuration current = initial;
         while (true) {
-            LiveConfiguration live = new LiveConfiguration(current, this::reread);
-            Node node = Node.start(live, NodeMode.ALL);
-            NodeProcess process = NodeProcess.of(node, () -> {});
+            LiveConfiguration liveConfiguration = new LiveConfiguration(current, this::rereadConfiguration);
+            Node node = Node.start(liveConfiguration, NodeMode.ALL);
+            NodeProcess process = NodeProcess.install(node, () -> {});
             Signals.on("HUP", node::reload);
-            RehearsalSchedule.start(node);
+            WarmUpSchedule.start(node);
             if (grabsElection) {
                 node.grabElection();
             }
             if (!ClockAlignment.awaitStopAndShiftClock(node)) {
                 return process.awaitExit(spec.commandLine().getErr());
             }
-            current = live.current();
+            current = liveConfiguration.current();
         }
     }
 
     /** Prints the findings, and returns whether the node may start. */
-    private boolean report(List<Finding> findings) {
+    private boolean printAndCheckFindings(List<Finding> findings) {
         findings.forEach(spec.commandLine().getErr()::println);
         return findings.stream().noneMatch(Finding::isError);
     }
 
-    private Configuration withFlags(Configuration configuration) {
+    private Configuration withCommandLineFlags(Configuration configuration) {
         return enablesDatabaseUpdate
                 ? configuration.with(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE, false)
                 : configuration;
     }
 
-    private LoadResult reread() {
-        LoadResult read = configFiles.read();
-        return new LoadResult(read.configuration().map(this::withFlags), read.findings(), read.files());
+    private LoadResult rereadConfiguration() {
+        LoadResult loadResult = configFiles.read();
+        return new LoadResult(
+                loadResult.configuration().map(this::withCommandLineFlags), loadResult.findings(), loadResult.files());
     }
 }

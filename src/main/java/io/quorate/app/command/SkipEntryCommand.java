@@ -48,31 +48,33 @@ final class SkipEntryCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         try (StoppedNode node = StoppedNode.open(configuration.get())) {
-            Optional<UnreadableEntry> found = UnreadableEntry.find(node.durable(), node.snapshot());
-            if (found.isEmpty()) {
-                out.println("All entries up to " + node.durable().log().lastIndex()
+            Optional<UnreadableEntry> unreadableEntry = UnreadableEntry.find(node.durableState(), node.snapshot());
+            if (unreadableEntry.isEmpty()) {
+                out.println("All entries up to " + node.durableState().log().lastIndex()
                         + " can be applied. Nothing was changed.");
                 return 0;
             }
-            return skip(node, found.get(), out);
+            return skip(node, unreadableEntry.get(), out);
         }
     }
 
     private int skip(StoppedNode node, UnreadableEntry unreadable, PrintWriter out) {
-        long found = unreadable.entry().index();
-        out.println("Entry " + found + " of term " + unreadable.entry().term() + " cannot be applied: "
-                + Printable.line(String.valueOf(unreadable.cause().getMessage())));
+        long entryIndex = unreadable.entry().index();
+        out.println("Entry " + entryIndex + " of term " + unreadable.entry().term() + " cannot be applied: "
+                + Printable.escapeLine(String.valueOf(unreadable.cause().getMessage())));
         if (unreadable.needsUpgrade()) {
             out.println("Nothing was changed: the entry is valid and must not be skipped.");
             return 1;
         }
-        if (index != found) {
+        if (index != entryIndex) {
             out.println("Nothing was changed. If every node stops at this entry, repeat the command with --index "
-                    + found + " on each node. If another node applied the entry, rebuild this node from the others instead.");
+                    + entryIndex
+                    + " on each node. If another node applied the entry, rebuild this node from the others instead.");
             return 2;
         }
-        node.write(List.of(unreadable.replacementIn(node.durable())));
-        out.println("Replaced entry " + found + " with a no-op. Do the same on the other nodes, then start them all.");
+        node.write(List.of(unreadable.noOpReplacement(node.durableState())));
+        out.println(
+                "Replaced entry " + entryIndex + " with a no-op. Do the same on the other nodes, then start them all.");
         return 0;
     }
 }

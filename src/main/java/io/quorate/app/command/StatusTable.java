@@ -11,11 +11,11 @@ import java.util.Set;
 /** Formats a node's Raft status as a table. */
 final class StatusTable {
 
-    private static final List<String> HEADER =
-            List.of("NODE", "ADDRESS", "HTTP", "ROLE", "STATE", "LAST_CONTACT", "BEHIND", "PRIORITY", "VERSION", "LABELS");
+    private static final List<String> HEADER = List.of(
+            "NODE", "ADDRESS", "HTTP", "ROLE", "STATE", "LAST_CONTACT", "BEHIND", "PRIORITY", "VERSION", "LABELS");
 
     /** Labels that are left out of the LABELS column, because they have their own column or repeat the address. */
-    private static final Set<String> SHOWN_ELSEWHERE = Set.of("address", "httpUri", "version", "hostname");
+    private static final Set<String> OMITTED_LABELS = Set.of("address", "httpUri", "version", "hostname");
 
     private StatusTable() {}
 
@@ -34,9 +34,10 @@ final class StatusTable {
                 log.path("appliedIndex").asLong(),
                 log.path("lastIndex").asLong(),
                 log.path("snapshotIndex").asLong()));
-        JsonNode slowest = status.path("disk").path("slowestMillis");
-        if (slowest.isNumber()) {
-            text.append(String.format(Locale.ROOT, "slow disk: an append to the log took %d ms%n%n", slowest.asLong()));
+        JsonNode slowestAppendMillis = status.path("disk").path("slowestMillis");
+        if (slowestAppendMillis.isNumber()) {
+            text.append(String.format(
+                    Locale.ROOT, "slow disk: an append to the log took %d ms%n%n", slowestAppendMillis.asLong()));
         }
         if (status.path("removed").isTextual()) {
             text.append(status.path("removed").asText()).append(String.format("%n%n"));
@@ -45,7 +46,7 @@ final class StatusTable {
         }
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
         status.path("members").forEach(member -> rows.add(row(member)));
-        append(text, rows);
+        appendTable(text, rows);
         appendProblems(text, status);
         return text.toString();
     }
@@ -53,11 +54,11 @@ final class StatusTable {
     private static void appendProblems(StringBuilder text, JsonNode status) {
         String self = status.path("self").asText();
         List<String> lines = new ArrayList<>();
-        status.path("problems").forEach(problem -> lines.add(problem(self, problem)));
+        status.path("problems").forEach(problem -> lines.add(formatProblem(self, problem)));
         for (JsonNode member : status.path("members")) {
             String id = member.path("id").asText();
             if (!id.equals(self)) {
-                member.path("problems").forEach(problem -> lines.add(problem(id, problem)));
+                member.path("problems").forEach(problem -> lines.add(formatProblem(id, problem)));
             }
         }
         if (status.path("survivableFailures").isNumber()) {
@@ -70,9 +71,9 @@ final class StatusTable {
         }
     }
 
-    private static String problem(String node, JsonNode problem) {
-        return Printable.line("node " + node + " fails " + problem.path("code").asText() + ": "
-                + problem.path("message").asText());
+    private static String formatProblem(String node, JsonNode problem) {
+        return Printable.escapeLine("node " + node + " fails "
+                + problem.path("code").asText() + ": " + problem.path("message").asText());
     }
 
     private static String noLeaderMessage(JsonNode members) {
@@ -86,8 +87,8 @@ final class StatusTable {
 
     private static List<String> row(JsonNode member) {
         return List.of(
-                Printable.line(member.path("id").asText()),
-                Printable.line(member.path("address").asText()),
+                Printable.escapeLine(member.path("id").asText()),
+                Printable.escapeLine(member.path("address").asText()),
                 textOrDash(member.path("httpUri")),
                 member.path("leads").asBoolean()
                         ? "leader"
@@ -113,21 +114,24 @@ final class StatusTable {
     }
 
     private static String labels(JsonNode labels) {
-        List<String> shown = new ArrayList<>();
+        List<String> visibleLabels = new ArrayList<>();
         for (Map.Entry<String, JsonNode> label : labels.properties()) {
-            if (!SHOWN_ELSEWHERE.contains(label.getKey())) {
-                shown.add(Printable.line(label.getKey() + "=" + label.getValue().asText()));
+            if (!OMITTED_LABELS.contains(label.getKey())) {
+                visibleLabels.add(Printable.escapeLine(
+                        label.getKey() + "=" + label.getValue().asText()));
             }
         }
-        return orDash(String.join(" ", shown));
+        return orDash(String.join(" ", visibleLabels));
     }
 
-    private static void append(StringBuilder text, List<List<String>> rows) {
+    private static void appendTable(StringBuilder text, List<List<String>> rows) {
         for (List<String> row : rows) {
             for (int column = 0; column < row.size(); column++) {
-                int at = column;
-                int width =
-                        rows.stream().mapToInt(r -> r.get(at).length()).max().orElse(0);
+                int columnIndex = column;
+                int width = rows.stream()
+                        .mapToInt(otherRow -> otherRow.get(columnIndex).length())
+                        .max()
+                        .orElse(0);
                 boolean isLast = column == row.size() - 1;
                 text.append(isLast ? row.get(column) : String.format("%-" + (width + 2) + "s", row.get(column)));
             }
@@ -136,7 +140,7 @@ final class StatusTable {
     }
 
     private static String textOrDash(JsonNode text) {
-        return text.isTextual() ? orDash(Printable.line(text.asText())) : "-";
+        return text.isTextual() ? orDash(Printable.escapeLine(text.asText())) : "-";
     }
 
     private static String orDash(String text) {

@@ -44,14 +44,14 @@ final class StoppedNode implements AutoCloseable {
 
     private final RaftNodeSettings settings;
     private final ActorSystem<Task> system;
-    private final CompletableFuture<LogWriter.Recovered> recovered;
-    private final CompletableFuture<Long> written;
-    private final CompletableFuture<SnapshotLoader.Answer> loaded = new CompletableFuture<>();
+    private final CompletableFuture<LogWriter.Recovered> journalRecovered;
+    private final CompletableFuture<Long> writeCompleted;
+    private final CompletableFuture<SnapshotLoader.Answer> snapshotLoaded = new CompletableFuture<>();
 
     private StoppedNode(Configuration configuration) {
         settings = ToRaft.settings(configuration);
-        recovered = new CompletableFuture<>();
-        written = new CompletableFuture<>();
+        journalRecovered = new CompletableFuture<>();
+        writeCompleted = new CompletableFuture<>();
         system = ActorSystem.create(
                 guardianBehavior(),
                 "quorate-recover",
@@ -60,14 +60,14 @@ final class StoppedNode implements AutoCloseable {
 
     static StoppedNode open(Configuration configuration) {
         StoppedNode node = new StoppedNode(configuration);
-        await(node.recovered);
+        await(node.journalRecovered);
         return node;
     }
 
     private Behavior<Task> guardianBehavior() {
         return Behaviors.setup(context -> {
-            ActorRef<LogWriter.Command> writer =
-                    LogWriter.spawn(context, location(), listener(context, LogWriter.Event.class, this::onWriterEvent));
+            ActorRef<LogWriter.Command> writer = LogWriter.spawn(
+                    context, location(), messageAdapter(context, LogWriter.Event.class, this::onWriterEvent));
             return Behaviors.receiveMessage(task -> {
                 task.run(context, writer);
                 return Behaviors.same();
@@ -75,7 +75,7 @@ final class StoppedNode implements AutoCloseable {
         });
     }
 
-    private static <T> ActorRef<T> listener(ActorContext<Task> guardian, Class<T> type, Consumer<T> action) {
+    private static <T> ActorRef<T> messageAdapter(ActorContext<Task> guardian, Class<T> type, Consumer<T> action) {
         return guardian.messageAdapter(type, message -> (context, writer) -> action.accept(message));
     }
 
@@ -89,49 +89,49 @@ final class StoppedNode implements AutoCloseable {
     }
 
     /** The journal as it was when it was opened. */
-    DurableState durable() {
-        return await(recovered).durable();
+    DurableState durableState() {
+        return await(journalRecovered).durableState();
     }
 
     /** Loads the snapshot that precedes the first log entry; empty if there is no snapshot. */
     Optional<StoredSnapshot> snapshot() {
-        return durable().snapshot().map(meta -> {
+        return durableState().snapshot().map(meta -> {
             system.tell((context, writer) -> SnapshotLoader.load(
                     context,
                     location(),
                     meta.index(),
-                    listener(context, SnapshotLoader.Answer.class, loaded::complete)));
-            SnapshotLoader.Answer answer = await(loaded);
-            if (answer instanceof SnapshotLoader.NotLoaded notLoaded) {
+                    messageAdapter(context, SnapshotLoader.Answer.class, snapshotLoaded::complete)));
+            SnapshotLoader.Answer loadResult = await(snapshotLoaded);
+            if (loadResult instanceof SnapshotLoader.LoadFailed notLoaded) {
                 throw new IllegalStateException("the snapshot of entry " + meta.index() + " cannot be read: "
                         + notLoaded.reason() + ". Rebuild this node from the others");
             }
-            return ((SnapshotLoader.Loaded) answer).snapshot();
+            return ((SnapshotLoader.Loaded) loadResult).snapshot();
         });
     }
 
     /** Makes the writes durable in one transaction. Call at most once per instance. */
     void write(List<Write> writes) {
         system.tell((context, writer) -> writer.tell(new LogWriter.Append(1, writes)));
-        await(written);
+        await(writeCompleted);
     }
 
     private void onWriterEvent(LogWriter.Event event) {
-        if (event instanceof LogWriter.Recovered read) {
-            recovered.complete(read);
-        } else if (event instanceof LogWriter.Written done) {
-            written.complete(done.token());
+        if (event instanceof LogWriter.Recovered recoveredJournal) {
+            journalRecovered.complete(recoveredJournal);
+        } else if (event instanceof LogWriter.Written writtenEvent) {
+            writeCompleted.complete(writtenEvent.token());
         } else if (event instanceof LogWriter.Failed failed) {
             IllegalStateException failure = new IllegalStateException(failed.reason());
-            recovered.completeExceptionally(failure);
-            written.completeExceptionally(failure);
+            journalRecovered.completeExceptionally(failure);
+            writeCompleted.completeExceptionally(failure);
         }
     }
 
     /** Describes the journal's contents, and what {@code quorate raft recover} would lose. */
     String describe() {
-        DurableState durable = await(recovered).durable();
-        String members = membership(durable)
+        DurableState durableState = await(journalRecovered).durableState();
+        String members = membership(durableState)
                 .map(configuration -> configuration.members().stream()
                         .map(member -> member.id().text())
                         .collect(Collectors.joining(", ")))
@@ -147,41 +147,43 @@ final class StoppedNode implements AutoCloseable {
                 them with "quorate raft add".
                 """.formatted(
                         settings.node(),
-                        durable.log().lastIndex(),
-                        durable.log().lastTerm(),
+                        durableState.log().lastIndex(),
+                        durableState.log().lastTerm(),
                         members,
-                        durable.log().lastIndex());
+                        durableState.log().lastIndex());
     }
 
-    private static Optional<io.quorate.raft.core.membership.Configuration> membership(DurableState durable) {
-        for (long index = durable.log().lastIndex(); index >= durable.log().firstIndex(); index--) {
-            if (durable.log().entry(index).content() instanceof Entry.Membership membership) {
+    private static Optional<io.quorate.raft.core.membership.Configuration> membership(DurableState durableState) {
+        for (long index = durableState.log().lastIndex();
+                index >= durableState.log().firstIndex();
+                index--) {
+            if (durableState.log().entry(index).content() instanceof Entry.Membership membership) {
                 return Optional.of(membership.configuration());
             }
         }
-        return durable.snapshot().map(SnapshotMeta::configuration);
+        return durableState.snapshot().map(SnapshotMeta::configuration);
     }
 
     /** Makes this node the only member of a new Raft cluster. Returns the operator's next steps. */
     String forceNewCluster() {
-        LogWriter.Recovered read = await(recovered);
-        DurableState durable = read.durable();
-        if (membership(durable).isEmpty()) {
+        LogWriter.Recovered recoveredJournal = await(journalRecovered);
+        DurableState durableState = recoveredJournal.durableState();
+        if (membership(durableState).isEmpty()) {
             throw new IllegalStateException("this node's journal is empty: there is nothing to recover from");
         }
-        long term = Math.max(durable.term(), durable.log().lastTerm()) + 1;
-        long index = durable.log().lastIndex() + 1;
-        RaftClusterId group = new RaftClusterId(UUID.randomUUID());
-        Member self =
-                new Member(settings.node(), Optional.of(read.incarnation()), Suffrage.VOTER, 0, settings.labels());
+        long term = Math.max(durableState.term(), durableState.log().lastTerm()) + 1;
+        long index = durableState.log().lastIndex() + 1;
+        RaftClusterId clusterId = new RaftClusterId(UUID.randomUUID());
+        Member self = new Member(
+                settings.node(), Optional.of(recoveredJournal.incarnation()), Suffrage.VOTER, 0, settings.labels());
         Entry entry = new Entry(
                 index,
                 term,
-                Math.max(durable.lastStampMillis(), System.currentTimeMillis()),
-                new Entry.Membership(new io.quorate.raft.core.membership.Configuration(group, List.of(self))));
+                Math.max(durableState.lastStampMillis(), System.currentTimeMillis()),
+                new Entry.Membership(new io.quorate.raft.core.membership.Configuration(clusterId, List.of(self))));
         write(List.of(
                 new Write.HardState(term, Optional.of(settings.node())), new Write.Splice(index, List.of(entry))));
-        return "Done: Raft cluster " + group + ", member " + settings.node()
+        return "Done: Raft cluster " + clusterId + ", member " + settings.node()
                 + ". Start this node; when it is the leader, empty the RaftDataDir of each other node, start it,"
                 + " and add it with \"quorate raft add HOST:PORT\".";
     }

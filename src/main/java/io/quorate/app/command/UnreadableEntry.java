@@ -16,11 +16,13 @@ import java.util.Optional;
 record UnreadableEntry(Entry entry, RuntimeException cause) {
 
     /** Replays the log in memory, exactly as a running node applies it. */
-    static Optional<UnreadableEntry> find(DurableState durable, Optional<StoredSnapshot> snapshot) {
+    static Optional<UnreadableEntry> find(DurableState durableState, Optional<StoredSnapshot> snapshot) {
         AppliedState<ReplicatedState> state = new AppliedState<>(new ReplicatedStateMachine());
         snapshot.ifPresent(state::restore);
-        for (long index = durable.snapshotIndex() + 1; index <= durable.log().lastIndex(); index++) {
-            Entry entry = durable.log().entry(index);
+        for (long index = durableState.snapshotIndex() + 1;
+                index <= durableState.log().lastIndex();
+                index++) {
+            Entry entry = durableState.log().entry(index);
             try {
                 if (entry.content() instanceof Entry.Command command) {
                     state.apply(command, index, entry.stampMillis());
@@ -41,9 +43,9 @@ record UnreadableEntry(Entry entry, RuntimeException cause) {
     }
 
     /** Replaces the entry with a no-op of the same index and term, and keeps all later entries. */
-    Write replacementIn(DurableState durable) {
-        List<Entry> entries =
-                new ArrayList<>(durable.log().slice(entry.index(), durable.log().lastIndex()));
+    Write noOpReplacement(DurableState durableState) {
+        List<Entry> entries = new ArrayList<>(
+                durableState.log().slice(entry.index(), durableState.log().lastIndex()));
         entries.set(0, new Entry(entry.index(), entry.term(), entry.stampMillis(), new Entry.NoOp()));
         return new Write.Splice(entry.index(), entries);
     }

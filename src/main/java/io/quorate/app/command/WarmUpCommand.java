@@ -2,7 +2,7 @@ package io.quorate.app.command;
 
 import io.quorate.app.node.Node;
 import io.quorate.app.process.TemporaryFolder;
-import io.quorate.app.rehearsal.FailoverRehearsal;
+import io.quorate.app.rehearsal.FailoverWarmUp;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
@@ -38,10 +38,10 @@ public final class WarmUpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<Node> running = new CopyOnWriteArrayList<>();
-        TemporaryFolder folder = TemporaryFolder.create("quorate-warm-up", () -> running.forEach(Node::close));
+        List<Node> runningNodes = new CopyOnWriteArrayList<>();
+        TemporaryFolder folder = TemporaryFolder.create("quorate-warm-up", () -> runningNodes.forEach(Node::close));
         try (Node node = Node.start(configuration(folder.path()))) {
-            running.add(node);
+            runningNodes.add(node);
             InetSocketAddress address = node.awaitAddress();
             HttpClient client = HttpClient.newHttpClient();
             long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
@@ -53,7 +53,7 @@ public final class WarmUpCommand implements Callable<Integer> {
             }
         }
         try {
-            FailoverRehearsal.run(1, Duration.ZERO, () -> false);
+            FailoverWarmUp.run(1, Duration.ZERO, () -> false);
         } catch (TimeoutException busyMachine) {
             // The class data sharing archive is still useful without the classes that only a failover loads.
         }
@@ -69,12 +69,13 @@ public final class WarmUpCommand implements Callable<Integer> {
 
     private static Configuration configuration(Path folder) throws IOException {
         Path file = folder.resolve("quorate.conf.json");
-        String raft = "127.0.0.1:" + freePort();
-        Files.writeString(file, """
+        String raftAddress = "127.0.0.1:" + freePort();
+        Files.writeString(
+                file, """
                 {"BackendDB": "sqlite", "SQLite3DataFile": "%s", "ListenAddress": "127.0.0.1:0",
                  "MySQLTopologyUser": "nobody",
                  "RaftEnabled": true, "RaftDataDir": "%s", "RaftBind": "%s", "RaftNodes": ["%s"]}
-                """.formatted(folder.resolve("quorate.db"), folder.resolve("raft"), raft, raft));
+                """.formatted(folder.resolve("quorate.db"), folder.resolve("raft"), raftAddress, raftAddress));
         LoadResult result = new ConfigurationLoader(ConfigEnvironment.ofProcess()).load(file);
         return result.configuration()
                 .orElseThrow(() -> new IllegalStateException(result.errors().toString()));

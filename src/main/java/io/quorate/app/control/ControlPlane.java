@@ -59,7 +59,7 @@ public final class ControlPlane {
             Consumer<LastKnownServer> restoreServer) {}
 
     private final Dependencies dependencies;
-    private final LastKnownTopology lastKnown;
+    private final LastKnownTopology lastKnownTopology;
     private final RecoveryRunner runner;
     private final OperationServices operationServices;
     private final Operations operations;
@@ -78,12 +78,13 @@ public final class ControlPlane {
     public ControlPlane(Dependencies dependencies) {
         this.dependencies = dependencies;
         RecoveryServices services = dependencies.services();
-        LiveConfiguration live = dependencies.configuration();
-        Supplier<TakeoverPolicy> takeoverPolicy = OperatorTakeovers.policy(live);
-        this.lastKnown =
+        LiveConfiguration liveConfiguration = dependencies.configuration();
+        Supplier<TakeoverPolicy> takeoverPolicy = OperatorTakeovers.policy(liveConfiguration);
+        this.lastKnownTopology =
                 new LastKnownTopology(services.log(), dependencies.describeServer(), dependencies.restoreServer());
         this.runner = new RecoveryRunner(services, ResumedTakeover.factory(takeoverPolicy));
-        this.operationServices = OperationSetup.services(services, live, dependencies.readModel(), this::refresh);
+        this.operationServices =
+                OperationSetup.services(services, liveConfiguration, dependencies.readModel(), this::refresh);
         this.operations = new Operations(operationServices);
         this.takeovers = new TakeoverService(services, runner, takeoverPolicy, this::refresh);
         this.reconciler = newReconciler();
@@ -105,24 +106,24 @@ public final class ControlPlane {
     }
 
     private Supervisors newSupervisors() {
-        LiveConfiguration live = dependencies.configuration();
-        SupervisionServices shared = new SupervisionServices(
+        LiveConfiguration liveConfiguration = dependencies.configuration();
+        SupervisionServices supervisionServices = new SupervisionServices(
                 dependencies.probers(),
                 dependencies.readModel(),
                 dependencies.readModel(),
                 dependencies.services(),
                 runner,
                 reconciler.reconnects(),
-                live.part(c -> c.duration(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS)),
+                liveConfiguration.derive(c -> c.duration(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS)),
                 dependencies.services().tasks().instant(),
                 dependencies.agreement(),
                 dependencies.scheduler()::executeDeferred);
         return Supervisors.start(
-                shared,
+                supervisionServices,
                 dependencies.scheduler().newMailbox("supervisors"),
                 new Supervisors.Options(
-                        live.part(ToSupervision::discovery),
-                        live.part(ToSupervision::housekeeping),
+                        liveConfiguration.derive(ToSupervision::discovery),
+                        liveConfiguration.derive(ToSupervision::housekeeping),
                         dependencies.isNodeAlive(),
                         observation -> reconcilerMailbox.execute(() -> reconciler.observe(observation))));
     }
@@ -135,8 +136,8 @@ public final class ControlPlane {
     public void start() {
         ReplicatedLog log = dependencies.services().log();
         Scheduler scheduler = dependencies.scheduler();
-        log.onApplied(lastKnown::onApplied);
-        lastKnown.onApplied(log.state());
+        log.onApplied(lastKnownTopology::onApplied);
+        lastKnownTopology.onApplied(log.state());
         log.onApplied(state -> supervisors.stateChanged());
         dependencies.configuration().onChange(supervisors::stateChanged);
         supervisors.stateChanged();
@@ -156,9 +157,9 @@ public final class ControlPlane {
      *     known topology.
      */
     public Observation observe(Observation result) {
-        Observation completed = lastKnown.observe(result);
-        supervisors.observe(completed);
-        return completed;
+        Observation enrichedObservation = lastKnownTopology.observe(result);
+        supervisors.observe(enrichedObservation);
+        return enrichedObservation;
     }
 
     /** Stops all recoveries, repairs and operations, so that none of them changes a server after this call. */

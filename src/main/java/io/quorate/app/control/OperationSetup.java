@@ -30,12 +30,12 @@ final class OperationSetup {
 
     static OperationServices services(
             RecoveryServices services,
-            LiveConfiguration live,
+            LiveConfiguration liveConfiguration,
             ReadModel readModel,
             OperationServices.Refresher refresher) {
         ReplicaRanking ranking = (topology, source) ->
                 new FailoverRanking(services.policies().of(topology.name()).recovery()).rank(topology, source);
-        Predicate<InstanceKey> movesEvents = primary -> services.policies()
+        Predicate<InstanceKey> movesScheduledEvents = primary -> services.policies()
                 .of(readModel
                         .view()
                         .clusterOf(primary)
@@ -43,24 +43,24 @@ final class OperationSetup {
                         .orElse(primary.toString()))
                 .recovery()
                 .promotion()
-                .movesEvents();
+                .movesScheduledEvents();
         return new OperationServices(
                         services.node(),
                         services.log(),
                         services.gateways(),
                         key -> readModel.view().clusterOf(key).map(ClusterView::topology),
                         refresher,
-                        live.part(
-                                c -> OperationPolicy.of(c).withRanking(ranking).withMovesEvents(movesEvents)),
+                        liveConfiguration.derive(
+                                c -> OperationPolicy.of(c).withRanking(ranking).withMovesEvents(movesScheduledEvents)),
                         services.tasks())
-                .withRoleSwaps(takeMasterHooks(services));
+                .withRoleSwapListener(takeMasterHooks(services));
     }
 
     /**
      * Runs the {@code PostTakeMasterProcesses} hooks after an operator's take-master. A failed hook does not fail the
      * operation.
      */
-    private static OperationServices.RoleSwaps takeMasterHooks(RecoveryServices services) {
+    private static OperationServices.RoleSwapListener takeMasterHooks(RecoveryServices services) {
         return (promoted, demoted) -> CompletableFuture.supplyAsync(
                 () -> services.hooks()
                         .ofSet(services.policies().of(demoted.toString()).hookSet())
@@ -68,7 +68,7 @@ final class OperationSetup {
                                 HookPoint.POST_TAKE_PRIMARY,
                                 new RoleSwap(newUid(services.tasks().random()), promoted, demoted),
                                 event -> LOG.info("{}", event.describe())),
-                services.hookIo());
+                services.hookExecutor());
     }
 
     private static String newUid(RandomGenerator random) {

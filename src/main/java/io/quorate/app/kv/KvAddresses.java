@@ -14,11 +14,11 @@ import java.util.Set;
  */
 public record KvAddresses(String http, String raft, String listen) {
 
-    private static final int HTTP_PORT = 11_000;
+    private static final int DEFAULT_HTTP_PORT = 11_000;
     private static final int RAFT_PORT_OFFSET = 1_000;
     private static final int MAX_PORT = 65_535;
-    private static final Set<String> WILDCARD = Set.of("", "0.0.0.0", "[::]");
-    private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "[::1]");
+    private static final Set<String> WILDCARD_HOSTS = Set.of("", "0.0.0.0", "[::]");
+    private static final Set<String> LOOPBACK_HOSTS = Set.of("127.0.0.1", "localhost", "[::1]");
 
     /**
      * @param localAddress this machine's address
@@ -27,7 +27,7 @@ public record KvAddresses(String http, String raft, String listen) {
     public static KvAddresses of(Optional<String> http, Optional<String> raft, String localAddress) {
         int httpPort = http.map(address -> port("--haddr", address))
                 .orElseGet(() -> raft.map(address -> port("--raddr", address) - RAFT_PORT_OFFSET)
-                        .orElse(HTTP_PORT));
+                        .orElse(DEFAULT_HTTP_PORT));
         int raftPort = raft.map(address -> port("--raddr", address)).orElse(httpPort + RAFT_PORT_OFFSET);
         if (httpPort < 1) {
             throw new IllegalArgumentException("--raddr " + raft.get() + " leaves no port for HTTP, which would be "
@@ -41,14 +41,15 @@ public record KvAddresses(String http, String raft, String listen) {
                 .or(() -> raft.map(KvAddresses::host))
                 .orElse("");
         String raftHost = raft.map(KvAddresses::host).orElse(httpHost);
-        boolean bindsAllInterfaces = WILDCARD.contains(httpHost) || (http.isEmpty() && httpHost.equals(localAddress));
+        boolean bindsAllInterfaces =
+                WILDCARD_HOSTS.contains(httpHost) || (http.isEmpty() && httpHost.equals(localAddress));
         if (httpPort == raftPort && (isLocal(httpHost, localAddress) || httpHost.equals(raftHost))) {
             throw new IllegalArgumentException(
                     "--haddr and --raddr both have the port " + httpPort + "; HTTP and Raft need different ports");
         }
         return new KvAddresses(
                 (bindsAllInterfaces ? localAddress : httpHost) + ":" + httpPort,
-                (WILDCARD.contains(raftHost) ? localAddress : raftHost) + ":" + raftPort,
+                (WILDCARD_HOSTS.contains(raftHost) ? localAddress : raftHost) + ":" + raftPort,
                 (bindsAllInterfaces ? "" : httpHost) + ":" + httpPort);
     }
 
@@ -58,11 +59,12 @@ public record KvAddresses(String http, String raft, String listen) {
      * ID.
      */
     KvAddresses withLegacyIdentity(String localAddress) {
-        return new KvAddresses(external(http, localAddress), external(raft, localAddress), listen);
+        return new KvAddresses(
+                replaceLoopbackHost(http, localAddress), replaceLoopbackHost(raft, localAddress), listen);
     }
 
-    private static String external(String address, String localAddress) {
-        return LOOPBACK.contains(host(address))
+    private static String replaceLoopbackHost(String address, String localAddress) {
+        return LOOPBACK_HOSTS.contains(host(address))
                 ? localAddress + address.substring(host(address).length())
                 : address;
     }
@@ -80,7 +82,7 @@ public record KvAddresses(String http, String raft, String listen) {
      * and otherwise this machine's address.
      */
     String localHost(String localAddress) {
-        return LOOPBACK.contains(host(listen)) ? host(listen) : localAddress;
+        return LOOPBACK_HOSTS.contains(host(listen)) ? host(listen) : localAddress;
     }
 
     /** hraftd's node ID, which contains both addresses so that either can be found from the other. */
@@ -100,7 +102,7 @@ public record KvAddresses(String http, String raft, String listen) {
     }
 
     private static boolean isLocal(String host, String localAddress) {
-        return WILDCARD.contains(host) || LOOPBACK.contains(host) || host.equals(localAddress);
+        return WILDCARD_HOSTS.contains(host) || LOOPBACK_HOSTS.contains(host) || host.equals(localAddress);
     }
 
     private static String host(String address) {

@@ -22,13 +22,15 @@ public final class KvOptions {
             defaultValue = "true",
             fallbackValue = "true",
             paramLabel = "true|false",
-            description = "Keep the Raft state in memory only, so a restarted node joins as a new node. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Keep the Raft state in memory only, so a restarted node joins as a new node. Default: ${DEFAULT-VALUE}.")
     private boolean inMemory;
 
     @Option(
             names = {"-haddr", "--haddr"},
             paramLabel = "HOST:PORT",
-            description = "HTTP address. Default: this machine's address, with port 11000 or the --raddr port minus 1000.")
+            description =
+                    "HTTP address. Default: this machine's address, with port 11000 or the --raddr port minus 1000.")
     private Optional<String> http = Optional.empty();
 
     @Option(
@@ -47,7 +49,7 @@ public final class KvOptions {
             names = {"-rjoin", "--rjoin"},
             paramLabel = "HOST:PORT,…",
             description = "HTTP addresses of nodes to join. Default: start a new Raft cluster.")
-    private String join = "";
+    private String joinAddresses = "";
 
     @Option(
             names = {"-iface", "--iface"},
@@ -59,7 +61,7 @@ public final class KvOptions {
             names = {"-hadv", "--hadv", "-radv", "--radv"},
             hidden = true,
             description = "Ignored, as in hraftd.")
-    private List<String> ignored = List.of();
+    private List<String> ignoredAddresses = List.of();
 
     @Option(
             names = {"-config", "--config"},
@@ -89,17 +91,19 @@ public final class KvOptions {
      * form of Quorate's first release, the addresses keep that form, because Raft identifies members by ID.
      */
     KvAddresses addresses(String localAddress) throws IOException {
-        KvAddresses given = KvAddresses.of(http, raft, localAddress);
-        KvAddresses legacy = given.withLegacyIdentity(localAddress);
-        if (legacy.equals(given)) {
-            return given;
+        KvAddresses configuredAddresses = KvAddresses.of(http, raft, localAddress);
+        KvAddresses legacyAddresses = configuredAddresses.withLegacyIdentity(localAddress);
+        if (legacyAddresses.equals(configuredAddresses)) {
+            return configuredAddresses;
         }
-        Path generated = folderOf(legacy).resolve(GENERATED_CONFIG);
-        boolean hasLog = !inMemory
-                && Files.exists(generated)
-                && Files.readString(generated).contains('"' + legacy.nodeId() + '"');
-        List<String> peers = new PeersFile(folderOf(legacy)).read();
-        return hasLog || (peers.size() > 1 && peers.contains(legacy.nodeId())) ? legacy : given;
+        Path generatedConfig = folderOf(legacyAddresses).resolve(GENERATED_CONFIG);
+        boolean hasLegacyLog = !inMemory
+                && Files.exists(generatedConfig)
+                && Files.readString(generatedConfig).contains('"' + legacyAddresses.nodeId() + '"');
+        List<String> peers = new PeersFile(folderOf(legacyAddresses)).read();
+        return hasLegacyLog || (peers.size() > 1 && peers.contains(legacyAddresses.nodeId()))
+                ? legacyAddresses
+                : configuredAddresses;
     }
 
     /** The folder of the Raft log and {@code peers.json}. */
@@ -117,21 +121,21 @@ public final class KvOptions {
      * The HTTP addresses to send join requests to; empty to start a new Raft cluster. Without {@code --rjoin}, the node
      * rejoins the former peers in {@code peers.json} that are still in a cluster.
      */
-    public List<String> join(Predicate<String> isInCluster) throws IOException {
+    public List<String> joinAddresses(Predicate<String> isInCluster) throws IOException {
         KvAddresses addresses = addresses();
         String localAddress = localAddress();
-        List<String> given = Arrays.stream(join.split(","))
+        List<String> joinEntries = Arrays.stream(joinAddresses.split(","))
                 .map(String::strip)
                 .filter(entry -> !entry.isEmpty())
                 .toList();
-        if (!given.isEmpty() && !addresses.isSelf(given.get(0), localAddress)) {
-            return given.stream()
+        if (!joinEntries.isEmpty() && !addresses.isSelf(joinEntries.get(0), localAddress)) {
+            return joinEntries.stream()
                     .map(entry -> KvAddresses.withDefaultHost(entry, addresses.localHost(localAddress)))
                     .toList();
         }
         return new PeersFile(folder())
                 .read().stream()
-                        .map(PeersFile::httpOf)
+                        .map(PeersFile::httpAddressOf)
                         .filter(peer -> !peer.equals(addresses.http()))
                         .flatMap(peer -> Stream.of(
                                 peer,

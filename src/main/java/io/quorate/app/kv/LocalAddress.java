@@ -30,15 +30,15 @@ final class LocalAddress {
                 String name = networkInterface.get();
                 return Optional.ofNullable(NetworkInterface.getByName(name))
                         .flatMap(LocalAddress::firstIpv4Address)
-                        .orElseThrow(() -> new IllegalArgumentException(
-                                "--iface " + name + ": no such network interface, or the interface has no IPv4 address"));
+                        .orElseThrow(() -> new IllegalArgumentException("--iface " + name
+                                + ": no such network interface, or the interface has no IPv4 address"));
             }
-            Optional<String> routed = defaultRouteAddress();
-            if (routed.isPresent()) {
-                return routed.get();
+            Optional<String> defaultRouteSource = defaultRouteAddress();
+            if (defaultRouteSource.isPresent()) {
+                return defaultRouteSource.get();
             }
-            List<NetworkInterface> all = Collections.list(NetworkInterface.getNetworkInterfaces());
-            for (NetworkInterface candidate : all) {
+            List<NetworkInterface> interfaces = Collections.list(NetworkInterface.getNetworkInterfaces());
+            for (NetworkInterface candidate : interfaces) {
                 if (candidate.isUp()
                         && !candidate.isLoopback()
                         && firstIpv4Address(candidate).isPresent()) {

@@ -42,7 +42,7 @@ public final class PeersFile {
     }
 
     /** Extracts the HTTP address from a node ID. */
-    public static String httpOf(String nodeId) {
+    public static String httpAddressOf(String nodeId) {
         int comma = nodeId.indexOf(',');
         return comma < 0 ? nodeId : nodeId.substring(0, comma);
     }

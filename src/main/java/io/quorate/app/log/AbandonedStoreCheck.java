@@ -26,56 +26,59 @@ public final class AbandonedStoreCheck {
      * For each database, the journal streams that contain data. An empty {@code Optional} means that the database could
      * not be read.
      */
-    private final Map<String, Optional<Set<String>>> streams = new HashMap<>();
+    private final Map<String, Optional<Set<String>>> streamsByDatabase = new HashMap<>();
 
-    private final List<Finding> unreadable = new ArrayList<>();
+    private final List<Finding> unreadableWarnings = new ArrayList<>();
 
     private AbandonedStoreCheck() {}
 
     /** Reports an error if the node would start a new store although another store in its configuration holds state. */
-    public static List<Finding> check(Configuration c) {
-        return new AbandonedStoreCheck().findings(c);
+    public static List<Finding> check(Configuration configuration) {
+        return new AbandonedStoreCheck().findings(configuration);
     }
 
-    private List<Finding> findings(Configuration c) {
-        StoreLocation configured = new StoreLocation(c);
-        Optional<Boolean> isConfiguredStoreUsed = read(configured).map(configured::hasStreamIn);
-        if (isConfiguredStoreUsed.isEmpty()) {
+    private List<Finding> findings(Configuration configuration) {
+        StoreLocation configuredStore = new StoreLocation(configuration);
+        Optional<Boolean> configuredStoreHasData =
+                readUsedStreams(configuredStore).map(configuredStore::hasStreamIn);
+        if (configuredStoreHasData.isEmpty()) {
             // The configured store cannot be read. The node reports the cause itself when it opens the journal.
             return List.of();
         }
-        String others = configured.alternatives().stream()
-                .filter(other -> read(other).filter(other::hasStreamIn).isPresent())
+        String otherStores = configuredStore.alternatives().stream()
+                .filter(otherStore -> readUsedStreams(otherStore)
+                        .filter(otherStore::hasStreamIn)
+                        .isPresent())
                 .map(StoreLocation::toString)
                 .collect(Collectors.joining(" and "));
-        boolean isNewAllowed = c.get(BackendKeys.START_WITH_NEW_STORE);
+        boolean isNewStoreAllowed = configuration.get(BackendKeys.START_WITH_NEW_STORE);
         List<Finding> findings = new ArrayList<>();
-        if (!isConfiguredStoreUsed.get()) {
-            findings.addAll(unreadable);
-            findings.add(newStore(configured, others, isNewAllowed));
+        if (!configuredStoreHasData.get()) {
+            findings.addAll(unreadableWarnings);
+            findings.add(newStoreFinding(configuredStore, otherStores, isNewStoreAllowed));
             return findings;
         }
-        if (!others.isEmpty()) {
+        if (!otherStores.isEmpty()) {
             findings.add(finding(
                     Severity.WARNING,
-                    "the node uses " + configured + " and ignores the state in " + others
+                    "the node uses " + configuredStore + " and ignores the state in " + otherStores
                             + ". If that state is newer, stop the node and move it" + MANUAL_REFERENCE));
         }
-        if (isNewAllowed) {
+        if (isNewStoreAllowed) {
             findings.add(finding(Severity.WARNING, "StartWithNewStore is no longer needed; remove it"));
         }
         return findings;
     }
 
-    private static Finding newStore(StoreLocation configured, String others, boolean isAllowed) {
-        if (others.isEmpty()) {
+    private static Finding newStoreFinding(StoreLocation configuredStore, String otherStores, boolean isAllowed) {
+        if (otherStores.isEmpty()) {
             return finding(
                     Severity.NOTE,
                     "the store is new. If this node ran before with another database or mode, move its state"
                             + MANUAL_REFERENCE);
         }
-        String problem =
-                "the store in " + configured + " is new, and lacks the servers, downtimes and fences in " + others;
+        String problem = "the store in " + configuredStore + " is new, and lacks the servers, downtimes and fences in "
+                + otherStores;
         return isAllowed
                 ? finding(Severity.WARNING, problem + ". To bring them back, run \"quorate restore FILE\"")
                 : finding(
@@ -86,12 +89,12 @@ public final class AbandonedStoreCheck {
                                 + MANUAL_REFERENCE);
     }
 
-    private Optional<Set<String>> read(StoreLocation location) {
-        return streams.computeIfAbsent(location.database(), database -> {
+    private Optional<Set<String>> readUsedStreams(StoreLocation location) {
+        return streamsByDatabase.computeIfAbsent(location.database(), database -> {
             try {
                 return Optional.of(location.usedStreams());
             } catch (SQLException | IllegalArgumentException e) {
-                unreadable.add(finding(
+                unreadableWarnings.add(finding(
                         Severity.WARNING,
                         "cannot check whether " + database + " holds earlier state of this node: "
                                 + ErrorText.of(e).lines().findFirst().orElse("")));

@@ -31,30 +31,30 @@ final class DataFileBackup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataFileBackup.class);
 
     private final Path file;
-    private final Path marker;
+    private final Path markerFile;
     private final boolean isRaft;
     private final BackupTable table;
-    private Optional<BackupTable.Version> last;
+    private Optional<BackupTable.Version> lastWrittenVersion;
     private boolean isRestoring;
 
     /** Call before the journal is opened. */
     DataFileBackup(Path file, Path journal, boolean isRaft) {
         this.file = file;
-        this.marker = Path.of(journal + ".backup-id");
+        this.markerFile = Path.of(journal + ".backup-id");
         this.isRaft = isRaft;
         this.table = new BackupTable(file);
-        this.last = readMarker(journal);
+        this.lastWrittenVersion = readMarker(journal);
     }
 
     private Optional<BackupTable.Version> readMarker(Path journal) {
         try {
             if (Files.notExists(journal)) {
-                Files.deleteIfExists(marker);
+                Files.deleteIfExists(markerFile);
             }
-            List<String> lines = Files.readAllLines(marker);
+            List<String> lines = Files.readAllLines(markerFile);
             return Optional.of(
                     new BackupTable.Version(UUID.fromString(lines.get(0)).toString(), Long.parseLong(lines.get(1))));
-        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException missingOrTorn) {
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException missingOrCorrupt) {
             // Without a marker, a backup is restored only into an empty store.
             return Optional.empty();
         }
@@ -63,15 +63,16 @@ final class DataFileBackup implements AutoCloseable {
     private void writeMarker(BackupTable.Version version) throws IOException {
         // Sync the marker only when the journal ID changes. After a power failure, an outdated time in the marker is
         // harmless, but an outdated ID would make the node's own backup look like a loaded dump and cause a restore.
-        boolean isNewId =
-                last.filter(known -> known.journal().equals(version.journal())).isEmpty();
+        boolean isNewId = lastWrittenVersion
+                .filter(lastVersion -> lastVersion.journal().equals(version.journal()))
+                .isEmpty();
         Files.writeString(
-                marker,
-                version.journal() + "\n" + version.millis() + "\n",
+                markerFile,
+                version.journal() + "\n" + version.takenAtMillis() + "\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 isNewId ? StandardOpenOption.SYNC : StandardOpenOption.WRITE);
-        last = Optional.of(version);
+        lastWrittenVersion = Optional.of(version);
     }
 
     /**
@@ -81,15 +82,15 @@ final class DataFileBackup implements AutoCloseable {
      * @return whether the backup in the file may now be overwritten
      */
     boolean restoreIfNeeded(Restore restore) throws SQLException, IOException {
-        Optional<BackupTable.Version> found = table.version();
-        if (found.isEmpty() || isOwn(found.get())) {
+        Optional<BackupTable.Version> storedVersion = table.version();
+        if (storedVersion.isEmpty() || wasWrittenByThisNode(storedVersion.get())) {
             return true;
         }
-        boolean isEmpty = restore.isStoreEmpty();
-        boolean isReplaced = !isRaft && last.isPresent();
-        if (!isEmpty && !isReplaced && !isRestoring) {
-            if (last.isEmpty()) {
-                Path copy = newFile(".unused-");
+        boolean isStoreEmpty = restore.isStoreEmpty();
+        boolean isDataFileReplaced = !isRaft && lastWrittenVersion.isPresent();
+        if (!isStoreEmpty && !isDataFileReplaced && !isRestoring) {
+            if (lastWrittenVersion.isEmpty()) {
+                Path copy = createBackupFile(".unused-");
                 try (OutputStream out = Files.newOutputStream(copy)) {
                     table.copyTo(out);
                 }
@@ -107,12 +108,12 @@ final class DataFileBackup implements AutoCloseable {
         table.copyTo(bytes);
         Backup backup = Backup.read(new ByteArrayInputStream(bytes.toByteArray()));
         if (!isRestoring) {
-            beginRestore(restore, isEmpty);
+            beginRestore(restore, isStoreEmpty);
         }
-        RestoreDocument report = restore.run(backup, isReplaced && !isEmpty);
+        RestoreDocument report = restore.run(backup, isDataFileReplaced && !isStoreEmpty);
         // Mark the restored backup as this node's own, so that the next start does not restore it again, even if the
         // data file turns out to be unwritable.
-        writeMarker(found.get());
+        writeMarker(storedVersion.get());
         LOG.warn(
                 "Restored the backup of {} from {}: wrote {}, removed {}",
                 report.takenAt(),
@@ -123,9 +124,9 @@ final class DataFileBackup implements AutoCloseable {
         return true;
     }
 
-    private void beginRestore(Restore restore, boolean isEmpty) throws IOException {
-        if (!isEmpty) {
-            Path copy = newFile(".before-restore-");
+    private void beginRestore(Restore restore, boolean isStoreEmpty) throws IOException {
+        if (!isStoreEmpty) {
+            Path copy = createBackupFile(".before-restore-");
             Backup.of(restore.log().state(), restore.clock().instant())
                     .writeTo(Files.newOutputStream(copy, StandardOpenOption.SYNC));
             LOG.warn("{} was replaced; the previous state is saved as {}", file, copy);
@@ -136,12 +137,14 @@ final class DataFileBackup implements AutoCloseable {
         isRestoring = true;
     }
 
-    private boolean isOwn(BackupTable.Version found) {
-        return last.filter(own -> own.journal().equals(found.journal()) && own.millis() <= found.millis())
+    private boolean wasWrittenByThisNode(BackupTable.Version storedVersion) {
+        return lastWrittenVersion
+                .filter(lastVersion -> lastVersion.journal().equals(storedVersion.journal())
+                        && lastVersion.takenAtMillis() <= storedVersion.takenAtMillis())
                 .isPresent();
     }
 
-    private Path newFile(String infix) throws IOException {
+    private Path createBackupFile(String infix) throws IOException {
         return Files.createTempFile(Objects.requireNonNull(file.getParent()), file.getFileName() + infix, ".backup");
     }
 
@@ -150,11 +153,13 @@ final class DataFileBackup implements AutoCloseable {
         long now = backup.takenAt().toEpochMilli();
         // After a restore, use a new journal ID. Otherwise a later dump from the same origin would be mistaken for this
         // node's own backup.
-        BackupTable.Version next = last.filter(own -> !isRestoring)
-                .map(own -> new BackupTable.Version(own.journal(), Math.max(own.millis() + 1, now)))
+        BackupTable.Version nextVersion = lastWrittenVersion
+                .filter(lastVersion -> !isRestoring)
+                .map(lastVersion ->
+                        new BackupTable.Version(lastVersion.journal(), Math.max(lastVersion.takenAtMillis() + 1, now)))
                 .orElseGet(() -> new BackupTable.Version(UUID.randomUUID().toString(), now));
-        int size = table.write(next, backup::writeTo);
-        writeMarker(next);
+        int size = table.write(nextVersion, backup::writeTo);
+        writeMarker(nextVersion);
         isRestoring = false;
         return size;
     }

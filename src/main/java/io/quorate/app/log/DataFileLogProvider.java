@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class DataFileLogProvider implements LogProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataFileLogProvider.class);
-    private static final long CHECK_MILLIS = 200;
+    private static final long CHECK_INTERVAL_MILLIS = 200;
     private static final long MIN_BACKUP_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -57,84 +57,87 @@ public final class DataFileLogProvider implements LogProvider {
 
     private static final long SHUTDOWN_SECONDS = 2;
 
-    private final LogProvider inner;
+    private final LogProvider delegate;
     private final DataFileBackup backup;
-    private final String primaryPrefix;
+    private final String primaryKeyPrefix;
     private final InstantSource clock;
-    private final ScheduledExecutorService thread = PeriodicTask.onOwnThread("data-file-backup");
+    private final ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("data-file-backup");
     private final CompletableFuture<Restore> restore = new CompletableFuture<>();
     private final CompletableFuture<String> failed = new CompletableFuture<>();
-    private volatile boolean mayWrite;
-    private CompletableFuture<Void> barrier =
+    private volatile boolean mayOverwriteBackup;
+    private CompletableFuture<Void> catchUp =
             CompletableFuture.failedFuture(new IllegalStateException("the catch-up has not been requested yet"));
-    private WeakReference<ReplicatedState> written = new WeakReference<>(ReplicatedState.EMPTY);
-    private long dueAt = System.nanoTime();
+    private WeakReference<ReplicatedState> lastBackedUpState = new WeakReference<>(ReplicatedState.EMPTY);
+    private long nextBackupNanos = System.nanoTime();
     private int deferrals;
     private boolean isFailing;
 
-    private DataFileLogProvider(LogProvider inner, Path file, Configuration configuration, InstantSource clock) {
-        this.inner = inner;
+    private DataFileLogProvider(LogProvider delegate, Path file, Configuration configuration, InstantSource clock) {
+        this.delegate = delegate;
         this.backup = new DataFileBackup(file, ToJournal.file(configuration), ToRaft.isRaftMode(configuration));
-        this.primaryPrefix = configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX);
+        this.primaryKeyPrefix = configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX);
         this.clock = clock;
     }
 
     /** Returns the given provider unchanged if the node has no data file or must not write to it. */
-    public static LogProvider around(
-            LogProvider inner, Configuration configuration, NodeMode mode, InstantSource clock) {
+    public static LogProvider wrap(
+            LogProvider delegate, Configuration configuration, NodeMode mode, InstantSource clock) {
         return ToJournal.dataFile(configuration)
                 .filter(file -> mode == NodeMode.ALL && !configuration.get(RecoveryKeys.OBSERVE_ONLY))
-                .<LogProvider>map(file -> new DataFileLogProvider(inner, file, configuration, clock))
-                .orElse(inner);
+                .<LogProvider>map(file -> new DataFileLogProvider(delegate, file, configuration, clock))
+                .orElse(delegate);
     }
 
     @Override
     public void open(ActorContext<?> guardian) {
-        inner.open(guardian);
+        delegate.open(guardian);
         CoordinatedShutdown.get(guardian.getSystem())
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
                         "data-file-backup",
-                        () -> CompletableFuture.supplyAsync(this::stop, thread)
+                        () -> CompletableFuture.supplyAsync(this::stop, executor)
                                 .completeOnTimeout(Done.getInstance(), SHUTDOWN_SECONDS, TimeUnit.SECONDS));
     }
 
     @Override
-    public void started(ServerQueries servers) {
-        restore.complete(new Restore(log(), servers::probe, primaryPrefix, clock));
-        var unused = thread.scheduleWithFixedDelay(this::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    public void onProbingStarted(ServerQueries servers) {
+        restore.complete(new Restore(log(), servers::probe, primaryKeyPrefix, clock));
+        var unused =
+                executor.scheduleWithFixedDelay(this::restoreOrBackUp, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public CompletionStage<Void> caughtUp() {
-        return mayWrite ? inner.caughtUp() : inner.caughtUp().runAfterBothAsync(restore, this::restoreIfNeeded, thread);
+        return mayOverwriteBackup
+                ? delegate.caughtUp()
+                : delegate.caughtUp().runAfterBothAsync(restore, this::restoreIfNeeded, executor);
     }
 
     private void restoreIfNeeded() {
         try {
-            mayWrite = mayWrite || backup.restoreIfNeeded(restore.join());
-        } catch (Backup.Unreadable e) {
+            mayOverwriteBackup = mayOverwriteBackup || backup.restoreIfNeeded(restore.join());
+        } catch (Backup.UnreadableException e) {
             failed.complete("cannot restore from " + backup + ": " + e.getMessage()
                     + ". To start without the backup, drop the table quorate_backup");
             throw new UncheckedIOException(e);
         } catch (SQLException | IOException e) {
-            warn(e);
+            warnOnce(e);
         }
     }
 
-    private void check() {
+    private void restoreOrBackUp() {
         try {
-            if (!mayWrite && barrier.isCompletedExceptionally()) {
-                barrier = inner.caughtUp().toCompletableFuture();
+            if (!mayOverwriteBackup && catchUp.isCompletedExceptionally()) {
+                catchUp = delegate.caughtUp().toCompletableFuture();
             }
-            if (!mayWrite && barrier.isDone() && !barrier.isCompletedExceptionally()) {
+            if (!mayOverwriteBackup && catchUp.isDone() && !catchUp.isCompletedExceptionally()) {
                 restoreIfNeeded();
             }
-            if (isOutdated() && System.nanoTime() - dueAt >= 0 && !defersToRecovery()) {
-                write();
+            if (isBackupOutdated() && System.nanoTime() - nextBackupNanos >= 0 && !tryDeferForRecovery()) {
+                writeBackup();
             }
         } catch (SQLException | IOException | RuntimeException e) {
-            warn(e);
+            warnOnce(e);
         }
     }
 
@@ -143,26 +146,28 @@ public final class DataFileLogProvider implements LogProvider {
      * example while orchestrator is active on the same file or the journal is failing.
      */
     @SuppressWarnings("ReferenceEquality") // The state is immutable, so identity shows a change.
-    private boolean isOutdated() {
-        return mayWrite && log().state() != written.get() && problem().isEmpty();
+    private boolean isBackupOutdated() {
+        return mayOverwriteBackup
+                && log().state() != lastBackedUpState.get()
+                && problem().isEmpty();
     }
 
-    private boolean defersToRecovery() {
+    private boolean tryDeferForRecovery() {
         return log().state().recoveries().recoveries().stream().anyMatch(RecoveryRecord::isRunning)
                 && deferrals++ < MAX_DEFERRALS;
     }
 
-    private void write() throws SQLException, IOException {
+    private void writeBackup() throws SQLException, IOException {
         ReplicatedState state = log().state();
-        dueAt = System.nanoTime() + RETRY_NANOS;
+        nextBackupNanos = System.nanoTime() + RETRY_NANOS;
         int size = backup.write(Backup.of(state, clock.instant()));
-        dueAt = System.nanoTime() + MIN_BACKUP_PAUSE_NANOS + size * PAUSE_NANOS_PER_BYTE;
-        written = new WeakReference<>(state);
+        nextBackupNanos = System.nanoTime() + MIN_BACKUP_PAUSE_NANOS + size * PAUSE_NANOS_PER_BYTE;
+        lastBackedUpState = new WeakReference<>(state);
         deferrals = 0;
         isFailing = false;
     }
 
-    private void warn(Exception failure) {
+    private void warnOnce(Exception failure) {
         if (!isFailing && !failed.isDone()) {
             LOG.warn(
                     "Cannot use SQLite3DataFile {}, so a dump of it lacks the current state; retrying: {}",
@@ -173,69 +178,69 @@ public final class DataFileLogProvider implements LogProvider {
     }
 
     private Done stop() {
-        thread.shutdown();
+        executor.shutdown();
         try (backup) {
-            if (isOutdated()) {
-                write();
+            if (isBackupOutdated()) {
+                writeBackup();
             }
         } catch (SQLException | IOException e) {
-            warn(e);
+            warnOnce(e);
         }
         return Done.getInstance();
     }
 
     @Override
     public CompletionStage<String> failed() {
-        return failed.applyToEither(inner.failed(), reason -> reason);
+        return failed.applyToEither(delegate.failed(), reason -> reason);
     }
 
     @Override
     public CompletionStage<?> ready() {
-        return inner.ready();
+        return delegate.ready();
     }
 
     @Override
     public Optional<String> problem() {
-        return inner.problem();
+        return delegate.problem();
     }
 
     @Override
     public ReplicatedLog log() {
-        return inner.log();
+        return delegate.log();
     }
 
     @Override
     public String node() {
-        return inner.node();
+        return delegate.node();
     }
 
     @Override
     public Optional<LocalMember> localMember() {
-        return inner.localMember();
+        return delegate.localMember();
     }
 
     @Override
-    public NodeCluster group() {
-        return inner.group();
+    public NodeCluster nodeCluster() {
+        return delegate.nodeCluster();
     }
 
     @Override
     public LogProgress progress() {
-        return inner.progress();
+        return delegate.progress();
     }
 
     @Override
     public CompletionStage<Void> transferLeadership() {
-        return inner.transferLeadership();
+        return delegate.transferLeadership();
     }
 
     @Override
-    public PeerChannel peers(ActorContext<?> guardian) {
-        return inner.peers(guardian);
+    public PeerChannel startPeerChannel(ActorContext<?> guardian) {
+        return delegate.startPeerChannel(guardian);
     }
 
     @Override
-    public void report(List<String> problems) {
-        inner.report(problems);
+    public void reportProblems(List<String> problems) {
+        delegate.reportProblems(problems);
     }
 }

@@ -14,22 +14,25 @@ public final class JoinFailure {
     private JoinFailure() {}
 
     /**
-     * @param self this node's ID
+     * @param selfId this node's ID
      * @param joiner empty if {@code RaftJoin} is not set
      */
-    public static String message(Configuration configuration, String self, Duration timeout, Optional<Joiner> joiner) {
+    public static String message(
+            Configuration configuration, String selfId, Duration timeout, Optional<Joiner> joiner) {
         String prefix = "found no leader within " + timeout.toSeconds() + " s (RaftJoinTimeoutSeconds); this node is "
-                + self + ". ";
-        List<String> others = ToRaft.settings(configuration).nodes().stream()
-                .filter(peer -> !peer.id().text().equals(self))
+                + selfId + ". ";
+        List<String> otherNodes = ToRaft.settings(configuration).nodes().stream()
+                .filter(peer -> !peer.id().text().equals(selfId))
                 .map(Peer::toString)
                 .toList();
-        String listed = others.isEmpty() ? "" : "It tried to contact " + String.join(", ", others) + " (RaftNodes). ";
-        String joinAttempts = joiner.map(active -> active.lastResponses().stream()
+        String configuredNodesText =
+                otherNodes.isEmpty() ? "" : "It tried to contact " + String.join(", ", otherNodes) + " (RaftNodes). ";
+        String joinAttempts = joiner.map(activeJoiner -> activeJoiner.lastResponses().stream()
                         .collect(Collectors.joining(", ", "It sent join requests to (RaftJoin): ", ". ")))
                 .orElse("");
-        return prefix + listed + joinAttempts + "Check that those nodes are running and can reach this node at "
-                + ToRaft.advertised(configuration) + "." + remedy(joiner);
+        return prefix + configuredNodesText + joinAttempts
+                + "Check that those nodes are running and can reach this node at "
+                + ToRaft.advertisedAddress(configuration) + "." + remedy(joiner);
     }
 
     private static String remedy(Optional<Joiner> joiner) {

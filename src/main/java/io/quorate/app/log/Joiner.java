@@ -45,21 +45,21 @@ public final class Joiner implements Runnable {
     /** Limits how much of another node's response is quoted in a message. */
     private static final int MAX_RESPONSE_CHARS = 200;
 
-    private final List<String> members;
-    private final RaftNodeSettings self;
+    private final List<String> joinAddresses;
+    private final RaftNodeSettings nodeSettings;
     private final NodeCluster nodeCluster;
     private final NodeMode mode;
     private final PeerHttpClient client;
 
-    private final ScheduledExecutorService scheduler = PeriodicTask.onOwnThread("joiner");
+    private final ScheduledExecutorService scheduler = PeriodicTask.newDaemonScheduler("joiner");
     private final Map<String, String> lastResponses = new ConcurrentHashMap<>();
 
     /** Accessed only by the scheduler's thread. */
     private int roundsToWait;
 
     private Joiner(Configuration c, NodeCluster nodeCluster, NodeMode mode) {
-        this.members = c.get(RaftKeys.RAFT_JOIN);
-        this.self = ToRaft.settings(c);
+        this.joinAddresses = c.get(RaftKeys.RAFT_JOIN);
+        this.nodeSettings = ToRaft.settings(c);
         this.nodeCluster = nodeCluster;
         this.mode = mode;
         this.client = new PeerHttpClient(c, REQUEST_TIMEOUT);
@@ -78,7 +78,7 @@ public final class Joiner implements Runnable {
 
     /** Each node in {@code RaftJoin} with its last response, for error messages. Thread-safe. */
     List<String> lastResponses() {
-        return members.stream()
+        return joinAddresses.stream()
                 .map(member -> member + " (" + lastResponses.getOrDefault(member, "not contacted yet") + ")")
                 .toList();
     }
@@ -102,7 +102,7 @@ public final class Joiner implements Runnable {
 
     /** Stops at the first node that accepts, and returns whether any did. */
     private boolean requestJoinFromAny() throws InterruptedException {
-        for (String member : members) {
+        for (String member : joinAddresses) {
             if (requestJoin(member)) {
                 return true;
             }
@@ -112,7 +112,7 @@ public final class Joiner implements Runnable {
 
     private boolean isMember() {
         return nodeCluster.status().members().stream()
-                .anyMatch(member -> member.id().equals(self.node().text()) && member.admitted());
+                .anyMatch(member -> member.id().equals(nodeSettings.node().text()) && member.admitted());
     }
 
     private boolean requestJoin(String member) throws InterruptedException {
@@ -120,10 +120,10 @@ public final class Joiner implements Runnable {
         String path = usesHraftdApi ? "/hraftd/raft/join" : "/api/v2/raft/members";
         try {
             HttpResponse<String> response =
-                    client.send("POST", member, path, JSON.writeValueAsString(body(usesHraftdApi)));
+                    client.send("POST", member, path, JSON.writeValueAsString(joinRequestBody(usesHraftdApi)));
             boolean isAccepted =
                     response.statusCode() == 200 && !response.body().contains("\"ok\":false");
-            String result = isAccepted ? "accepted" : "refused: " + truncate(reason(response.body()));
+            String result = isAccepted ? "accepted" : "refused: " + truncate(errorMessage(response.body()));
             lastResponses.put(member, result);
             LOG.info("Join request sent to {}: {}", member, result);
             return isAccepted;
@@ -135,13 +135,13 @@ public final class Joiner implements Runnable {
     }
 
     /** Extracts the error message from an API v1 or v2 response. Falls back to the whole body. */
-    private static String reason(String body) {
+    private static String errorMessage(String body) {
         try {
             JsonNode response = JSON.readTree(body);
             String detail =
                     response.path("detail").asText(response.path("Message").asText());
             return detail.isEmpty() ? body : detail;
-        } catch (JsonProcessingException text) {
+        } catch (JsonProcessingException notJson) {
             return body;
         }
     }
@@ -151,13 +151,13 @@ public final class Joiner implements Runnable {
         return line.length() <= MAX_RESPONSE_CHARS ? line : line.substring(0, MAX_RESPONSE_CHARS) + "…";
     }
 
-    private Map<String, String> body(boolean usesHraftdApi) {
+    private Map<String, String> joinRequestBody(boolean usesHraftdApi) {
         Map<String, String> body = new LinkedHashMap<>();
-        body.put("id", self.node().text());
-        body.put(usesHraftdApi ? "addr" : "address", self.address());
+        body.put("id", nodeSettings.node().text());
+        body.put(usesHraftdApi ? "addr" : "address", nodeSettings.address());
         if (!usesHraftdApi) {
-            self.httpUri().ifPresent(uri -> body.put("httpUri", uri));
-            self.dataCenter().ifPresent(center -> body.put("dataCenter", center));
+            nodeSettings.httpUri().ifPresent(uri -> body.put("httpUri", uri));
+            nodeSettings.dataCenter().ifPresent(dataCenter -> body.put("dataCenter", dataCenter));
         }
         return body;
     }

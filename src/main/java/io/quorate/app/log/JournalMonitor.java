@@ -34,7 +34,7 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
         /** Sets the problem that health checks report; empty if the database is writable. */
         void reportProblem(Optional<String> problem);
 
-        void handOver();
+        void transferLeadership();
 
         void stopNode(String reason);
     }
@@ -46,7 +46,7 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
 
     private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
-    private final Supplier<CompletionStage<Void>> check;
+    private final Supplier<CompletionStage<Void>> writeCheck;
     private final Duration outageTimeout;
     private final Listener listener;
     private final JournalOutage outage;
@@ -55,24 +55,25 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
 
     private JournalMonitor(
             ActorContext<Command> context,
-            Supplier<CompletionStage<Void>> check,
+            Supplier<CompletionStage<Void>> writeCheck,
             Duration outageTimeout,
             Duration interval,
             Listener listener) {
         super(context);
-        this.check = check;
+        this.writeCheck = writeCheck;
         this.outageTimeout = outageTimeout;
         this.listener = listener;
         this.outage = new JournalOutage(outageTimeout, interval, System.nanoTime());
     }
 
     /** @param outageTimeout how long an outage may last before the node stops */
-    static Behavior<Command> create(Supplier<CompletionStage<Void>> check, Duration outageTimeout, Listener listener) {
-        Duration part = outageTimeout.dividedBy(CHECKS_PER_TIMEOUT);
-        Duration interval = part.compareTo(MIN_INTERVAL) < 0 ? MIN_INTERVAL : part;
+    static Behavior<Command> create(
+            Supplier<CompletionStage<Void>> writeCheck, Duration outageTimeout, Listener listener) {
+        Duration timeoutFraction = outageTimeout.dividedBy(CHECKS_PER_TIMEOUT);
+        Duration interval = timeoutFraction.compareTo(MIN_INTERVAL) < 0 ? MIN_INTERVAL : timeoutFraction;
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startTimerWithFixedDelay(Tick.INSTANCE, interval);
-            return new JournalMonitor(context, check, outageTimeout, interval, listener);
+            return new JournalMonitor(context, writeCheck, outageTimeout, interval, listener);
         }));
     }
 
@@ -82,7 +83,7 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
     static Behavior<Command> startAfter(CompletionStage<?> ready, Behavior<Command> monitor) {
         return Behaviors.setup(context -> {
             context.pipeToSelf(ready, (done, failure) -> Tick.INSTANCE);
-            return Behaviors.receiveMessage(isReady -> monitor);
+            return Behaviors.receiveMessage(readySignal -> monitor);
         });
     }
 
@@ -97,10 +98,10 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
     private Behavior<Command> onTick() {
         switch (outage.check(System.nanoTime())) {
             case WAIT -> {}
-            case TRANSFER_LEADERSHIP -> handOver();
+            case TRANSFER_LEADERSHIP -> transferLeadership();
             case STOP_NODE -> {
                 listener.stopNode("the Raft log database could not be written for " + outageTimeout.toSeconds()
-                        + " s (RaftBackendGoneSeconds): " + reason()
+                        + " s (RaftBackendGoneSeconds): " + outageReason()
                         + " The other nodes continue; restart this node when its database is back");
                 return Behaviors.stopped();
             }
@@ -109,17 +110,17 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
             isCheckRunning = true;
             getContext()
                     .pipeToSelf(
-                            check.get(),
+                            writeCheck.get(),
                             (done, failure) -> new CheckResult(
                                     Optional.ofNullable(failure).map(JournalMonitor::singleLineMessage)));
         }
         return this;
     }
 
-    private void handOver() {
-        LOG.warn("The Raft log database cannot be written: {} Another node should become the leader", reason());
-        listener.reportProblem(Optional.of(reason()));
-        listener.handOver();
+    private void transferLeadership() {
+        LOG.warn("The Raft log database cannot be written: {} Another node should become the leader", outageReason());
+        listener.reportProblem(Optional.of(outageReason()));
+        listener.transferLeadership();
     }
 
     /** JDBC drivers sometimes return messages with several lines. */
@@ -127,7 +128,7 @@ final class JournalMonitor extends AbstractBehavior<JournalMonitor.Command> {
         return ErrorText.of(failure).replaceAll("\\s+", " ");
     }
 
-    private String reason() {
+    private String outageReason() {
         return problem.orElse("the database does not respond.");
     }
 

@@ -22,7 +22,7 @@ final class JournalOutage {
     private static final int TRANSFER_TIMEOUT_DIVISOR = 6;
 
     private final long timeoutNanos;
-    private final long pauseNanos;
+    private final long pauseThresholdNanos;
     private long lastSuccessNanos;
     private long lastCheckNanos;
     private boolean hasTransferred;
@@ -30,7 +30,7 @@ final class JournalOutage {
     /** @param interval the time between checks; a gap of more than three intervals counts as a pause of the process */
     JournalOutage(Duration timeout, Duration interval, long nowNanos) {
         this.timeoutNanos = timeout.toNanos();
-        this.pauseNanos = interval.multipliedBy(3).toNanos();
+        this.pauseThresholdNanos = interval.multipliedBy(3).toNanos();
         this.lastSuccessNanos = nowNanos;
         this.lastCheckNanos = nowNanos;
     }
@@ -44,7 +44,7 @@ final class JournalOutage {
     Action check(long nowNanos) {
         long sinceLastCheck = nowNanos - lastCheckNanos;
         lastCheckNanos = nowNanos;
-        if (sinceLastCheck > pauseNanos) {
+        if (sinceLastCheck > pauseThresholdNanos) {
             lastSuccessNanos += sinceLastCheck;
         }
         long outageNanos = nowNanos - lastSuccessNanos;

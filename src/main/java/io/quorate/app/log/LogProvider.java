@@ -36,16 +36,16 @@ public interface LogProvider {
     Optional<LocalMember> localMember();
 
     /** The nodes that replicate the log. On a single node, this node is the only member. */
-    default NodeCluster group() {
+    default NodeCluster nodeCluster() {
         return localMember().orElseThrow().nodeCluster();
     }
 
     default LogProgress progress() {
-        return LogProgress.of(group().status());
+        return LogProgress.of(nodeCluster().status());
     }
 
     /** Publishes the codes of this node's failed health checks, for nodes that cannot query it directly. */
-    default void report(List<String> problems) {}
+    default void reportProblems(List<String> problems) {}
 
     /** Completes when this node has applied everything that was committed before it became the leader. */
     CompletionStage<Void> caughtUp();
@@ -54,10 +54,10 @@ public interface LogProvider {
     CompletionStage<Void> transferLeadership();
 
     /** Called once the node can probe servers. */
-    default void started(ServerQueries servers) {}
+    default void onProbingStarted(ServerQueries servers) {}
 
     /** Starts the channel to the other nodes. The node's guardian (its root actor) calls this once. */
-    default PeerChannel peers(ActorContext<?> guardian) {
+    default PeerChannel startPeerChannel(ActorContext<?> guardian) {
         return new NoPeers(node());
     }
 }

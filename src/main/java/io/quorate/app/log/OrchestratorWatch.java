@@ -34,8 +34,8 @@ final class OrchestratorWatch {
     private final SingleNodeLog log;
     private final Optional<DataFile> sqlite;
     private final Optional<MysqlConnections> mysql;
-    private final ScheduledExecutorService thread = PeriodicTask.onOwnThread("orchestrator-watch");
-    private final CompletableFuture<Void> checked = new CompletableFuture<>();
+    private final ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("orchestrator-watch");
+    private final CompletableFuture<Void> firstCheckDone = new CompletableFuture<>();
     private @Nullable Session session;
     private boolean isFailing;
     private volatile Optional<String> blockReason = Optional.empty();
@@ -44,20 +44,20 @@ final class OrchestratorWatch {
      * Create the watch before the log starts. The constructor keeps the node from becoming the leader until the first
      * check has run.
      */
-    OrchestratorWatch(Configuration configuration, Config akka, SingleNodeLog log) {
+    OrchestratorWatch(Configuration configuration, Config akkaConfig, SingleNodeLog log) {
         this.log = log;
         this.sqlite = ToJournal.dataFile(configuration).map(DataFile::new);
         this.mysql = ToJournal.isMysql(configuration)
-                ? Optional.of(new MysqlConnections(StoreSettings.from(akka.getConfig("quorate.journal.store"))
+                ? Optional.of(new MysqlConnections(StoreSettings.from(akkaConfig.getConfig("quorate.journal.store"))
                         .mysql()))
                 : Optional.empty();
-        log.allowLeading(false);
+        log.setLeadershipAllowed(false);
     }
 
     /** Completes after the first check. */
     CompletionStage<Void> start() {
-        var unused = thread.scheduleWithFixedDelay(this::check, 0, 1, TimeUnit.SECONDS);
-        return checked;
+        var unused = executor.scheduleWithFixedDelay(this::check, 0, 1, TimeUnit.SECONDS);
+        return firstCheckDone;
     }
 
     Optional<String> blockReason() {
@@ -65,19 +65,19 @@ final class OrchestratorWatch {
     }
 
     void stop() {
-        thread.execute(this::disconnect);
-        thread.shutdown();
+        executor.execute(this::disconnect);
+        executor.shutdown();
     }
 
     private void check() {
         try {
-            Optional<String> found = electionRowHolder().map(ElectionRow::conflictMessage);
-            if (!found.equals(blockReason)) {
-                found.ifPresentOrElse(
+            Optional<String> conflict = electionRowHolder().map(ElectionRow::conflictMessage);
+            if (!conflict.equals(blockReason)) {
+                conflict.ifPresentOrElse(
                         reason -> LOG.warn("This node cannot become the leader: {}", reason),
                         () -> LOG.info("Orchestrator's election row is no longer held; this node is now the leader"));
             }
-            blockReason = found;
+            blockReason = conflict;
             isFailing = false;
         } catch (SQLException | RuntimeException e) {
             if (!isFailing) {
@@ -86,18 +86,18 @@ final class OrchestratorWatch {
             isFailing = true;
             disconnect();
         }
-        log.allowLeading(blockReason.isEmpty());
-        checked.complete(null);
+        log.setLeadershipAllowed(blockReason.isEmpty());
+        firstCheckDone.complete(null);
     }
 
     private Optional<String> electionRowHolder() throws SQLException {
         if (mysql.isEmpty()) {
-            return sqlite.isEmpty() ? Optional.empty() : sqlite.get().orchestrator();
+            return sqlite.isEmpty() ? Optional.empty() : sqlite.get().activeOrchestratorNode();
         }
         if (session == null) {
-            session = new Session(mysql.get().openWatched());
+            session = new Session(mysql.get().openWithLossDetection());
         }
-        return OtherWriters.orchestrator(session);
+        return OtherWriters.activeOrchestratorNode(session);
     }
 
     private void disconnect() {

@@ -34,7 +34,7 @@ public final class RaftLogProvider implements LogProvider {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     private final RaftLog log;
-    private final LeasedLog leased;
+    private final LeasedLog leasedLog;
     private final LocalMember localMember;
     private final RaftNodeSettings settings;
     private final Duration outageTimeout;
@@ -43,17 +43,18 @@ public final class RaftLogProvider implements LogProvider {
 
     public RaftLogProvider(Configuration configuration) {
         settings = ToRaft.settings(configuration).withVersion(Version.text()).withHostname(NodeIdentity.hostname());
-        outageTimeout = configuration.duration(RaftKeys.RAFT_BACKEND_GONE_SECONDS);
+        outageTimeout = configuration.duration(RaftKeys.RAFT_BACKEND_UNWRITABLE_SECONDS);
         log = new RaftLog(
-                settings.withRaft(settings.raft().fittedTo(Runtime.getRuntime().maxMemory())),
+                settings.withRaft(
+                        settings.raft().limitedToHeap(Runtime.getRuntime().maxMemory())),
                 StoreQuota.configured(configuration.get(RaftKeys.STORE_QUOTA_MEGABYTES)));
-        leased = new LeasedLog(log, log);
+        leasedLog = new LeasedLog(log, log);
         localMember = new LocalMember(
                 log,
                 configuration.get(RaftKeys.RAFT_BIND),
-                ToRaft.advertised(configuration).toString(),
+                ToRaft.advertisedAddress(configuration).toString(),
                 configuration.get(RaftKeys.DEFAULT_RAFT_PORT),
-                ToHttp.encryption(configuration).map(Certificates::forOtherNodes));
+                ToHttp.httpsSettings(configuration).map(Certificates::clientContext));
     }
 
     @Override
@@ -75,12 +76,12 @@ public final class RaftLogProvider implements LogProvider {
 
     private final class JournalListener implements JournalMonitor.Listener {
         @Override
-        public void reportProblem(Optional<String> found) {
-            problem = found;
+        public void reportProblem(Optional<String> currentProblem) {
+            problem = currentProblem;
         }
 
         @Override
-        public void handOver() {
+        public void transferLeadership() {
             var unused = RaftLogProvider.this.transferLeadership();
         }
 
@@ -102,12 +103,12 @@ public final class RaftLogProvider implements LogProvider {
 
     @Override
     public Optional<String> problem() {
-        return problem.or(() -> log.status().removed());
+        return problem.or(() -> log.status().removalMessage());
     }
 
     @Override
     public ReplicatedLog log() {
-        return leased;
+        return leasedLog;
     }
 
     @Override
@@ -133,14 +134,14 @@ public final class RaftLogProvider implements LogProvider {
         if (!log.leadership().isLeader() || !hasOtherVoters) {
             return CompletableFuture.completedFuture(null);
         }
-        return log.transfer(Optional.empty())
+        return log.transferLeadership(Optional.empty())
                 .toCompletableFuture()
                 .orTimeout(TRANSFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((leader, failure) -> null);
     }
 
     @Override
-    public PeerChannel peers(ActorContext<?> guardian) {
+    public PeerChannel startPeerChannel(ActorContext<?> guardian) {
         return new RaftPeerChannel(guardian, log::status);
     }
 }

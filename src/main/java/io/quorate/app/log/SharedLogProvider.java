@@ -48,22 +48,24 @@ public final class SharedLogProvider implements LogProvider {
 
     private final Configuration configuration;
     private final InstantSource clock;
-    private final String name;
+    private final String nodeName;
     private final SharedLog log;
     private final LocalMember member;
     private final CompletableFuture<String> failed = new CompletableFuture<>();
 
-    /** @param akka the actor system's configuration, which includes the journal settings */
-    public SharedLogProvider(Configuration configuration, Config akka, NodeIdentity identity, InstantSource clock) {
+    /** @param akkaConfig the actor system's configuration, which includes the journal settings */
+    public SharedLogProvider(
+            Configuration configuration, Config akkaConfig, NodeIdentity identity, InstantSource clock) {
         NodeFacts facts = identity.facts(Optional.empty());
         this.configuration = configuration;
         this.clock = clock;
-        this.name = configuration.optionalText(RaftKeys.NODE_ID).orElse(facts.hostname());
+        this.nodeName = configuration.optionalText(RaftKeys.NODE_ID).orElse(facts.hostname());
         this.log = new SharedLog(
-                StoreSettings.from(akka.getConfig("quorate.journal.store")).mysql(),
+                StoreSettings.from(akkaConfig.getConfig("quorate.journal.store"))
+                        .mysql(),
                 new NodeTable.Identity(
                         facts.token(),
-                        name,
+                        nodeName,
                         configuration.optionalText(RaftKeys.HTTP_ADVERTISE).orElseGet(() -> listenUri(configuration)),
                         facts.version(),
                         Formats.CURRENT),
@@ -71,7 +73,11 @@ public final class SharedLogProvider implements LogProvider {
                 StoreQuota.configured(configuration.get(RaftKeys.STORE_QUOTA_MEGABYTES)),
                 clock);
         this.member = new LocalMember(
-                log.nodeCluster(), "", name, 0, ToHttp.encryption(configuration).map(Certificates::forOtherNodes));
+                log.nodeCluster(),
+                "",
+                nodeName,
+                0,
+                ToHttp.httpsSettings(configuration).map(Certificates::clientContext));
     }
 
     /**
@@ -95,10 +101,10 @@ public final class SharedLogProvider implements LogProvider {
                         CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
                         "shared-log",
                         () -> log.stop()
-                                .handle((ended, failure) -> Done.getInstance())
+                                .handle((ignored, failure) -> Done.getInstance())
                                 .toCompletableFuture()
                                 .completeOnTimeout(Done.getInstance(), STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS));
-        log.ended().whenComplete((ended, failure) -> {
+        log.ended().whenComplete((ignored, failure) -> {
             if (failure != null) {
                 failed.complete(ErrorText.of(failure));
             }
@@ -116,8 +122,8 @@ public final class SharedLogProvider implements LogProvider {
                 configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
                 rewind.lostState().keyValues(),
                 log.state().keyValues()));
-        changes.add(new AuditChange.RecordAudits(
-                List.of(new AuditChange.Entry(clock.instant(), "backend-rewound", Optional.empty(), name, message))));
+        changes.add(new AuditChange.RecordAudits(List.of(
+                new AuditChange.Entry(clock.instant(), "backend-rewound", Optional.empty(), nodeName, message))));
         proposeInOrder(changes, UUID.randomUUID().toString());
     }
 
@@ -125,17 +131,17 @@ public final class SharedLogProvider implements LogProvider {
      * Proposes the changes one at a time, and retries a failed proposal every second, because there is often no leader
      * just after a failover of the backend.
      */
-    private void proposeInOrder(Queue<Change> changes, String id) {
+    private void proposeInOrder(Queue<Change> changes, String requestIdPrefix) {
         Change next = changes.peek();
         if (next == null || log.ended().toCompletableFuture().isDone()) {
             return;
         }
-        log.propose(next, id + "/" + changes.size()).whenComplete((outcome, failure) -> {
+        log.propose(next, requestIdPrefix + "/" + changes.size()).whenComplete((outcome, failure) -> {
             if (failure == null) {
                 changes.remove();
             }
             CompletableFuture.delayedExecutor(failure == null ? 0 : 1, TimeUnit.SECONDS)
-                    .execute(() -> proposeInOrder(changes, id));
+                    .execute(() -> proposeInOrder(changes, requestIdPrefix));
         });
     }
 
@@ -161,7 +167,7 @@ public final class SharedLogProvider implements LogProvider {
 
     @Override
     public String node() {
-        return name;
+        return nodeName;
     }
 
     @Override
@@ -170,8 +176,8 @@ public final class SharedLogProvider implements LogProvider {
     }
 
     @Override
-    public PeerChannel peers(ActorContext<?> guardian) {
-        return new BackendPeers(name, log.nodeCluster()::status);
+    public PeerChannel startPeerChannel(ActorContext<?> guardian) {
+        return new BackendPeers(nodeName, log.nodeCluster()::status);
     }
 
     /** Completes at once, because a node acquires the leader lease only after it has applied the whole log. */
@@ -182,12 +188,12 @@ public final class SharedLogProvider implements LogProvider {
 
     @Override
     public CompletionStage<Void> transferLeadership() {
-        log.retire();
+        log.giveUpLeadership();
         return CompletableFuture.completedFuture(null);
     }
 
     @Override
-    public void report(List<String> problems) {
-        log.report(problems);
+    public void reportProblems(List<String> problems) {
+        log.setHealthProblems(problems);
     }
 }

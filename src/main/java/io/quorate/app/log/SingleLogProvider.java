@@ -27,10 +27,10 @@ public final class SingleLogProvider implements LogProvider {
     private final SingleNodeLog log;
     private final Configuration configuration;
     private CompletionStage<?> ready;
-    private volatile Optional<OrchestratorWatch> orchestrator = Optional.empty();
+    private volatile Optional<OrchestratorWatch> orchestratorWatch = Optional.empty();
 
     public SingleLogProvider(Configuration configuration, InstantSource clock) {
-        ToJournal.fileInsteadOfMemory(configuration)
+        ToJournal.legacyJournalFile(configuration)
                 .ifPresent(file -> LOG.warn(
                         "SQLite3DataFile is :memory:, but {} exists and is used; delete the file to run in memory",
                         file));
@@ -47,7 +47,7 @@ public final class SingleLogProvider implements LogProvider {
         if (!configuration.get(RecoveryKeys.OBSERVE_ONLY)) {
             OrchestratorWatch watch = new OrchestratorWatch(
                     configuration, guardian.getSystem().settings().config(), log);
-            orchestrator = Optional.of(watch);
+            orchestratorWatch = Optional.of(watch);
             ready = log.ready().thenCompose(replayed -> watch.start());
             var unused = guardian.getSystem().getWhenTerminated().thenRun(watch::stop);
         }
@@ -66,7 +66,7 @@ public final class SingleLogProvider implements LogProvider {
 
     @Override
     public Optional<String> problem() {
-        return orchestrator.flatMap(OrchestratorWatch::blockReason);
+        return orchestratorWatch.flatMap(OrchestratorWatch::blockReason);
     }
 
     @Override
@@ -90,7 +90,7 @@ public final class SingleLogProvider implements LogProvider {
     }
 
     @Override
-    public NodeCluster group() {
+    public NodeCluster nodeCluster() {
         return log.nodeCluster();
     }
 

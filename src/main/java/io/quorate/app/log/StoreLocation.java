@@ -30,28 +30,31 @@ import java.util.Set;
 record StoreLocation(Configuration configuration) {
 
     private static final int UNKNOWN_DATABASE = 1049;
-    private static final String RAFT_STREAMS = "raft-log-";
+    private static final String RAFT_STREAM_PREFIX = "raft-log-";
 
     /** The locations that the configuration would have with another {@code BackendDB} or {@code RaftEnabled}. */
     List<StoreLocation> alternatives() {
-        List<StoreLocation> all = new ArrayList<>();
+        List<StoreLocation> locations = new ArrayList<>();
         if (isSet(BackendKeys.SQLITE3_DATA_FILE)) {
-            StoreLocation single = withBackend("sqlite", "single");
-            all.add(single);
+            StoreLocation singleNodeLocation = withBackend("sqlite", "single");
+            locations.add(singleNodeLocation);
             // RaftDataDir may earlier have been the directory of the data file. The Raft log and the non-Raft log are
             // then in the same SQLite file.
-            all.add(withBackend("sqlite", "raft")
-                    .withRaftDataDir(ToJournal.file(single.configuration).resolveSibling(".")));
+            locations.add(withBackend("sqlite", "raft")
+                    .withRaftDataDir(
+                            ToJournal.file(singleNodeLocation.configuration).resolveSibling(".")));
         }
         if (isSet(RaftKeys.RAFT_DATA_DIR)) {
-            all.add(withBackend("sqlite", "raft"));
+            locations.add(withBackend("sqlite", "raft"));
         }
         if (isSet(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE) && isSet(BackendKeys.MYSQL_ORCHESTRATOR_USER)) {
-            all.add(withBackend("mysql", "single"));
-            all.add(withBackend("mysql", "raft"));
+            locations.add(withBackend("mysql", "single"));
+            locations.add(withBackend("mysql", "raft"));
         }
-        Set<String> seen = new HashSet<>(Set.of(toString()));
-        return all.stream().filter(location -> seen.add(location.toString())).toList();
+        Set<String> seenNames = new HashSet<>(Set.of(toString()));
+        return locations.stream()
+                .filter(location -> seenNames.add(location.toString()))
+                .toList();
     }
 
     private boolean isSet(Key<String> key) {
@@ -80,9 +83,10 @@ record StoreLocation(Configuration configuration) {
             return JournalFile.usedStreams(ToJournal.file(configuration));
         }
         // Use a short read timeout: a backend that the node no longer uses may hang, and must not delay the start.
-        Config journal = ToJournal.config(configuration.with(BackendKeys.MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS, 5))
+        Config journalConfig = ToJournal.config(
+                        configuration.with(BackendKeys.MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS, 5))
                 .withFallback(ConfigFactory.load());
-        StoreSettings settings = StoreSettings.from(journal.getConfig("quorate.journal.store"));
+        StoreSettings settings = StoreSettings.from(journalConfig.getConfig("quorate.journal.store"));
         try (Connection connection = new MysqlConnections(settings.mysql()).open();
                 Session session = new Session(connection)) {
             return MysqlTables.exists(session, "journal_event") ? UsedStreams.of(session) : Set.of();
@@ -96,8 +100,8 @@ record StoreLocation(Configuration configuration) {
 
     boolean hasStreamIn(Set<String> streams) {
         return ToRaft.isRaftMode(configuration)
-                ? streams.stream().anyMatch(stream -> stream.startsWith(RAFT_STREAMS))
-                : streams.contains(SharedJournal.STREAM);
+                ? streams.stream().anyMatch(stream -> stream.startsWith(RAFT_STREAM_PREFIX))
+                : streams.contains(SharedJournal.PERSISTENCE_ID);
     }
 
     @Override

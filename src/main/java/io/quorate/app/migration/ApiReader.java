@@ -79,16 +79,16 @@ public final class ApiReader {
     private static ZoneOffset backendOffset(List<JsonNode> instances, Instant now) {
         return instances.stream()
                 .filter(instance -> instance.at("/SecondsSinceLastSeen/Valid").asBoolean())
-                .min(Comparator.comparingLong(ApiReader::age))
+                .min(Comparator.comparingLong(ApiReader::secondsSinceLastSeen))
                 .flatMap(instance -> SourceValues.optionalTime(text(instance, "LastSeenTimestamp"), ZoneOffset.UTC)
-                        .map(local -> Duration.between(now.minusSeconds(age(instance)), local)
+                        .map(localTime -> Duration.between(now.minusSeconds(secondsSinceLastSeen(instance)), localTime)
                                 .toSeconds()))
                 .map(seconds -> ZoneOffset.ofTotalSeconds(
                         Math.round((float) seconds / OFFSET_STEP_SECONDS) * OFFSET_STEP_SECONDS))
                 .orElse(ZoneOffset.UTC);
     }
 
-    private static long age(JsonNode instance) {
+    private static long secondsSinceLastSeen(JsonNode instance) {
         return instance.at("/SecondsSinceLastSeen/Int64").asLong();
     }
 
@@ -168,7 +168,7 @@ public final class ApiReader {
     private Stream<ImportedTag> tags(JsonNode instance) {
         JsonNode key = instance.path("Key");
         return api
-                .find("tags/" + SourceApi.segment(text(key, "Hostname")) + "/"
+                .find("tags/" + SourceApi.encodeSegment(text(key, "Hostname")) + "/"
                         + key.path("Port").asInt())
                 .stream()
                 .flatMap(tags -> SourceApi.elements(tags).stream())
@@ -177,7 +177,7 @@ public final class ApiReader {
     }
 
     private Stream<ImportedPoolMember> poolMembers(String cluster) {
-        JsonNode response = api.get(typePrefix + "cluster-pool-instances/" + SourceApi.segment(cluster));
+        JsonNode response = api.get(typePrefix + "cluster-pool-instances/" + SourceApi.encodeSegment(cluster));
         JsonNode pools = details(response);
         List<ImportedPoolMember> members = new ArrayList<>();
         pools.fieldNames()
@@ -187,18 +187,23 @@ public final class ApiReader {
     }
 
     private List<ImportedRecovery> recoveries() {
-        Map<String, JsonNode> byId = new LinkedHashMap<>();
-        int before = -1;
-        for (int page = 0; byId.size() > before && byId.size() < SourceValues.MAX_RECOVERIES; page++) {
-            before = byId.size();
+        Map<String, JsonNode> recoveriesById = new LinkedHashMap<>();
+        int previousCount = -1;
+        for (int page = 0;
+                recoveriesById.size() > previousCount && recoveriesById.size() < SourceValues.MAX_RECOVERIES;
+                page++) {
+            previousCount = recoveriesById.size();
             api.list(typePrefix + "audit-recovery/" + page)
-                    .forEach(entry -> byId.putIfAbsent(text(entry, "Id"), entry));
+                    .forEach(entry -> recoveriesById.putIfAbsent(text(entry, "Id"), entry));
         }
         List<ImportedRecovery> recoveries = new ArrayList<>();
-        for (JsonNode entry : byId.values()) {
+        for (JsonNode entry : recoveriesById.values()) {
             if (isMysql(entry.at("/AnalysisEntry/AnalyzedInstanceKey"))) {
                 recoveries.add(recovery(
-                        entry, recoveries.size() < SourceValues.MAX_TIMELINES ? steps(text(entry, "UID")) : List.of()));
+                        entry,
+                        recoveries.size() < SourceValues.MAX_RECOVERIES_WITH_STEPS
+                                ? steps(text(entry, "UID"))
+                                : List.of()));
             }
         }
         Collections.reverse(recoveries);
@@ -208,14 +213,14 @@ public final class ApiReader {
     private List<ImportedStep> steps(String uid) {
         return uid.isEmpty()
                 ? List.of()
-                : api.list(typePrefix + "audit-recovery-steps/" + SourceApi.segment(uid)).stream()
+                : api.list(typePrefix + "audit-recovery-steps/" + SourceApi.encodeSegment(uid)).stream()
                         .map(step -> new ImportedStep(time(step, "AuditAt"), text(step, "Message")))
                         .toList();
     }
 
     private ImportedRecovery recovery(JsonNode entry, List<ImportedStep> steps) {
         JsonNode analysis = entry.path("AnalysisEntry");
-        Instant started = time(entry, "RecoveryStartTimestamp");
+        Instant startedAt = time(entry, "RecoveryStartTimestamp");
         return new ImportedRecovery(
                 SourceValues.uid(text(entry, "UID"), text(entry, "Id")),
                 server(analysis.path("AnalyzedInstanceKey")),
@@ -223,7 +228,7 @@ public final class ApiReader {
                 text(analysis.path("ClusterDetails"), "ClusterName"),
                 text(analysis.path("ClusterDetails"), "ClusterAlias"),
                 text(entry, "ProcessingNodeHostname"),
-                started,
+                startedAt,
                 SourceValues.optionalTime(text(entry, "RecoveryEndTimestamp"), offset),
                 entry.path("IsActive").asBoolean(),
                 Optional.of(entry.path("SuccessorKey"))
@@ -241,7 +246,7 @@ public final class ApiReader {
                                 text(entry, "AcknowledgedBy"),
                                 text(entry, "AcknowledgedComment"),
                                 SourceValues.optionalTime(text(entry, "AcknowledgedAt"), offset)
-                                        .orElse(started)))
+                                        .orElse(startedAt)))
                         : Optional.empty(),
                 steps);
     }

@@ -31,7 +31,7 @@ record BackendReader(BackendTables tables) {
 
     /** Returns empty if the database has neither orchestrator's nor ham4db's tables. */
     Optional<ImportRequest> read(String source) throws SQLException {
-        if (!tables.has("database_instance") && !tables.has("topology_recovery")) {
+        if (!tables.hasTable("database_instance") && !tables.hasTable("topology_recovery")) {
             return Optional.empty();
         }
         List<Server> servers = tables.read(
@@ -86,7 +86,7 @@ record BackendReader(BackendTables tables) {
 
     /** Older orchestrator versions have no tags. */
     private List<ImportedTag> tags() throws SQLException {
-        return tables.has("database_instance_tags")
+        return tables.hasTable("database_instance_tags")
                 ? tables.read(
                         "database_instance_tags",
                         "",
@@ -95,11 +95,11 @@ record BackendReader(BackendTables tables) {
     }
 
     private List<ImportedAlias> aliases(List<Server> servers) throws SQLException {
-        Map<String, Set<String>> detected = servers.stream()
+        Map<String, Set<String>> detectedAliasesByCluster = servers.stream()
                 .collect(Collectors.groupingBy(
                         Server::cluster, Collectors.mapping(Server::detectedAlias, Collectors.toSet())));
-        Map<String, String> aliases = pairs("cluster_alias", "cluster_name", "alias");
-        Map<String, String> overrides = pairs("cluster_alias_override", "cluster_name", "alias");
+        Map<String, String> aliases = readMap("cluster_alias", "cluster_name", "alias");
+        Map<String, String> overrides = readMap("cluster_alias_override", "cluster_name", "alias");
         // An override is skipped if cluster_alias already lists its alias: when two clusters claim the same alias, that
         // table says which cluster has it.
         overrides.forEach((cluster, alias) -> {
@@ -109,7 +109,7 @@ record BackendReader(BackendTables tables) {
         });
         List<ImportedAlias> result = new ArrayList<>();
         aliases.forEach((cluster, alias) -> {
-            Set<String> detectedAliases = detected.get(cluster);
+            Set<String> detectedAliases = detectedAliasesByCluster.get(cluster);
             if (detectedAliases != null && !cluster.isEmpty() && !alias.equals(cluster)) {
                 result.add(new ImportedAlias(
                         cluster, alias, !overrides.containsKey(cluster) && detectedAliases.contains(alias)));
@@ -119,25 +119,30 @@ record BackendReader(BackendTables tables) {
     }
 
     private List<ImportedHostname> hostnames(List<Server> servers) throws SQLException {
-        Map<String, String> names = pairs("hostname_unresolve", "hostname", "unresolved_hostname");
+        Map<String, String> unresolvedNames = readMap("hostname_unresolve", "hostname", "unresolved_hostname");
         return servers.stream()
-                .flatMap(server -> Stream.ofNullable(names.get(server.host()))
+                .flatMap(server -> Stream.ofNullable(unresolvedNames.get(server.host()))
                         .map(name -> new ImportedHostname(server.key(), name)))
                 .toList();
     }
 
-    private Map<String, String> pairs(String table, String key, String value) throws SQLException {
+    private Map<String, String> readMap(String table, String keyColumn, String valueColumn) throws SQLException {
         Map<String, String> pairs = new TreeMap<>();
-        tables.read(table, "WHERE " + value + " <> ''", row -> Map.entry(row.text(key), row.text(value)))
+        tables.read(
+                        table,
+                        "WHERE " + valueColumn + " <> ''",
+                        row -> Map.entry(row.text(keyColumn), row.text(valueColumn)))
                 .forEach(pair -> pairs.put(pair.getKey(), pair.getValue()));
         return pairs;
     }
 
     private List<ImportedRecovery> recoveries() throws SQLException {
-        String newest = "WHERE " + tables.mysqlOnlyCondition() + " ORDER BY recovery_id DESC LIMIT ";
+        String newestFirstClause = "WHERE " + tables.mysqlOnlyCondition() + " ORDER BY recovery_id DESC LIMIT ";
         Map<String, List<ImportedStep>> steps = new HashMap<>();
-        for (String uid :
-                tables.read("topology_recovery", newest + SourceValues.MAX_TIMELINES, row -> row.text("uid"))) {
+        for (String uid : tables.read(
+                "topology_recovery",
+                newestFirstClause + SourceValues.MAX_RECOVERIES_WITH_STEPS,
+                row -> row.text("uid"))) {
             steps.put(
                     uid,
                     tables.read(
@@ -148,14 +153,14 @@ record BackendReader(BackendTables tables) {
         }
         List<ImportedRecovery> recoveries = tables.read(
                 "topology_recovery",
-                newest + SourceValues.MAX_RECOVERIES,
+                newestFirstClause + SourceValues.MAX_RECOVERIES,
                 row -> recovery(row, steps.getOrDefault(row.text("uid"), List.of())));
         Collections.reverse(recoveries);
         return recoveries;
     }
 
     private static ImportedRecovery recovery(Row row, List<ImportedStep> steps) throws SQLException {
-        Instant started = row.time("start_active_period");
+        Instant startedAt = row.time("start_active_period");
         String successor = row.text("successor_hostname");
         return new ImportedRecovery(
                 SourceValues.uid(row.text("uid"), row.text("recovery_id")),
@@ -164,25 +169,25 @@ record BackendReader(BackendTables tables) {
                 row.text("cluster_name"),
                 row.text("cluster_alias"),
                 row.text("processing_node_hostname"),
-                started,
+                startedAt,
                 row.optionalTime("end_recovery"),
                 row.flag("in_active_period"),
                 row.flag("is_successful") && !successor.isEmpty()
                         ? Optional.of(SourceValues.server(successor, row.text("successor_port")))
                         : Optional.empty(),
-                list(row.text("slave_hosts")),
-                list(row.text("lost_slaves")),
+                splitCommaSeparated(row.text("slave_hosts")),
+                splitCommaSeparated(row.text("lost_slaves")),
                 row.text("all_errors").lines().toList(),
                 row.flag("acknowledged")
                         ? Optional.of(new ImportedAcknowledgement(
                                 row.text("acknowledged_by"),
                                 row.text("acknowledge_comment"),
-                                row.optionalTime("acknowledged_at").orElse(started)))
+                                row.optionalTime("acknowledged_at").orElse(startedAt)))
                         : Optional.empty(),
                 steps);
     }
 
-    private static List<String> list(String text) {
+    private static List<String> splitCommaSeparated(String text) {
         return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
     }
 }

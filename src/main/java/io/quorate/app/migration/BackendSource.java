@@ -25,7 +25,7 @@ import org.sqlite.SQLiteErrorCode;
  */
 public final class BackendSource {
 
-    private static final int BUSY_MILLIS = 10_000;
+    private static final int BUSY_TIMEOUT_MILLIS = 10_000;
 
     private BackendSource() {}
 
@@ -46,10 +46,10 @@ public final class BackendSource {
     }
 
     public static Optional<ImportRequest> read(Configuration c) {
-        return isMysql(c) ? mysql(c) : sqlite(file(c));
+        return isMysql(c) ? readMysql(c) : readSqlite(file(c));
     }
 
-    public static Optional<ImportRequest> sqlite(Path file) {
+    public static Optional<ImportRequest> readSqlite(Path file) {
         String source = file.toAbsolutePath().toString();
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new SourceException(source, "the file does not exist or this user cannot read it");
@@ -57,7 +57,8 @@ public final class BackendSource {
         try {
             return readFile(file.toRealPath(), source, true);
         } catch (SQLException | IOException e) {
-            boolean isBusy = e instanceof SQLException sql && sql.getErrorCode() == SQLiteErrorCode.SQLITE_BUSY.code;
+            boolean isBusy = e instanceof SQLException sqlException
+                    && sqlException.getErrorCode() == SQLiteErrorCode.SQLITE_BUSY.code;
             throw new SourceException(
                     source,
                     e.getMessage() + (isBusy ? "; try again" : "; repair the SQLite file or use an intact copy"),
@@ -73,25 +74,25 @@ public final class BackendSource {
      */
     private static Optional<ImportRequest> readFile(Path file, String source, boolean isFirstAttempt)
             throws SQLException, IOException {
-        var modified = Files.getLastModifiedTime(file);
-        boolean isIdle = isFirstAttempt
+        var lastModified = Files.getLastModifiedTime(file);
+        boolean opensAsImmutable = isFirstAttempt
                 && Stream.of("-wal", "-journal").noneMatch(suffix -> Files.exists(Path.of(file + suffix)));
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(true);
-        config.setBusyTimeout(BUSY_MILLIS);
+        config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         try (Connection connection =
-                config.createConnection("jdbc:sqlite:" + file.toUri() + (isIdle ? "?immutable=1" : ""))) {
+                config.createConnection("jdbc:sqlite:" + file.toUri() + (opensAsImmutable ? "?immutable=1" : ""))) {
             connection.setAutoCommit(false);
             Optional<ImportRequest> state =
                     new BackendReader(new BackendTables(connection, "SELECT name FROM sqlite_master")).read(source);
             if (state.isPresent()) {
                 requireIntact(connection);
             }
-            if (!isIdle || modified.equals(Files.getLastModifiedTime(file))) {
+            if (!opensAsImmutable || lastModified.equals(Files.getLastModifiedTime(file))) {
                 return state;
             }
         } catch (SQLException e) {
-            if (!isIdle || modified.equals(Files.getLastModifiedTime(file))) {
+            if (!opensAsImmutable || lastModified.equals(Files.getLastModifiedTime(file))) {
                 throw e;
             }
         }
@@ -109,19 +110,20 @@ public final class BackendSource {
         }
     }
 
-    private static Optional<ImportRequest> mysql(Configuration c) {
+    private static Optional<ImportRequest> readMysql(Configuration c) {
         MysqlConnections backend = new MysqlConnections(StoreSettings.from(
                         ToJournal.config(c).withFallback(ConfigFactory.load()).getConfig("quorate.journal.store"))
                 .mysql());
-        boolean isListed = false;
+        boolean wereTablesListed = false;
         try (Connection connection = backend.open();
                 Statement statement = connection.createStatement()) {
             statement.execute("START TRANSACTION READ ONLY");
             BackendTables tables = new BackendTables(connection, "SHOW TABLES");
-            isListed = true;
+            wereTablesListed = true;
             return new BackendReader(tables).read(backend.name());
         } catch (SQLException e) {
-            boolean isUnreachable = !isListed || String.valueOf(e.getSQLState()).startsWith("08");
+            boolean isUnreachable =
+                    !wereTablesListed || String.valueOf(e.getSQLState()).startsWith("08");
             throw new SourceException(
                     backend.name(),
                     String.valueOf(e.getMessage()).lines().findFirst().orElse("")

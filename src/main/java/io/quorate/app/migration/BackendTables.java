@@ -50,11 +50,11 @@ final class BackendTables {
     private final Set<String> tables = new HashSet<>();
     private final boolean isHam4db;
 
-    /** @param listTables the statement that lists the table names */
-    BackendTables(Connection connection, String listTables) throws SQLException {
+    /** @param listTablesSql the statement that lists the table names */
+    BackendTables(Connection connection, String listTablesSql) throws SQLException {
         this.connection = connection;
         try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(listTables)) {
+                ResultSet rows = statement.executeQuery(listTablesSql)) {
             while (rows.next()) {
                 tables.add(rows.getString(1));
             }
@@ -62,7 +62,7 @@ final class BackendTables {
         isHam4db = tables.contains("ham_database_instance");
     }
 
-    boolean has(String table) {
+    boolean hasTable(String table) {
         return tables.contains(table(table));
     }
 

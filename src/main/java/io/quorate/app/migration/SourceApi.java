@@ -24,21 +24,21 @@ public final class SourceApi {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final HttpClient client;
-    private final String base;
+    private final String baseUrl;
     private final Optional<Credentials> credentials;
 
     /** @param credentials used unless the URL itself contains a user name and password */
     public SourceApi(HttpClient client, String url, Optional<Credentials> credentials) {
         this.client = client;
-        this.base = Endpoints.withoutPassword(url).replaceFirst("(/api)?/*$", "") + "/api";
+        this.baseUrl = Endpoints.withoutPassword(url).replaceFirst("(/api)?/*$", "") + "/api";
         this.credentials = Endpoints.credentials(url).or(() -> credentials);
     }
 
     String name() {
-        return base;
+        return baseUrl;
     }
 
-    static String segment(String text) {
+    static String encodeSegment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
@@ -64,7 +64,7 @@ public final class SourceApi {
 
     /** Empty if the route does not exist. */
     Optional<JsonNode> find(String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + "/" + path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(baseUrl + "/" + path))
                 .version(HttpClient.Version.HTTP_1_1)
                 .timeout(TIMEOUT);
         credentials.ifPresent(auth -> request.header(auth.header(), auth.value()));
@@ -93,6 +93,6 @@ public final class SourceApi {
     }
 
     private SourceException failure(String path, String problem) {
-        return new SourceException(base, "GET " + path + " " + problem);
+        return new SourceException(baseUrl, "GET " + path + " " + problem);
     }
 }

@@ -22,7 +22,7 @@ final class SourceValues {
     static final int MAX_RECOVERIES = 1000;
 
     /** Steps are read for this many of the newest recoveries. */
-    static final int MAX_TIMELINES = 100;
+    static final int MAX_RECOVERIES_WITH_STEPS = 100;
 
     private SourceValues() {}
 
@@ -53,11 +53,11 @@ final class SourceValues {
         }
     }
 
-    static PromotionRule rule(String word) {
-        return word.isEmpty()
+    static PromotionRule rule(String ruleName) {
+        return ruleName.isEmpty()
                 ? PromotionRule.NEUTRAL
-                : PromotionRule.parse(word)
-                        .orElseThrow(() -> new IllegalArgumentException("'" + word + "' is not a promotion rule"));
+                : PromotionRule.parse(ruleName)
+                        .orElseThrow(() -> new IllegalArgumentException("'" + ruleName + "' is not a promotion rule"));
     }
 
     /** Returns the recovery's UID, or makes one from its ID: early orchestrator versions did not assign UIDs. */

@@ -41,25 +41,25 @@ public final class StartupImport {
     private final Configuration configuration;
     private final ReplicatedLog log;
     private final Supplier<CompletionStage<Void>> caughtUp;
-    private final Executor blocking;
+    private final Executor blockingExecutor;
     private final InstantSource clock;
-    private volatile boolean mayHaveSource;
+    private volatile boolean sourceMayExist;
     private volatile boolean hasWarned;
-    private CompletableFuture<Void> attempt = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> currentAttempt = CompletableFuture.completedFuture(null);
 
     /** @param caughtUp completes when this node has applied everything that is committed */
     public StartupImport(
             Configuration configuration,
             ReplicatedLog log,
             Supplier<CompletionStage<Void>> caughtUp,
-            Executor blocking,
+            Executor blockingExecutor,
             InstantSource clock) {
         this.configuration = configuration;
         this.log = log;
         this.caughtUp = caughtUp;
-        this.blocking = blocking;
+        this.blockingExecutor = blockingExecutor;
         this.clock = clock;
-        this.mayHaveSource =
+        this.sourceMayExist =
                 configuration.get(RecoveryKeys.IMPORT_ON_FIRST_START) && BackendSource.mayExist(configuration);
     }
 
@@ -67,24 +67,24 @@ public final class StartupImport {
      * Returns a view of the log that delays newly discovered servers until the import has ended. This also keeps
      * recoveries from starting before then, because a recovery needs a known server.
      */
-    public ReplicatedLog guardedLog() {
+    public ReplicatedLog logWithDeferredDiscovery() {
         return new DeferredDiscoveryLog(log, this::run);
     }
 
     /** Completes when no import is pending. After a failure, the next call tries again. */
     public synchronized CompletionStage<Void> run() {
-        if (attempt.isDone()) {
-            attempt = isDue()
+        if (currentAttempt.isDone()) {
+            currentAttempt = isImportNeeded()
                     ? caughtUp.get()
-                            .thenComposeAsync(done -> importIfDue(), blocking)
+                            .thenComposeAsync(done -> importIfNeeded(), blockingExecutor)
                             .toCompletableFuture()
                     : CompletableFuture.completedFuture(null);
         }
-        return attempt;
+        return currentAttempt;
     }
 
     /** Returns why the node must stop after this failure of {@link #run}; empty if another attempt may succeed. */
-    public static Optional<String> fatal(Throwable failure) {
+    public static Optional<String> fatalErrorMessage(Throwable failure) {
         return Failures.cause(failure) instanceof SourceException e && !e.isTransient()
                 ? Optional.of(e.getMessage() + ". To start without that state, set ImportOnFirstStart to false")
                 : Optional.empty();
@@ -97,25 +97,25 @@ public final class StartupImport {
                 .orElse("");
     }
 
-    private boolean isDue() {
+    private boolean isImportNeeded() {
         ReplicatedState state = log.state();
         boolean isEmpty = state.fleet().known().isEmpty()
                 && state.recoveries().recoveries().isEmpty();
         return progress().equals(STARTED)
-                || (mayHaveSource && isEmpty && progress().isEmpty());
+                || (sourceMayExist && isEmpty && progress().isEmpty());
     }
 
-    private CompletionStage<Void> importIfDue() {
-        if (!isDue()) {
+    private CompletionStage<Void> importIfNeeded() {
+        if (!isImportNeeded()) {
             return CompletableFuture.completedFuture(null);
         }
         if (!log.leadership().isLeader()) {
             throw new LogUnavailable("this node is not the leader");
         }
-        Optional<ImportRequest> found = mayHaveSource ? read() : Optional.empty();
-        mayHaveSource = found.isPresent();
-        if (found.isPresent()) {
-            return commit(found.get());
+        Optional<ImportRequest> sourceState = sourceMayExist ? read() : Optional.empty();
+        sourceMayExist = sourceState.isPresent();
+        if (sourceState.isPresent()) {
+            return commit(sourceState.get());
         }
         if (!progress().equals(STARTED)) {
             return CompletableFuture.completedFuture(null);

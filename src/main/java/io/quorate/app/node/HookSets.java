@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
  * The configured hooks: the default hooks, and the named sets that cluster policies select. If a policy names a set
  * that this node does not define, the default hooks run.
  *
- * @param vetoByMissingShell if the shell that runs hooks is missing and every recovery would therefore be vetoed, the
+ * @param missingShellVeto if the shell that runs hooks is missing and every recovery would therefore be vetoed, the
  *     message that says so; otherwise empty
  */
-record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<String> vetoByMissingShell)
+record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<String> missingShellVeto)
         implements RecoveryServices.Hooks {
 
     private static final Logger LOG = LoggerFactory.getLogger(HookSets.class);
@@ -33,7 +33,7 @@ record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<
     static HookSets of(HookSettings defaultHooks, Configuration configuration) {
         Map<String, HookRunner> sets = new TreeMap<>();
         ToHooks.sets(configuration).forEach((name, settings) -> sets.put(name, HookRunner.of(settings)));
-        return new HookSets(HookRunner.of(defaultHooks), sets, defaultHooks.vetoByMissingShell());
+        return new HookSets(HookRunner.of(defaultHooks), sets, defaultHooks.missingShellWarning());
     }
 
     @Override
@@ -43,21 +43,21 @@ record HookSets(HookRunner defaultHooks, Map<String, HookRunner> sets, Optional<
 
     @Override
     public RecoveryServices.Hooks ofSet(String name) {
-        HookRunner set = sets.get(name);
-        if (set == null && !name.isEmpty()) {
+        HookRunner runner = sets.get(name);
+        if (runner == null && !name.isEmpty()) {
             LOG.warn(
                     "A cluster policy names the hook set '{}', which is not in HookSets on this node;"
                             + " running the default hooks instead",
                     name);
         }
-        return set == null ? this : set::run;
+        return runner == null ? this : runner::run;
     }
 
     /**
      * Returns any one runner whose hooks need the shell. One runner is enough to check the shell, because all sets use
      * the same shell.
      */
-    Optional<HookRunner> usingShell() {
+    Optional<HookRunner> anyRunnerUsingShell() {
         return Stream.concat(Stream.of(defaultHooks), sets.values().stream())
                 .filter(HookRunner::usesShell)
                 .findFirst();

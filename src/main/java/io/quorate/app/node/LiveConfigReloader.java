@@ -18,15 +18,16 @@ import org.slf4j.LoggerFactory;
  * Reloads the configuration on SIGHUP or on an API request, and reports the result.
  *
  * @param audit records reloads by signal; the HTTP layer audits API requests
- * @param blocking the executor on which the files are read
+ * @param blockingExecutor the executor on which the files are read
  */
-record LiveConfigReloader(LiveConfiguration configuration, Audit audit, Executor blocking) implements ConfigReloader {
+record LiveConfigReloader(LiveConfiguration configuration, Audit audit, Executor blockingExecutor)
+        implements ConfigReloader {
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveConfigReloader.class);
 
     @Override
     public CompletionStage<Outcome> reload(Optional<String> overlay) {
-        return CompletableFuture.supplyAsync(() -> reloadNow(overlay), blocking);
+        return CompletableFuture.supplyAsync(() -> reloadNow(overlay), blockingExecutor);
     }
 
     void onSignal() {
@@ -42,7 +43,7 @@ record LiveConfigReloader(LiveConfiguration configuration, Audit audit, Executor
         if (result instanceof Reconfiguration.Accepted accepted) {
             accepted.findings().forEach(finding -> LOG.info("{}", finding));
             overlay.ifPresent(file -> LOG.info("Applied the overlay {}", file));
-            String message = summary(accepted.effective(), accepted.needRestart());
+            String message = summary(accepted.appliedKeys(), accepted.keysNeedingRestart());
             LOG.info("{}", message);
             return new Outcome(true, message);
         }
@@ -55,11 +56,12 @@ record LiveConfigReloader(LiveConfiguration configuration, Audit audit, Executor
         return new Outcome(false, "Reload failed; the previous configuration stays active: " + errors);
     }
 
-    private static String summary(List<String> effective, List<String> needRestart) {
-        if (effective.isEmpty() && needRestart.isEmpty()) {
+    private static String summary(List<String> appliedKeys, List<String> keysNeedingRestart) {
+        if (appliedKeys.isEmpty() && keysNeedingRestart.isEmpty()) {
             return "Configuration reloaded: nothing has changed";
         }
-        return "Configuration reloaded" + (effective.isEmpty() ? "" : "; now active: " + String.join(", ", effective))
-                + (needRestart.isEmpty() ? "" : "; after a restart: " + String.join(", ", needRestart));
+        return "Configuration reloaded"
+                + (appliedKeys.isEmpty() ? "" : "; now active: " + String.join(", ", appliedKeys))
+                + (keysNeedingRestart.isEmpty() ? "" : "; after a restart: " + String.join(", ", keysNeedingRestart));
     }
 }

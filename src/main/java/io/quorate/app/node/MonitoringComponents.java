@@ -85,74 +85,74 @@ public final class MonitoringComponents {
     private static final Logger LOG = LoggerFactory.getLogger(MonitoringComponents.class);
 
     private final ActorContext<?> context;
-    private final LiveConfiguration live;
+    private final LiveConfiguration liveConfiguration;
     private final Configuration configuration;
     private final LogProvider logProvider;
     private final ReplicatedLog log;
     private final LiveReadModel readModel;
-    private final ProbeSamples samples;
+    private final ProbeSamples probeSamples;
     private final Samples metrics;
     private final InstantSource clock;
     private final ReplicatedPolicies policies;
     private final JdbcServerGateways gateways;
     private final HostNames hostNames;
     private final Audit audit;
-    private final PeerWiring wiring;
-    private final PrimaryPublisher publishing;
-    private final List<HealthCheck> checks = new ArrayList<>();
+    private final PeerWiring peerWiring;
+    private final PrimaryPublisher publisher;
+    private final List<HealthCheck> healthChecks = new ArrayList<>();
     private volatile @Nullable ControlPlane controlPlane;
     private volatile @Nullable LiveConfigReloader liveConfigReloader;
 
     public MonitoringComponents(
             ActorContext<?> context,
-            LiveConfiguration live,
+            LiveConfiguration liveConfiguration,
             LogProvider logProvider,
             ReplicatedLog log,
             LiveReadModel readModel,
-            ProbeSamples samples,
+            ProbeSamples probeSamples,
             Samples metrics,
-            NameService names,
+            NameService nameService,
             InstantSource clock) {
         this.context = context;
-        this.live = live;
-        this.configuration = live.current();
+        this.liveConfiguration = liveConfiguration;
+        this.configuration = liveConfiguration.current();
         this.logProvider = logProvider;
         this.log = log;
         this.readModel = readModel;
-        this.samples = samples;
+        this.probeSamples = probeSamples;
         this.metrics = metrics;
         this.clock = clock;
         this.policies = new ReplicatedPolicies(
-                live.part(c -> new ConfiguredPolicy(c, c.given(), NodeIdentity.hostname())),
+                liveConfiguration.derive(c -> new ConfiguredPolicy(c, c.explicitKeyNames(), NodeIdentity.hostname())),
                 () -> log.state().clusters());
         this.gateways = new JdbcServerGateways(
                 ToMysql.settings(configuration),
                 new PolicyAccounts(
-                        live.part(c -> new Accounts.Account(
+                        liveConfiguration.derive(c -> new Accounts.Account(
                                 c.get(TopologyKeys.MYSQL_TOPOLOGY_USER), c.get(TopologyKeys.MYSQL_TOPOLOGY_PASSWORD))),
-                        live.part(CredentialSets::accounts),
+                        liveConfiguration.derive(CredentialSets::accounts),
                         policies,
                         readModel),
-                () -> log.state().notes().unresolved(),
-                names,
+                () -> log.state().metadata().hostnameOverrides(),
+                nameService,
                 clock);
-        Supplier<MySqlSettings> mysql = live.part(ToMysql::settings);
-        live.onChange(() -> gateways.configure(mysql.get()));
+        Supplier<MySqlSettings> mysql = liveConfiguration.derive(ToMysql::settings);
+        liveConfiguration.onChange(() -> gateways.configure(mysql.get()));
         this.hostNames = new ResolvedNames(gateways.resolver(), executor("quorate.probe-io"));
         this.audit = NodeAudit.of(configuration, log, readModel, clock, executor("quorate.hook-io"));
-        this.wiring = new PeerWiring(context, live, logProvider, audit, clock);
-        this.publishing = PrimaryPublisher.start(configuration, log, readModel, hostNames, clock);
+        this.peerWiring = new PeerWiring(context, liveConfiguration, logProvider, audit, clock);
+        this.publisher = PrimaryPublisher.start(configuration, log, readModel, hostNames, clock);
     }
 
     /** Starts the components, and returns the interfaces ({@code Ports}) through which HTTP and JMX use them. */
     public Ports start() {
-        Supplier<HookSets> hooks = live.part(this::hooks);
+        Supplier<HookSets> hooks = liveConfiguration.derive(this::hooks);
         RecoveryServices recoveryServices = recoveryServices(new CurrentHooks(hooks));
-        ControlPlane plane = startControlPlane(recoveryServices);
-        Supervisors supervisors = plane.supervisors();
-        wiring.measureDelay(supervisors::afterBacklog);
+        ControlPlane newControlPlane = startControlPlane(recoveryServices);
+        Supervisors supervisors = newControlPlane.supervisors();
+        peerWiring.startMeasuringDelay(supervisors::afterBacklog);
         WriteProbeSchedule.start(
-                live,
+                liveConfiguration,
                 context.getSystem(),
                 log,
                 readModel,
@@ -160,11 +160,11 @@ public final class MonitoringComponents {
                 supervisors,
                 executor("quorate.operation-io"),
                 clock);
-        PseudoGtidSchedule.start(configuration, context.getSystem(), plane.operationServices(), readModel);
-        Executor calls = executor("quorate.ping-io");
-        checks.addAll(
-                MonitoringHealthChecks.ofProbes(done -> calls.execute(() -> supervisors.afterBacklog(done)), wiring));
-        checks.add(MonitoringHealthChecks.ofClocks(wiring.peers()::report));
+        PseudoGtidSchedule.start(configuration, context.getSystem(), newControlPlane.operationServices(), readModel);
+        Executor pingExecutor = executor("quorate.ping-io");
+        healthChecks.addAll(MonitoringHealthChecks.ofProbes(
+                task -> pingExecutor.execute(() -> supervisors.afterBacklog(task)), peerWiring));
+        healthChecks.add(MonitoringHealthChecks.ofClocks(peerWiring.peers()::report));
         LiveReadiness readiness = startReadiness(recoveryServices, hooks);
         if (isObserveOnly()) {
             LOG.warn("ObserveOnly is set: this node changes no server, runs no hook and publishes no key");
@@ -172,32 +172,36 @@ public final class MonitoringComponents {
                     ObserverAudit.CHECK_INTERVAL,
                     context.getSystem(),
                     "Observe-only audit failed",
-                    new ObserverAudit(readModel, readiness, audit)::record);
+                    new ObserverAudit(readModel, readiness, audit)::recordConclusions);
         } else {
             startIsolationChecks(recoveryServices);
-            checks.add(MonitoringHealthChecks.ofHooks(hooks, live, recoveryServices.hookIo()));
+            healthChecks.add(MonitoringHealthChecks.ofHooks(hooks, liveConfiguration, recoveryServices.hookExecutor()));
         }
         TopologySnapshotSchedule.start(configuration, context.getSystem(), log, readModel, clock);
 
-        LiveConfigReloader reloader = new LiveConfigReloader(live, audit, executor("quorate.operation-io"));
+        LiveConfigReloader reloader =
+                new LiveConfigReloader(liveConfiguration, audit, executor("quorate.operation-io"));
         liveConfigReloader = reloader;
         return new Ports(
                 readModel,
                 log,
                 new LimitedDiscovery(
-                        new FleetDiscovery(supervisors, live.part(ToSupervision::discovery), executor("quorate.http")),
+                        new FleetDiscovery(
+                                supervisors,
+                                liveConfiguration.derive(ToSupervision::discovery),
+                                executor("quorate.http")),
                         executor("quorate.http")),
                 new OperatorRecovery(
                         supervisors,
-                        new OperatorTakeovers(plane.takeovers(), recoveryServices.tasks()),
+                        new OperatorTakeovers(newControlPlane.takeovers(), recoveryServices.tasks()),
                         readiness,
                         new IdempotentRequests(
                                 new RequestRegistry(log, clock, logProvider.node()), recoveryServices.tasks()),
                         Optional.empty()),
                 new OperatorOperations(
-                        plane.operations(),
-                        plane.operationServices().policySupplier(),
-                        new LiveServerQueries(plane.operationServices(), executor("quorate.http-io"))),
+                        newControlPlane.operations(),
+                        newControlPlane.operationServices().policySupplier(),
+                        new LiveServerQueries(newControlPlane.operationServices(), executor("quorate.http-io"))),
                 new ResolvedNames(gateways.resolver(), executor("quorate.http-io")),
                 clock,
                 logProvider.localMember(),
@@ -219,12 +223,12 @@ public final class MonitoringComponents {
 
     /** Starts the node's health checks, including those of these components. Call after {@link #start}. */
     void startChecks(NodeHealth health) {
-        health.start(context.getSystem(), Optional.of(wiring.channel()), checks);
+        health.start(context.getSystem(), Optional.of(peerWiring.channel()), healthChecks);
     }
 
     /** The caller must close the publisher when the node stops. */
-    public PrimaryPublisher publishing() {
-        return publishing;
+    public PrimaryPublisher publisher() {
+        return publisher;
     }
 
     /** Available after {@link #start}. */
@@ -245,37 +249,37 @@ public final class MonitoringComponents {
     }
 
     private ControlPlane startControlPlane(RecoveryServices recoveryServices) {
-        ControlPlane plane = new ControlPlane(new ControlPlane.Dependencies(
+        ControlPlane newControlPlane = new ControlPlane(new ControlPlane.Dependencies(
                 recoveryServices,
-                live,
+                liveConfiguration,
                 readModel,
-                wiring.startProbers(gateways, this::onProbed, live),
+                peerWiring.startProbers(gateways, this::onProbed, liveConfiguration),
                 new ActorScheduler(context, PeerWiring.SUPERVISION),
-                wiring.peers().agreement(),
+                peerWiring.peers().agreement(),
                 this::isNodeAlive,
                 gateways::remember,
                 gateways::restore));
-        controlPlane = plane;
+        controlPlane = newControlPlane;
         // Stop recoveries and operations explicitly. They are not actors, so they would otherwise outlive the actor
         // system.
         CoordinatedShutdown.get(context.getSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "control-plane", () -> {
-                    plane.stop();
+                    newControlPlane.stop();
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
-        context.getSystem().getWhenTerminated().thenRun(plane::stop);
-        plane.start();
-        return plane;
+        context.getSystem().getWhenTerminated().thenRun(newControlPlane::stop);
+        newControlPlane.start();
+        return newControlPlane;
     }
 
     private boolean isNodeAlive(String node) {
         return logProvider.localMember().stream()
-                .flatMap(local -> local.nodeCluster().status().members().stream())
+                .flatMap(localMember -> localMember.nodeCluster().status().members().stream())
                 .anyMatch(member -> member.id().equals(node) && member.active());
     }
 
     private LiveReadiness startReadiness(RecoveryServices recoveryServices, Supplier<HookSets> hooks) {
-        Supplier<ConfiguredFilters> filters = live.part(ConfiguredFilters::of);
+        Supplier<ConfiguredFilters> filters = liveConfiguration.derive(ConfiguredFilters::of);
         UnmatchedFilterReporter.start(context.getSystem(), readModel, filters);
         return new LiveReadiness(
                 readModel,
@@ -284,23 +288,24 @@ public final class MonitoringComponents {
                     return new ReadinessEvaluator.Rules(
                             policy.recovery(),
                             policy.analysis(),
-                            hooks.get().vetoByMissingShell(),
-                            !live.current()
+                            hooks.get().missingShellVeto(),
+                            !liveConfiguration
+                                    .current()
                                     .get(ClassificationKeys.REPLICATION_LAG_QUERY)
                                     .isEmpty(),
                             IsolationFencing.of(
                                     policy.values().get(RecoveryKeys.FENCE_ISOLATED_PRIMARY),
-                                    ToRaft.isRaftMode(live.current())));
+                                    ToRaft.isRaftMode(liveConfiguration.current())));
                 },
                 filters,
-                wiring.peers()::report,
+                peerWiring.peers()::report,
                 clock);
     }
 
     private HookSets hooks(Configuration c) {
         HookSettings defaultHooks = ToHooks.settings(c);
         // Log only a missing shell. Errors in the hook commands were already reported when the configuration was read.
-        defaultHooks.findings().stream()
+        defaultHooks.warnings().stream()
                 .filter(finding -> finding.startsWith("ProcessesShellCommand"))
                 .forEach(LOG::warn);
         return HookSets.of(defaultHooks, c);
@@ -313,13 +318,13 @@ public final class MonitoringComponents {
                 gateways,
                 isObserveOnly()
                         ? (point, values, listener) -> HookResult.of(point, List.of())
-                        : publishing.wrap(new TimedHooks(hooks, metrics)),
+                        : publisher.wrap(new TimedHooks(hooks, metrics)),
                 policies,
                 configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
                 new ThreadTasks(executor("quorate.procedures"), clock),
                 executor("quorate.hook-io"),
-                new RecoveryActivity(metrics::phaseEnded),
-                wiring.peers()::refutation);
+                new RecoveryActivity(metrics::recordPhase),
+                peerWiring.peers()::refutation);
     }
 
     /**
@@ -329,8 +334,8 @@ public final class MonitoringComponents {
     private void onProbed(Observation result) {
         Observation observation = controlPlane().observe(result);
         if (observation.observer().isEmpty()) {
-            metrics.probed(observation);
-            samples.add(new ProbeSample(
+            metrics.recordProbe(observation);
+            probeSamples.add(new ProbeSample(
                     observation.lastChecked().orElseGet(clock::instant),
                     observation.key(),
                     observation.latency(),

@@ -5,7 +5,7 @@ import io.quorate.model.nodes.HealthProblem;
 import io.quorate.model.nodes.HealthProblem.Code;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.supervision.health.HealthCheck;
-import io.quorate.supervision.health.RepeatedTrial;
+import io.quorate.supervision.health.RepeatedAttemptCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,7 @@ final class MonitoringHealthChecks {
 
     /** @param probePipeline runs a task through the same threads and queues as a probe and its result */
     static List<HealthCheck> ofProbes(Executor probePipeline, PeerWiring wiring) {
-        HealthCheck stalled = new RepeatedTrial(
+        HealthCheck stalledProbesCheck = new RepeatedAttemptCheck(
                 new HealthProblem(
                         Code.PROBES_STALLED,
                         "probe results have not been processed for " + TIMEOUT_SECONDS
@@ -36,17 +36,17 @@ final class MonitoringHealthChecks {
                 PROBES_INTERVAL_SECONDS,
                 TIMEOUT_SECONDS,
                 () -> CompletableFuture.runAsync(() -> {}, probePipeline));
-        HealthCheck late = () -> wiring.isOverloaded()
+        HealthCheck lateProbesCheck = () -> wiring.isOverloaded()
                 ? Optional.of(new HealthProblem(
                         Code.PROBES_LATE,
                         "probes start late; add CPU, or raise InstancePollSeconds or DiscoveryMaxConcurrency"))
                 : Optional.empty();
-        return List.of(stalled, late);
+        return List.of(stalledProbesCheck, lateProbesCheck);
     }
 
-    /** @param hookIo the executor of the hooks, so that the check also fails if hung hooks occupy all its threads */
-    static HealthCheck ofHooks(Supplier<HookSets> hooks, LiveConfiguration live, Executor hookIo) {
-        RepeatedTrial trial = new RepeatedTrial(
+    /** @param hookExecutor the executor of the hooks, so that the check also fails if hung hooks occupy all its threads */
+    static HealthCheck ofHooks(Supplier<HookSets> hooks, LiveConfiguration liveConfiguration, Executor hookExecutor) {
+        RepeatedAttemptCheck shellCheck = new RepeatedAttemptCheck(
                 new HealthProblem(
                         Code.HOOKS_CANNOT_START,
                         "the hook shell did not complete an empty test script within " + TIMEOUT_SECONDS
@@ -54,11 +54,11 @@ final class MonitoringHealthChecks {
                 HOOKS_INTERVAL_SECONDS,
                 TIMEOUT_SECONDS,
                 () -> hooks.get()
-                        .usingShell()
-                        .map(runner -> CompletableFuture.runAsync(runner::requireShell, hookIo))
+                        .anyRunnerUsingShell()
+                        .map(runner -> CompletableFuture.runAsync(runner::requireShell, hookExecutor))
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
-        live.onChange(trial::repeatSoon);
-        return trial;
+        liveConfiguration.onChange(shellCheck::repeatSoon);
+        return shellCheck;
     }
 
     static HealthCheck ofClocks(Supplier<NodesReport> nodes) {
@@ -67,10 +67,10 @@ final class MonitoringHealthChecks {
                         .map(entry -> entry.node().id() + " by "
                                 + entry.clockSkew().orElseThrow().toSeconds() + " s")
                         .collect(Collectors.joining(", ")))
-                .filter(skewed -> !skewed.isEmpty())
-                .map(skewed -> new HealthProblem(
+                .filter(skewedNodes -> !skewedNodes.isEmpty())
+                .map(skewedNodes -> new HealthProblem(
                         Code.CLOCK_SKEW,
-                        "the wall clocks of other nodes differ from this node's: " + skewed
+                        "the wall clocks of other nodes differ from this node's: " + skewedNodes
                                 + "; check the time synchronization of the hosts"));
     }
 }

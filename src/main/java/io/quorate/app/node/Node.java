@@ -52,9 +52,9 @@ public final class Node implements AutoCloseable {
         return start(LiveConfiguration.fixed(configuration), mode);
     }
 
-    public static Node start(LiveConfiguration live, NodeMode mode) {
+    public static Node start(LiveConfiguration liveConfiguration, NodeMode mode) {
         DnsCache.shorten();
-        Configuration configuration = live.current();
+        Configuration configuration = liveConfiguration.current();
         NodeGuardian.Lifecycle lifecycle = new NodeGuardian.Lifecycle();
         if (configuration.get(ProcessKeys.DEBUG)) {
             LogLevel.set(Level.DEBUG);
@@ -64,8 +64,8 @@ public final class Node implements AutoCloseable {
                 .withFallback(ToDispatchers.config(configuration))
                 .withFallback(remotingConfig(configuration))
                 .withFallback(ConfigFactory.load());
-        ActorSystem<NodeGuardian.Command> system =
-                ActorSystem.create(NodeGuardian.create(live, mode, lifecycle), AkkaSettings.SYSTEM, config);
+        ActorSystem<NodeGuardian.Command> system = ActorSystem.create(
+                NodeGuardian.create(liveConfiguration, mode, lifecycle), AkkaSettings.SYSTEM, config);
         var unused = system.getWhenTerminated().thenRun(stopSyslog);
         return new Node(system, lifecycle);
     }
@@ -100,7 +100,7 @@ public final class Node implements AutoCloseable {
     /**
      * Returns the nodes that replicate the log with this node. Empty on a single node, and until the node has started.
      */
-    public Optional<NodeCluster> group() {
+    public Optional<NodeCluster> nodeCluster() {
         return lifecycle.localMember().getNow(Optional.empty()).map(LocalMember::nodeCluster);
     }
 
@@ -126,7 +126,7 @@ public final class Node implements AutoCloseable {
             return;
         }
         var unused = nodeCluster
-                .transfer(Optional.of(nodeCluster.status().self()))
+                .transferLeadership(Optional.of(nodeCluster.status().self()))
                 .whenComplete((leader, failure) -> {
                     if (failure != null) {
                         system.log().warn("-grab-election failed: {}", ErrorText.of(failure));

@@ -15,18 +15,18 @@ final class NodeAudit {
 
     private NodeAudit() {}
 
-    /** @param blocking runs the writes to files and external programs */
+    /** @param blockingExecutor runs the writes to files and external programs */
     static Audit of(
             Configuration configuration,
             ReplicatedLog log,
             ReadModel readModel,
             InstantSource clock,
-            Executor blocking) {
+            Executor blockingExecutor) {
         return AuditTrail.of(
                 ToAudit.settings(configuration),
                 log,
                 key -> readModel.view().clusterOf(key).map(ClusterView::name).orElse(""),
                 clock,
-                blocking);
+                blockingExecutor);
     }
 }

@@ -77,15 +77,15 @@ final class NodeGuardian {
         INSTANCE
     }
 
-    private record Listen(Ports ports) implements Command {}
+    private record StartHttp(Ports ports) implements Command {}
 
     private record Listening(HttpServer server) implements Command {}
 
-    private record BecameLeader(Supervisors target, long epoch) implements Command {}
+    private record BecameLeader(Supervisors supervisors, long epoch) implements Command {}
 
     private record CaughtUp(BecameLeader becameLeader, boolean isSuccessful) implements Command {}
 
-    private record JoinTimeout(NodeCluster nodeCluster, Duration limit) implements Command {}
+    private record JoinTimeout(NodeCluster nodeCluster, Duration duration) implements Command {}
 
     private record Failed(String reason) implements Command {}
 
@@ -98,7 +98,7 @@ final class NodeGuardian {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final ActorContext<Command> context;
-    private final LiveConfiguration live;
+    private final LiveConfiguration liveConfiguration;
     private final Configuration configuration;
     private final Lifecycle lifecycle;
     private final InstantSource clock = ProcessClock.get();
@@ -108,16 +108,17 @@ final class NodeGuardian {
     private final NodeHealth health;
     private final StartupImport startupImport;
     private final NodeMode mode;
-    private final ProbeSamples samples;
+    private final ProbeSamples probeSamples;
     private final Samples metrics = new Samples();
-    private volatile Optional<RecoveryRunner> runner = Optional.empty();
+    private volatile Optional<RecoveryRunner> recoveryRunner = Optional.empty();
     private Optional<Joiner> joiner = Optional.empty();
-    private volatile Supplier<List<PublishingStatus>> stores = List::of;
+    private volatile Supplier<List<PublishingStatus>> publishingStatuses = List::of;
 
-    private NodeGuardian(ActorContext<Command> context, LiveConfiguration live, NodeMode mode, Lifecycle lifecycle) {
+    private NodeGuardian(
+            ActorContext<Command> context, LiveConfiguration liveConfiguration, NodeMode mode, Lifecycle lifecycle) {
         this.context = context;
-        this.live = live;
-        this.configuration = live.current();
+        this.liveConfiguration = liveConfiguration;
+        this.configuration = liveConfiguration.current();
         this.lifecycle = lifecycle;
         this.mode = mode;
         this.identity = new NodeIdentity(configuration, clock);
@@ -128,7 +129,7 @@ final class NodeGuardian {
                         configuration, context.getSystem().settings().config(), identity, clock);
             default -> new SingleLogProvider(configuration, clock);
         };
-        this.logProvider = DataFileLogProvider.around(provider, configuration, mode, clock);
+        this.logProvider = DataFileLogProvider.wrap(provider, configuration, mode, clock);
         this.log = logProvider.log();
         this.health = new NodeHealth(logProvider, identity.facts(Optional.empty()), lifecycle.failure());
         this.startupImport = new StartupImport(
@@ -137,7 +138,8 @@ final class NodeGuardian {
                 logProvider::caughtUp,
                 context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig("quorate.hook-io")),
                 clock);
-        this.samples = new ProbeSamples(configuration.duration(DiscoveryKeys.DISCOVERY_COLLECTION_RETENTION_SECONDS));
+        this.probeSamples =
+                new ProbeSamples(configuration.duration(DiscoveryKeys.DISCOVERY_COLLECTION_RETENTION_SECONDS));
     }
 
     /**
@@ -188,7 +190,7 @@ final class NodeGuardian {
                 logProvider.ready(), (state, e) -> e == null ? LogReady.INSTANCE : new Failed(ErrorText.of(e)));
         context.pipeToSelf(logProvider.failed(), (reason, e) -> new Failed(reason == null ? ErrorText.of(e) : reason));
         return Behaviors.receive(Command.class)
-                .onMessage(LogReady.class, m -> startComponents())
+                .onMessage(LogReady.class, message -> startComponents())
                 .onMessage(Failed.class, this::onFailed)
                 .build();
     }
@@ -197,8 +199,8 @@ final class NodeGuardian {
         LiveReadModel readModel = new LiveReadModel(
                 log,
                 new ClusterNaming(new TreeMap<>(configuration.get(ClassificationKeys.CLUSTER_NAME_TO_ALIAS))),
-                () -> health.facts().withStores(stores.get()),
-                samples,
+                () -> health.facts().withStores(publishingStatuses.get()),
+                probeSamples,
                 clock);
         Ports ports = mode == NodeMode.ALL ? startMonitoring(readModel) : startKeyValueOnly(readModel);
         if (mode == NodeMode.ALL
@@ -206,14 +208,15 @@ final class NodeGuardian {
                 && log.leadership().isLeader()) {
             // A single node is the leader at once, so it can finish the import of orchestrator's state before it
             // answers requests.
-            context.pipeToSelf(startupImport.run(), (done, failure) -> unlessImportFailed(failure, new Listen(ports)));
+            context.pipeToSelf(
+                    startupImport.run(), (done, failure) -> failIfImportErrorIsFatal(failure, new StartHttp(ports)));
         } else {
             startHttp(ports);
         }
         lifecycle.readModel().complete(readModel);
         return Behaviors.receive(Command.class)
-                .onMessage(Listen.class, listen -> {
-                    startHttp(listen.ports());
+                .onMessage(StartHttp.class, message -> {
+                    startHttp(message.ports());
                     return Behaviors.same();
                 })
                 .onMessage(Listening.class, this::onListening)
@@ -228,16 +231,16 @@ final class NodeGuardian {
         List<ActorRef<Void>> logActors = context.getChildren();
         MonitoringComponents monitoringComponents = new MonitoringComponents(
                 context,
-                live,
+                liveConfiguration,
                 logProvider,
-                startupImport.guardedLog(),
+                startupImport.logWithDeferredDiscovery(),
                 readModel,
-                samples,
+                probeSamples,
                 metrics,
                 new SystemNameService(),
                 clock);
         Ports ports = monitoringComponents.start();
-        runner = Optional.of(monitoringComponents.controlPlane().runner());
+        recoveryRunner = Optional.of(monitoringComponents.controlPlane().runner());
         monitoringComponents.startChecks(health);
         // Stop the node if any monitoring actor stops. The node would otherwise keep answering requests, but never fail
         // over a primary.
@@ -247,12 +250,12 @@ final class NodeGuardian {
                         child,
                         new Failed("the component '" + child.path().name()
                                 + "' stopped after an internal error; restart the node")));
-        logProvider.started(ports.operations().queries());
-        stores = monitoringComponents.publishing()::status;
+        logProvider.onProbingStarted(ports.operations().queries());
+        publishingStatuses = monitoringComponents.publisher()::status;
         lifecycle.liveConfigReloader().complete(monitoringComponents.liveConfigReloader());
         CoordinatedShutdown.get(context.getSystem())
                 .addTask(CoordinatedShutdown.PhaseActorSystemTerminate(), "publishing", () -> {
-                    monitoringComponents.publishing().close();
+                    monitoringComponents.publisher().close();
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         log.followLeadership(
@@ -262,17 +265,26 @@ final class NodeGuardian {
 
     private Ports startKeyValueOnly(LiveReadModel readModel) {
         health.start(context.getSystem(), Optional.empty(), List.of());
-        NoServers none = new NoServers();
-        Executor blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig("quorate.hook-io"));
-        Audit audit = NodeAudit.of(configuration, log, readModel, clock, blocking);
+        NoServers noServers = new NoServers();
+        Executor blockingExecutor =
+                context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig("quorate.hook-io"));
+        Audit audit = NodeAudit.of(configuration, log, readModel, clock, blockingExecutor);
         return new Ports(
-                readModel, log, none, none, OperationCommands.NONE, none, clock, logProvider.localMember(), audit);
+                readModel,
+                log,
+                noServers,
+                noServers,
+                OperationCommands.NONE,
+                noServers,
+                clock,
+                logProvider.localMember(),
+                audit);
     }
 
     /** Runs on a thread of the replicated log, not in this actor, so it only sends the actor a message. */
-    private void onLeadership(Supervisors target, Leadership leadership) {
+    private void onLeadership(Supervisors supervisors, Leadership leadership) {
         if (leadership.isLeader()) {
-            context.getSelf().tell(new BecameLeader(target, leadership.epoch()));
+            context.getSelf().tell(new BecameLeader(supervisors, leadership.epoch()));
         }
     }
 
@@ -280,13 +292,13 @@ final class NodeGuardian {
     private Behavior<Command> onBecameLeader(BecameLeader becameLeader) {
         context.pipeToSelf(
                 logProvider.caughtUp().thenCompose(done -> startupImport.run()),
-                (done, failure) -> unlessImportFailed(failure, new CaughtUp(becameLeader, failure == null)));
+                (done, failure) -> failIfImportErrorIsFatal(failure, new CaughtUp(becameLeader, failure == null)));
         return Behaviors.same();
     }
 
-    private static Command unlessImportFailed(@Nullable Throwable failure, Command next) {
+    private static Command failIfImportErrorIsFatal(@Nullable Throwable failure, Command next) {
         return Optional.ofNullable(failure)
-                .flatMap(StartupImport::fatal)
+                .flatMap(StartupImport::fatalErrorMessage)
                 .<Command>map(Failed::new)
                 .orElse(next);
     }
@@ -294,7 +306,7 @@ final class NodeGuardian {
     private Behavior<Command> onCaughtUp(CaughtUp caughtUp) {
         BecameLeader becameLeader = caughtUp.becameLeader();
         if (caughtUp.isSuccessful()) {
-            becameLeader.target().caughtUp(becameLeader.epoch());
+            becameLeader.supervisors().onLeaderCaughtUp(becameLeader.epoch());
             proposeSeeds(becameLeader.epoch());
         } else if (log.leadership().epoch() == becameLeader.epoch()) {
             context.scheduleOnce(RETRY_INTERVAL, context.getSelf(), becameLeader);
@@ -305,7 +317,7 @@ final class NodeGuardian {
     private void startHttp(Ports ports) {
         Telemetry telemetry;
         try {
-            telemetry = TelemetrySetup.start(context.getSystem(), live, ports, metrics);
+            telemetry = TelemetrySetup.start(context.getSystem(), liveConfiguration, ports, metrics);
         } catch (IOException | IllegalArgumentException e) {
             context.getSelf().tell(new Failed("cannot listen on JmxListenAddress: " + ErrorText.of(e)));
             return;
@@ -314,12 +326,13 @@ final class NodeGuardian {
                 HttpServer.start(context.getSystem(), ToHttp.settings(configuration), ports, telemetry),
                 (server, e) -> e == null
                         ? new Listening(server)
-                        : new Failed("cannot listen on " + ToHttp.listener(configuration) + ": " + ErrorText.of(e)));
+                        : new Failed("cannot listen on " + ToHttp.describeListenAddress(configuration) + ": "
+                                + ErrorText.of(e)));
     }
 
     private Behavior<Command> onListening(Listening listening) {
         HttpServer server = listening.server();
-        live.onChange(() -> server.updateSettings(ToHttp.settings(live.current())));
+        liveConfiguration.onChange(() -> server.updateSettings(ToHttp.settings(liveConfiguration.current())));
         CoordinatedShutdown.get(context.getSystem())
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "leadership", this::transferLeadership);
         CoordinatedShutdown.get(context.getSystem())
@@ -335,15 +348,17 @@ final class NodeGuardian {
         } else {
             lifecycle
                     .address()
-                    .completeExceptionally(
-                            new IllegalStateException("the node has no TCP address, because it listens on a Unix socket: " + server.localAddress()));
+                    .completeExceptionally(new IllegalStateException(
+                            "the node has no TCP address, because it listens on a Unix socket: "
+                                    + server.localAddress()));
         }
         lifecycle.localMember().complete(logProvider.localMember());
         logProvider.localMember().filter(LocalMember::isRaft).ifPresent(localMember -> {
             joiner = Joiner.start(configuration, localMember.nodeCluster(), mode);
-            Duration limit = configuration.duration(RaftKeys.RAFT_JOIN_TIMEOUT_SECONDS);
-            if (!limit.isZero()) {
-                context.scheduleOnce(limit, context.getSelf(), new JoinTimeout(localMember.nodeCluster(), limit));
+            Duration joinTimeout = configuration.duration(RaftKeys.RAFT_JOIN_TIMEOUT_SECONDS);
+            if (!joinTimeout.isZero()) {
+                context.scheduleOnce(
+                        joinTimeout, context.getSelf(), new JoinTimeout(localMember.nodeCluster(), joinTimeout));
             }
         });
         return Behaviors.same();
@@ -355,15 +370,16 @@ final class NodeGuardian {
      */
     private CompletionStage<Done> transferLeadership() {
         return awaitRecoveries()
-                .thenCompose(ended -> logProvider.transferLeadership())
+                .thenCompose(ignored -> logProvider.transferLeadership())
                 .thenApply(done -> Done.getInstance());
     }
 
     private CompletionStage<Done> awaitRecoveries() {
-        return runner.map(RecoveryRunner::ended)
+        return recoveryRunner
+                .map(RecoveryRunner::allEnded)
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
                 .toCompletableFuture()
-                .thenApply(all -> Done.getInstance())
+                .thenApply(ignored -> Done.getInstance())
                 .completeOnTimeout(Done.getInstance(), RECOVERY_DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -390,7 +406,7 @@ final class NodeGuardian {
         boolean hasJoined = status.term() > 0 && (status.leader().isPresent() || status.appliedIndex() > 0);
         return hasJoined
                 ? Behaviors.same()
-                : onFailed(new Failed(JoinFailure.message(configuration, status.self(), timeout.limit(), joiner)));
+                : onFailed(new Failed(JoinFailure.message(configuration, status.self(), timeout.duration(), joiner)));
     }
 
     private Behavior<Command> onFailed(Failed failed) {

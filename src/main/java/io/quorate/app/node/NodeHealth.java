@@ -19,7 +19,7 @@ import io.quorate.supervision.health.LabelReports;
 import io.quorate.supervision.health.LogProgressCheck;
 import io.quorate.supervision.health.MemberReports;
 import io.quorate.supervision.health.PeerReports;
-import io.quorate.supervision.health.RepeatedTrial;
+import io.quorate.supervision.health.RepeatedAttemptCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,16 +37,16 @@ final class NodeHealth implements HealthMonitor.Host {
     private static final int JOURNAL_INTERVAL_SECONDS = 10;
     private static final int JOURNAL_TIMEOUT_SECONDS = 15;
 
-    private final LogProvider provider;
+    private final LogProvider logProvider;
     private final NodeFacts identity;
-    private final CompletableFuture<String> stopping;
+    private final CompletableFuture<String> stopReason;
     private volatile @Nullable HealthMonitor monitor;
 
-    /** @param stopping completes with the reason when the node is about to exit */
-    NodeHealth(LogProvider provider, NodeFacts identity, CompletableFuture<String> stopping) {
-        this.provider = provider;
+    /** @param stopReason completes with the reason when the node is about to exit */
+    NodeHealth(LogProvider logProvider, NodeFacts identity, CompletableFuture<String> stopReason) {
+        this.logProvider = logProvider;
         this.identity = identity;
-        this.stopping = stopping;
+        this.stopReason = stopReason;
     }
 
     /**
@@ -54,22 +54,22 @@ final class NodeHealth implements HealthMonitor.Host {
      * @param monitoringChecks the checks of probes and hooks
      */
     void start(ActorSystem<?> system, Optional<PeerChannel> channel, List<HealthCheck> monitoringChecks) {
-        NodeCluster nodeCluster = provider.group();
+        NodeCluster nodeCluster = logProvider.nodeCluster();
         List<HealthCheck> checks = new ArrayList<>(monitoringChecks);
-        checks.add(new LogProgressCheck(provider::progress));
-        checks.add(NodeHealth::logOutput);
-        if (provider.localMember().isEmpty()) {
-            checks.add(journal(system));
+        checks.add(new LogProgressCheck(logProvider::progress));
+        checks.add(NodeHealth::checkLogOutput);
+        if (logProvider.localMember().isEmpty()) {
+            checks.add(journalCheck(system));
         }
-        MemberReports reports = channel.filter(any -> isRaft())
+        MemberReports reports = channel.filter(unusedChannel -> isRaft())
                 .<MemberReports>map(PeerReports::serve)
-                .orElseGet(() -> new LabelReports(provider::report));
-        HealthMonitor started = new HealthMonitor(this, nodeCluster, reports, checks);
-        monitor = started;
-        ScheduledExecutorService thread = PeriodicTask.onOwnThread("health");
-        var unused = thread.scheduleWithFixedDelay(
-                () -> tick(started), 0, HealthMonitor.TICK.toMillis(), TimeUnit.MILLISECONDS);
-        system.classicSystem().registerOnTermination((Runnable) thread::shutdown);
+                .orElseGet(() -> new LabelReports(logProvider::reportProblems));
+        HealthMonitor startedMonitor = new HealthMonitor(this, nodeCluster, reports, checks);
+        monitor = startedMonitor;
+        ScheduledExecutorService executor = PeriodicTask.newDaemonScheduler("health");
+        var unused = executor.scheduleWithFixedDelay(
+                () -> tick(startedMonitor), 0, HealthMonitor.TICK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        system.classicSystem().registerOnTermination((Runnable) executor::shutdown);
     }
 
     private static void tick(HealthMonitor monitor) {
@@ -84,8 +84,8 @@ final class NodeHealth implements HealthMonitor.Host {
      * Checks that the journal is writable. Only a single node needs this check, because the Raft log and the log in a
      * shared backend check their own databases.
      */
-    private static HealthCheck journal(ActorSystem<?> system) {
-        return new RepeatedTrial(
+    private static HealthCheck journalCheck(ActorSystem<?> system) {
+        return new RepeatedAttemptCheck(
                 new HealthProblem(
                         Code.JOURNAL_UNWRITABLE,
                         "a write to the journal has not finished for " + JOURNAL_TIMEOUT_SECONDS
@@ -95,7 +95,7 @@ final class NodeHealth implements HealthMonitor.Host {
                 () -> JournalCheck.run(Adapter.toClassic(system), "quorate.journal"));
     }
 
-    private static Optional<HealthProblem> logOutput() {
+    private static Optional<HealthProblem> checkLogOutput() {
         return ConsoleOutput.isBlocked()
                 ? Optional.of(new HealthProblem(
                         Code.LOG_OUTPUT_BLOCKED,
@@ -105,8 +105,10 @@ final class NodeHealth implements HealthMonitor.Host {
     }
 
     NodeFacts facts() {
-        HealthMonitor started = monitor;
-        return started == null ? identity : identity.withHealth(started.problems(), started::health);
+        HealthMonitor startedMonitor = monitor;
+        return startedMonitor == null
+                ? identity
+                : identity.withHealth(startedMonitor.problems(), startedMonitor::health);
     }
 
     @Override
@@ -120,35 +122,35 @@ final class NodeHealth implements HealthMonitor.Host {
      */
     @Override
     public Optional<HealthProblem> failure() {
-        return Optional.ofNullable(stopping.getNow(null))
+        return Optional.ofNullable(stopReason.getNow(null))
                 .map(reason -> new HealthProblem(Code.STOPPING, reason))
-                .or(() -> provider.problem().map(this::logProblem))
-                .or(this::catchingUp);
+                .or(() -> logProvider.problem().map(this::logProblem))
+                .or(this::catchUpProblem);
     }
 
     /**
      * Reports that the node is still catching up with the log, but only while there is a leader. Without a leader, the
      * problem to report is the missing leader.
      */
-    private Optional<HealthProblem> catchingUp() {
-        NodeClusterStatus status = provider.group().status();
-        return status.notReady()
+    private Optional<HealthProblem> catchUpProblem() {
+        NodeClusterStatus status = logProvider.nodeCluster().status();
+        return status.notReadyReason()
                 .filter(reason -> status.healthy())
                 .map(reason -> new HealthProblem(Code.CATCHING_UP, reason));
     }
 
     private HealthProblem logProblem(String problem) {
-        NodeClusterStatus status = provider.group().status();
+        NodeClusterStatus status = logProvider.nodeCluster().status();
         return new HealthProblem(
-                status.removed().equals(Optional.of(problem)) ? Code.REMOVED : Code.JOURNAL_UNWRITABLE, problem);
+                status.removalMessage().equals(Optional.of(problem)) ? Code.REMOVED : Code.JOURNAL_UNWRITABLE, problem);
     }
 
     private boolean isRaft() {
-        return provider.localMember().filter(LocalMember::isRaft).isPresent();
+        return logProvider.localMember().filter(LocalMember::isRaft).isPresent();
     }
 
     @Override
     public boolean isRecovering() {
-        return !provider.log().state().recoveries().running().isEmpty();
+        return !logProvider.log().state().recoveries().running().isEmpty();
     }
 }

@@ -43,7 +43,7 @@ final class PeerWiring implements Peers.Host {
 
     private final ActorContext<?> guardian;
     private final ActorSystem<?> system;
-    private final LogProvider provider;
+    private final LogProvider logProvider;
     private final InstantSource clock;
     private final PeerChannel channel;
     private final Peers peers;
@@ -52,17 +52,21 @@ final class PeerWiring implements Peers.Host {
     private volatile ActorRef<ProberManager.Command> proberManager;
 
     PeerWiring(
-            ActorContext<?> guardian, LiveConfiguration live, LogProvider provider, Audit audit, InstantSource clock) {
+            ActorContext<?> guardian,
+            LiveConfiguration liveConfiguration,
+            LogProvider logProvider,
+            Audit audit,
+            InstantSource clock) {
         this.guardian = guardian;
         this.system = guardian.getSystem();
-        this.provider = provider;
+        this.logProvider = logProvider;
         this.clock = clock;
         this.proberManager = system.ignoreRef();
-        this.settings = live.part(ToProbing::settings);
+        this.settings = liveConfiguration.derive(ToProbing::settings);
         this.queue =
                 new ProbeQueue(settings, executor("quorate.probe-io"), executor("quorate.ping-io"), System::nanoTime);
-        this.channel = provider.peers(guardian);
-        this.peers = new Peers(channel, this, live.part(ToPeers::settings), audit, clock);
+        this.channel = logProvider.startPeerChannel(guardian);
+        this.peers = new Peers(channel, this, liveConfiguration.derive(ToPeers::settings), audit, clock);
     }
 
     PeerChannel channel() {
@@ -74,31 +78,32 @@ final class PeerWiring implements Peers.Host {
     }
 
     /** The node's guardian (its root actor) calls this once. */
-    Probers startProbers(ServerGateways gateways, Consumer<Observation> sink, LiveConfiguration live) {
+    Probers startProbers(ServerGateways gateways, Consumer<Observation> sink, LiveConfiguration liveConfiguration) {
         ProbeServices services = new ProbeServices(
                 sink,
                 settings,
                 queue,
                 peers.sharing(),
-                key -> provider.log().state().clusters().byMember(key).map(ClusterRegistry.Entry::id),
+                key -> logProvider.log().state().clusters().findByMember(key).map(ClusterRegistry.Entry::id),
                 clock);
         proberManager = guardian.spawn(ProberManager.create(gateways, services), "fleet", SUPERVISION);
-        live.onChange(() -> proberManager.tell(ProberManager.SettingsChanged.INSTANCE));
+        liveConfiguration.onChange(() -> proberManager.tell(ProberManager.SettingsChanged.INSTANCE));
         peers.serve();
-        PeriodicTask.schedule(Peers.TICK, system, "The exchange with other nodes failed", peers::tick);
+        PeriodicTask.schedule(Peers.TICK_INTERVAL, system, "The exchange with other nodes failed", peers::tick);
         return new ActorProbers(proberManager, system.scheduler());
     }
 
     /**
      * Starts to measure how long probe work waits inside this node, and passes the measurements to the probe queue.
      *
-     * @param routing runs a task after the probe results that are already waiting to be routed to their supervisors
+     * @param routingExecutor runs a task after the probe results that are already waiting to be routed to their supervisors
      */
-    void measureDelay(Executor routing) {
-        Executor calls = executor("quorate.ping-io");
-        LagMeter lag = new LagMeter(done -> calls.execute(() -> routing.execute(done)), System::nanoTime);
+    void startMeasuringDelay(Executor routingExecutor) {
+        Executor pingExecutor = executor("quorate.ping-io");
+        LagMeter lagMeter =
+                new LagMeter(task -> pingExecutor.execute(() -> routingExecutor.execute(task)), System::nanoTime);
         PeriodicTask.schedule(
-                ProbeQueue.TICK, system, "Failed to start queued probes", () -> queue.tick(lag.measure()));
+                ProbeQueue.TICK, system, "Failed to start queued probes", () -> queue.tick(lagMeter.measure()));
     }
 
     @Override
@@ -112,7 +117,7 @@ final class PeerWiring implements Peers.Host {
 
     @Override
     public Leadership leadership() {
-        return provider.log().leadership();
+        return logProvider.log().leadership();
     }
 
     @Override
@@ -126,22 +131,22 @@ final class PeerWiring implements Peers.Host {
 
     @Override
     public void offer(Observation result) {
-        proberManager.tell(new ProberManager.Offer(result));
+        proberManager.tell(new ProberManager.PeerResult(result));
     }
 
     @Override
     public boolean yieldLeadership() {
-        if (provider.log().state().recoveries().recoveries().stream().anyMatch(RecoveryRecord::isRunning)) {
+        if (logProvider.log().state().recoveries().recoveries().stream().anyMatch(RecoveryRecord::isRunning)) {
             return false;
         }
-        provider.transferLeadership();
+        logProvider.transferLeadership();
         return true;
     }
 
     @Override
     public void shiftClock(Duration offset) {
         if (!leadership().isLeader()
-                || provider.log().state().recoveries().running().isEmpty()) {
+                || logProvider.log().state().recoveries().running().isEmpty()) {
             ProcessClock.requestShift(offset);
         }
     }

@@ -20,20 +20,23 @@ import java.util.stream.Stream;
  * member. It is therefore never sent the password of another cluster.
  *
  * @param defaultAccount the current {@code MySQLTopologyUser} and its password
- * @param sets the accounts by the names that policies use
+ * @param credentialSets the accounts by the names that policies use
  */
 record PolicyAccounts(
-        Supplier<Account> defaultAccount, Supplier<Map<String, Account>> sets, Policies policies, ReadModel readModel)
+        Supplier<Account> defaultAccount,
+        Supplier<Map<String, Account>> credentialSets,
+        Policies policies,
+        ReadModel readModel)
         implements Accounts {
 
     @Override
     public List<Account> forServer(InstanceKey key) {
-        Map<String, Account> named = sets.get();
-        if (named.isEmpty()) {
+        Map<String, Account> accountsByName = credentialSets.get();
+        if (accountsByName.isEmpty()) {
             return List.of(defaultAccount.get());
         }
         String cluster = clusterOf(key, readModel.view()).orElseGet(key::toString);
-        Account policyAccount = named.get(policies.of(cluster).credentialSet());
+        Account policyAccount = accountsByName.get(policies.of(cluster).credentialSet());
         return policyAccount == null ? List.of(defaultAccount.get()) : List.of(policyAccount, defaultAccount.get());
     }
 

@@ -18,12 +18,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** Gives the API access to the host name resolver that the MySQL connections use. */
-record ResolvedNames(HostnameResolver resolver, Executor blocking) implements HostNames {
+record ResolvedNames(HostnameResolver resolver, Executor blockingExecutor) implements HostNames {
 
-    private static final int CONNECT_MILLIS = 2_000;
+    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
     /** Long enough for the resolver to fall back to a second DNS server, which takes five seconds. */
-    private static final int LOOKUP_SECONDS = 10;
+    private static final int LOOKUP_TIMEOUT_SECONDS = 10;
 
     private static final NameLookups LOOKUPS = new NameLookups();
 
@@ -33,13 +33,13 @@ record ResolvedNames(HostnameResolver resolver, Executor blocking) implements Ho
         // needed.
         return resolver.resolveWithoutBlocking(host)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> CompletableFuture.supplyAsync(() -> resolver.resolve(host), blocking));
+                .orElseGet(() -> CompletableFuture.supplyAsync(() -> resolver.resolve(host), blockingExecutor));
     }
 
     @Override
     public CompletionStage<Void> connect(InstanceKey key) {
         return LOOKUPS.addresses(key.host())
-                .orTimeout(LOOKUP_SECONDS, TimeUnit.SECONDS)
+                .orTimeout(LOOKUP_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .handleAsync(
                         (addresses, failure) -> {
                             String errorPrefix = "cannot connect to " + key.toUriAuthority() + ": ";
@@ -47,13 +47,14 @@ record ResolvedNames(HostnameResolver resolver, Executor blocking) implements Ho
                                 throw new IllegalStateException(errorPrefix + "cannot resolve " + key.host(), failure);
                             }
                             try (Socket socket = new Socket()) {
-                                socket.connect(new InetSocketAddress(addresses.get(0), key.port()), CONNECT_MILLIS);
+                                socket.connect(
+                                        new InetSocketAddress(addresses.get(0), key.port()), CONNECT_TIMEOUT_MILLIS);
                                 return null;
                             } catch (IOException e) {
                                 throw new IllegalStateException(errorPrefix + e.getMessage(), e);
                             }
                         },
-                        blocking);
+                        blockingExecutor);
     }
 
     @Override
@@ -62,12 +63,12 @@ record ResolvedNames(HostnameResolver resolver, Executor blocking) implements Ho
                 .exceptionally(e -> {
                     throw new IllegalStateException("cannot resolve " + host, e);
                 })
-                .orTimeout(CONNECT_MILLIS, TimeUnit.MILLISECONDS);
+                .orTimeout(CONNECT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override
     public SortedMap<String, String> cache() {
-        return resolver.known();
+        return resolver.cachedNames();
     }
 
     @Override

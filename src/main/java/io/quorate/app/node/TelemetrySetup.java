@@ -30,28 +30,30 @@ final class TelemetrySetup {
     private TelemetrySetup() {}
 
     /** @throws IOException if remote JMX is configured and cannot listen */
-    static Telemetry start(ActorSystem<?> system, LiveConfiguration live, Ports ports, Samples samples)
+    static Telemetry start(ActorSystem<?> system, LiveConfiguration liveConfiguration, Ports ports, Samples samples)
             throws IOException {
-        Executor blocking = system.dispatchers().lookup(DispatcherSelector.fromConfig("quorate.http-io"));
-        MetricsSettings settings = ToMonitoring.metrics(live.current(), live.part(OperationPolicy::thresholds));
-        NodeMetrics metrics = new NodeMetrics(settings, ports, samples, blocking);
-        ToMonitoring.graphite(live.current(), NodeIdentity.hostname())
+        Executor blockingExecutor = system.dispatchers().lookup(DispatcherSelector.fromConfig("quorate.http-io"));
+        MetricsSettings settings = ToMonitoring.metrics(
+                liveConfiguration.current(), liveConfiguration.derive(OperationPolicy::thresholds));
+        NodeMetrics metrics = new NodeMetrics(settings, ports, samples, blockingExecutor);
+        ToMonitoring.graphite(liveConfiguration.current(), NodeIdentity.hostname())
                 .ifPresent(target -> PeriodicTask.schedule(
                         target.interval(),
                         system,
                         "The Graphite export failed",
-                        new GraphiteExport(target, metrics, blocking, ports.clock())::export));
+                        new GraphiteExport(target, metrics, blockingExecutor, ports.clock())::export));
 
         JmxOperations operations = new JmxOperations(
-                () -> new Services(ports, ToHttp.settings(live.current()).forServices()),
-                () -> live.current().get(HttpSecurityKeys.READ_ONLY));
+                () -> new Services(
+                        ports, ToHttp.settings(liveConfiguration.current()).serviceOptions()),
+                () -> liveConfiguration.current().get(HttpSecurityKeys.READ_ONLY));
         JmxAgent agent =
                 new JmxAgent(ManagementFactory::getPlatformMBeanServer, ports, settings.thresholds(), operations);
         system.classicSystem().registerOnTermination((Runnable) agent::close);
-        Optional<RemoteJmx.Listener> listener = ToMonitoring.remoteJmx(live.current());
+        Optional<RemoteJmx.Listener> listener = ToMonitoring.remoteJmx(liveConfiguration.current());
         if (listener.isPresent()) {
-            RemoteJmx remote = new RemoteJmx(listener.get(), ManagementFactory.getPlatformMBeanServer());
-            system.classicSystem().registerOnTermination((Runnable) remote::close);
+            RemoteJmx remoteJmx = new RemoteJmx(listener.get(), ManagementFactory.getPlatformMBeanServer());
+            system.classicSystem().registerOnTermination((Runnable) remoteJmx::close);
         }
         return metrics;
     }

@@ -16,8 +16,8 @@ record TimedHooks(RecoveryServices.Hooks hooks, Samples samples) implements Reco
     public HookResult run(HookPoint point, HookValues values, Consumer<HookEvent> listener) {
         return hooks.run(point, values, event -> {
             if (event instanceof HookEvent.Finished finished
-                    && !(finished.outcome().ending() instanceof HookOutcome.Detached)) {
-                samples.hookEnded(
+                    && !(finished.outcome().termination() instanceof HookOutcome.Detached)) {
+                samples.recordHook(
                         point.key(),
                         finished.outcome().isSuccess(),
                         finished.outcome().elapsed());

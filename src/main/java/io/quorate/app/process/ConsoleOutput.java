@@ -12,7 +12,7 @@ import java.util.List;
 public final class ConsoleOutput {
 
     private static final int CAPACITY_BYTES = 1 << 20;
-    private static final Duration BLOCKED_AFTER = Duration.ofSeconds(10);
+    private static final Duration BLOCKED_THRESHOLD = Duration.ofSeconds(10);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
     private static volatile List<QueuedOutput> queues = List.of();
@@ -29,7 +29,7 @@ public final class ConsoleOutput {
     }
 
     public static boolean isBlocked() {
-        return queues.stream().anyMatch(queue -> queue.blockedFor().compareTo(BLOCKED_AFTER) > 0);
+        return queues.stream().anyMatch(queue -> queue.currentWriteDuration().compareTo(BLOCKED_THRESHOLD) > 0);
     }
 
     /** Waits briefly for the output that is still queued. */

@@ -12,6 +12,6 @@ public final class EscapedMessage extends ClassicConverter {
 
     @Override
     public String convert(ILoggingEvent event) {
-        return Printable.line(String.valueOf(event.getFormattedMessage()));
+        return Printable.escapeLine(String.valueOf(event.getFormattedMessage()));
     }
 }

@@ -21,8 +21,8 @@ public final class Folders {
             }
 
             @Override
-            public FileVisitResult postVisitDirectory(Path visited, java.io.IOException failure) throws IOException {
-                Files.deleteIfExists(visited);
+            public FileVisitResult postVisitDirectory(Path directory, java.io.IOException failure) throws IOException {
+                Files.deleteIfExists(directory);
                 return FileVisitResult.CONTINUE;
             }
         });

@@ -23,7 +23,7 @@ public final class NodeIdentity {
         Instant now = clock.instant();
         facts = new NodeFacts(
                 hostname(),
-                token(),
+                randomToken(),
                 Version.text(),
                 ToJournal.description(configuration),
                 now,
@@ -52,7 +52,7 @@ public final class NodeIdentity {
         return LocalHostName.plain().orElse("localhost");
     }
 
-    private static String token() {
+    private static String randomToken() {
         byte[] bytes = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);

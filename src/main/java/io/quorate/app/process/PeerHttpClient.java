@@ -23,7 +23,7 @@ public final class PeerHttpClient {
 
     public PeerHttpClient(Configuration c, Duration timeout) {
         HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5));
-        ToHttp.encryption(c).map(Certificates::forOtherNodes).ifPresent(builder::sslContext);
+        ToHttp.httpsSettings(c).map(Certificates::clientContext).ifPresent(builder::sslContext);
         this.client = builder.build();
         this.credentials = c.optionalText(HttpSecurityKeys.HTTP_AUTH_USER)
                 .map(user -> Credentials.basic(

@@ -14,7 +14,7 @@ public final class ProcessClock {
     private static volatile Consumer<Duration> shiftHandler = offset -> {};
 
     static {
-        WallTime.follow(CLOCK::wallClockAhead);
+        WallTime.setOffsetSupplier(CLOCK::wallClockOffset);
     }
 
     private ProcessClock() {}

@@ -17,10 +17,10 @@ final class QueuedOutput extends OutputStream {
     private final int capacity;
 
     // Guarded by this.
-    private ByteArrayOutputStream waiting = new ByteArrayOutputStream();
-    private long dropped;
+    private ByteArrayOutputStream pendingBytes = new ByteArrayOutputStream();
+    private long droppedByteCount;
     private boolean isWriting;
-    private long writingSince;
+    private long writeStartNanos;
 
     private QueuedOutput(OutputStream destination, int capacity) {
         this.destination = destination;
@@ -30,7 +30,7 @@ final class QueuedOutput extends OutputStream {
     /** @param capacity in bytes */
     static QueuedOutput start(String threadName, OutputStream destination, int capacity) {
         QueuedOutput output = new QueuedOutput(destination, capacity);
-        Thread thread = new Thread(output::copy, threadName);
+        Thread thread = new Thread(output::copyLoop, threadName);
         thread.setDaemon(true);
         thread.start();
         return output;
@@ -43,17 +43,17 @@ final class QueuedOutput extends OutputStream {
 
     @Override
     public synchronized void write(byte[] bytes, int offset, int length) {
-        if (waiting.size() >= capacity) {
-            dropped += length;
+        if (pendingBytes.size() >= capacity) {
+            droppedByteCount += length;
         } else {
-            waiting.write(bytes, offset, length);
+            pendingBytes.write(bytes, offset, length);
             notifyAll();
         }
     }
 
     /** How long the current write to the destination has taken; zero if none is in progress. */
-    synchronized Duration blockedFor() {
-        return isWriting ? Duration.ofNanos(System.nanoTime() - writingSince) : Duration.ZERO;
+    synchronized Duration currentWriteDuration() {
+        return isWriting ? Duration.ofNanos(System.nanoTime() - writeStartNanos) : Duration.ZERO;
     }
 
     /**
@@ -61,23 +61,23 @@ final class QueuedOutput extends OutputStream {
      * in progress, the limit counts from the start of that write.
      */
     synchronized void drain(Duration limit) throws InterruptedException {
-        long deadline = System.nanoTime() + limit.minus(blockedFor()).toNanos();
-        while ((isWriting || waiting.size() > 0) && deadline - System.nanoTime() > 0) {
+        long deadline = System.nanoTime() + limit.minus(currentWriteDuration()).toNanos();
+        while ((isWriting || pendingBytes.size() > 0) && deadline - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
         }
     }
 
-    private void copy() {
+    private void copyLoop() {
         try {
             while (true) {
-                send(take());
+                writeBatch(takeBatch());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void send(ByteArrayOutputStream batch) {
+    private void writeBatch(ByteArrayOutputStream batch) {
         try {
             batch.writeTo(destination);
             destination.flush();
@@ -86,21 +86,21 @@ final class QueuedOutput extends OutputStream {
         }
     }
 
-    private synchronized ByteArrayOutputStream take() throws InterruptedException {
+    private synchronized ByteArrayOutputStream takeBatch() throws InterruptedException {
         isWriting = false;
         notifyAll();
-        while (waiting.size() == 0) {
+        while (pendingBytes.size() == 0) {
             wait();
         }
-        ByteArrayOutputStream batch = waiting;
-        waiting = new ByteArrayOutputStream();
-        if (dropped > 0) {
-            batch.writeBytes(("quorate: dropped " + dropped + " bytes of output while it was blocked\n")
+        ByteArrayOutputStream batch = pendingBytes;
+        pendingBytes = new ByteArrayOutputStream();
+        if (droppedByteCount > 0) {
+            batch.writeBytes(("quorate: dropped " + droppedByteCount + " bytes of output while it was blocked\n")
                     .getBytes(StandardCharsets.UTF_8));
-            dropped = 0;
+            droppedByteCount = 0;
         }
         isWriting = true;
-        writingSince = System.nanoTime();
+        writeStartNanos = System.nanoTime();
         return batch;
     }
 }

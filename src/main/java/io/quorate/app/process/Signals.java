@@ -23,14 +23,18 @@ public final class Signals {
      */
     public static void on(String name, Runnable action) {
         try {
-            Class<?> signal = Class.forName("sun.misc.Signal");
-            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            Class<?> signalClass = Class.forName("sun.misc.Signal");
+            Class<?> handlerClass = Class.forName("sun.misc.SignalHandler");
             Object proxy = Proxy.newProxyInstance(
-                    Signals.class.getClassLoader(), new Class<?>[] {handler}, invocationHandler(action));
-            signal.getMethod("handle", signal, handler)
-                    .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+                    Signals.class.getClassLoader(), new Class<?>[] {handlerClass}, invocationHandler(action));
+            signalClass
+                    .getMethod("handle", signalClass, handlerClass)
+                    .invoke(null, signalClass.getConstructor(String.class).newInstance(name), proxy);
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("Cannot install a handler for SIG{}, so that signal will terminate the node: {}", name, ErrorText.of(e));
+            LOG.warn(
+                    "Cannot install a handler for SIG{}, so that signal will terminate the node: {}",
+                    name,
+                    ErrorText.of(e));
         }
     }
 

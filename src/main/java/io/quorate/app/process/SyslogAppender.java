@@ -23,7 +23,7 @@ public final class SyslogAppender extends AppenderBase<ILoggingEvent> {
             Map.of(Level.INFO, "user.info", Level.WARN, "user.warning", Level.ERROR, "user.err");
 
     private final Map<Level, SystemLog> logs = new HashMap<>();
-    private final EscapedMessage escaped = new EscapedMessage();
+    private final EscapedMessage messageEscaper = new EscapedMessage();
     private boolean hasFailed;
 
     private SyslogAppender(List<String> program) {
@@ -61,7 +61,7 @@ public final class SyslogAppender extends AppenderBase<ILoggingEvent> {
         SystemLog log = logs.get(event.getLevel());
         try {
             if (log != null) {
-                log.writeLine(escaped.convert(event));
+                log.writeLine(messageEscaper.convert(event));
             }
         } catch (IOException e) {
             if (!hasFailed) {

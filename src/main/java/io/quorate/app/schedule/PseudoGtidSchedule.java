@@ -21,13 +21,13 @@ public final class PseudoGtidSchedule {
         if (!configuration.get(PseudoGtidKeys.AUTO_PSEUDO_GTID) || configuration.get(RecoveryKeys.OBSERVE_ONLY)) {
             return;
         }
-        PseudoGtidInjector injection = new PseudoGtidInjector(
+        PseudoGtidInjector injector = new PseudoGtidInjector(
                 services,
                 () -> readModel.view().clusters().stream()
                         .map(ClusterView::topology)
                         .toList(),
                 new SecureRandom()::nextLong);
         PeriodicTask.schedule(
-                PseudoGtidInjector.INJECTION_INTERVAL, system, "Pseudo-GTID injection failed", injection::injectAll);
+                PseudoGtidInjector.INJECTION_INTERVAL, system, "Pseudo-GTID injection failed", injector::injectAll);
     }
 }

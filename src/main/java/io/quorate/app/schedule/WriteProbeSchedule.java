@@ -32,15 +32,15 @@ public final class WriteProbeSchedule {
     private final ReplicatedLog log;
     private final ReadModel readModel;
     private final InstantSource clock;
-    private final Function<Plan, WriteProber> factory;
-    private Optional<Plan> plan = Optional.empty();
+    private final Function<WriteProbeSettings, WriteProber> proberFactory;
+    private Optional<WriteProbeSettings> settings = Optional.empty();
     private Optional<WriteProber> prober = Optional.empty();
-    private long seconds;
+    private long elapsedSeconds;
 
-    private record Plan(WriteProbeTable table, int intervalSeconds, Duration timeout) {
-        static Optional<Plan> of(Configuration c) {
+    private record WriteProbeSettings(WriteProbeTable table, int intervalSeconds, Duration timeout) {
+        static Optional<WriteProbeSettings> of(Configuration c) {
             return ToProbing.writeProbeTable(c)
-                    .map(table -> new Plan(
+                    .map(table -> new WriteProbeSettings(
                             table,
                             c.get(TopologyKeys.WRITE_PROBE_SECONDS),
                             c.duration(TopologyKeys.WRITE_PROBE_TIMEOUT_SECONDS)));
@@ -48,48 +48,54 @@ public final class WriteProbeSchedule {
     }
 
     private WriteProbeSchedule(
-            ReplicatedLog log, ReadModel readModel, InstantSource clock, Function<Plan, WriteProber> factory) {
+            ReplicatedLog log,
+            ReadModel readModel,
+            InstantSource clock,
+            Function<WriteProbeSettings, WriteProber> proberFactory) {
         this.log = log;
         this.readModel = readModel;
         this.clock = clock;
-        this.factory = factory;
+        this.proberFactory = proberFactory;
     }
 
-    /** @param blocking runs the writes */
+    /** @param blockingExecutor runs the writes */
     public static void start(
-            LiveConfiguration live,
+            LiveConfiguration liveConfiguration,
             ActorSystem<?> system,
             ReplicatedLog log,
             ReadModel readModel,
             JdbcServerGateways gateways,
             Supervisors supervisors,
-            Executor blocking,
+            Executor blockingExecutor,
             InstantSource clock) {
-        if (live.current().get(RecoveryKeys.OBSERVE_ONLY)) {
+        if (liveConfiguration.current().get(RecoveryKeys.OBSERVE_ONLY)) {
             return;
         }
         WriteProbeSchedule schedule = new WriteProbeSchedule(
                 log,
                 readModel,
                 clock,
-                plan -> new WriteProber(
-                        key -> gateways.forWriteProbe(key, plan.table(), plan.timeout()),
+                settings -> new WriteProber(
+                        key -> gateways.forWriteProbe(key, settings.table(), settings.timeout()),
                         supervisors::observeWrite,
-                        blocking,
+                        blockingExecutor,
                         clock));
-        Supplier<Optional<Plan>> configured = live.part(Plan::of);
+        Supplier<Optional<WriteProbeSettings>> configuredSettings = liveConfiguration.derive(WriteProbeSettings::of);
         PeriodicTask.schedule(
-                Duration.ofSeconds(1), system, "Failed to run the write probes", () -> schedule.tick(configured.get()));
+                Duration.ofSeconds(1),
+                system,
+                "Failed to run the write probes",
+                () -> schedule.tick(configuredSettings.get()));
     }
 
-    private synchronized void tick(Optional<Plan> configured) {
-        if (!configured.equals(plan)) {
-            prober.ifPresent(previous -> previous.round(Set.of()));
-            prober = configured.map(factory);
-            plan = configured;
+    private synchronized void tick(Optional<WriteProbeSettings> configuredSettings) {
+        if (!configuredSettings.equals(settings)) {
+            prober.ifPresent(previousProber -> previousProber.probeAll(Set.of()));
+            prober = configuredSettings.map(proberFactory);
+            settings = configuredSettings;
         }
-        if (plan.isPresent() && ++seconds % plan.get().intervalSeconds() == 0) {
-            prober.orElseThrow().round(log.leadership().isLeader() ? targets() : Set.of());
+        if (settings.isPresent() && ++elapsedSeconds % settings.get().intervalSeconds() == 0) {
+            prober.orElseThrow().probeAll(log.leadership().isLeader() ? targets() : Set.of());
         }
     }
 

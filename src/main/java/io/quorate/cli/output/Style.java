@@ -14,7 +14,7 @@ public final class Style {
         GOOD("32"),
         WARNING("33"),
         BAD("31;1"),
-        NOTE("36");
+        INFO("36");
 
         private final String code;
 

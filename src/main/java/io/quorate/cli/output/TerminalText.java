@@ -14,42 +14,44 @@ import java.util.regex.Pattern;
  */
 public final class TerminalText {
 
-    private static final Pattern CONTROL =
+    private static final Pattern CONTROL_CHARACTER =
             Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}&&[^\\n\\t]]");
 
     private TerminalText() {}
 
     /** Escapes control characters, except line breaks and tabs. */
-    public static String block(String text) {
-        return CONTROL.matcher(text)
-                .replaceAll(found ->
-                        "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0)));
+    public static String escapeMultiLine(String text) {
+        return CONTROL_CHARACTER
+                .matcher(text)
+                .replaceAll(match ->
+                        "\\\\u" + HexFormat.of().toHexDigits(match.group().charAt(0)));
     }
 
-    public static String line(String text) {
-        return block(text).replace("\n", "\\n").replace("\t", "\\t");
+    public static String escapeSingleLine(String text) {
+        return escapeMultiLine(text).replace("\n", "\\n").replace("\t", "\\t");
     }
 
     /**
-     * Returns a copy of the JSON in which every string and field name is escaped by {@link #line}. The values of the
+     * Returns a copy of the JSON in which every string and field name is escaped by {@link #escapeSingleLine}. The values of the
      * fields named in {@code multiLineFields} keep their line breaks, because the caller splits them into lines.
      */
-    public static JsonNode fields(JsonNode node, Set<String> multiLine) {
+    public static JsonNode escapeJson(JsonNode node, Set<String> multiLineFields) {
         if (node.isObject()) {
             ObjectNode copy = JsonNodeFactory.instance.objectNode();
             node.fieldNames()
                     .forEachRemaining(name -> copy.set(
-                            line(name),
-                            multiLine.contains(name) && node.get(name).isTextual()
-                                    ? copy.textNode(block(node.get(name).asText()))
-                                    : fields(node.get(name), multiLine)));
+                            escapeSingleLine(name),
+                            multiLineFields.contains(name) && node.get(name).isTextual()
+                                    ? copy.textNode(
+                                            escapeMultiLine(node.get(name).asText()))
+                                    : escapeJson(node.get(name), multiLineFields)));
             return copy;
         }
         if (node.isArray()) {
             ArrayNode copy = JsonNodeFactory.instance.arrayNode();
-            node.forEach(element -> copy.add(fields(element, multiLine)));
+            node.forEach(element -> copy.add(escapeJson(element, multiLineFields)));
             return copy;
         }
-        return node.isTextual() ? JsonNodeFactory.instance.textNode(line(node.asText())) : node;
+        return node.isTextual() ? JsonNodeFactory.instance.textNode(escapeSingleLine(node.asText())) : node;
     }
 }

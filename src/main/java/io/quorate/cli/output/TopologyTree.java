@@ -18,7 +18,7 @@ public final class TopologyTree {
     /** A replica's lag is highlighted as a warning if it exceeds the configured replication delay by more than this. */
     private static final long HIGH_LAG_SECONDS = 10;
 
-    private record Row(String drawn, Member member, String margin) {}
+    private record Row(String label, Member member, String margin) {}
 
     private final ClusterTree cluster;
     private final Style style;
@@ -32,17 +32,17 @@ public final class TopologyTree {
 
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        String alias =
+        String nameSuffix =
                 cluster.alias().isEmpty() || cluster.alias().equals(cluster.name()) ? "" : " (" + cluster.name() + ")";
-        lines.add(style.paint(alias.isEmpty() ? cluster.name() : cluster.alias(), Tone.BOLD) + alias + "  "
+        lines.add(style.paint(nameSuffix.isEmpty() ? cluster.name() : cluster.alias(), Tone.BOLD) + nameSuffix + "  "
                 + style.paint(cluster.health(), healthTone()));
         List<Row> rows = rows();
         int width = 0;
         for (Row row : rows) {
-            width = Math.max(width, row.drawn().length());
+            width = Math.max(width, row.label().length());
         }
         for (Row row : rows) {
-            lines.add(row.drawn() + " ".repeat(width - row.drawn().length()) + "  " + describe(row.member()));
+            lines.add(row.label() + " ".repeat(width - row.label().length()) + "  " + describe(row.member()));
             for (String errorLine : errors(row.member())) {
                 lines.add(row.margin() + style.paint(errorLine, Tone.BAD));
             }
@@ -74,85 +74,86 @@ public final class TopologyTree {
         return switch (finding.severity()) {
             case "critical" -> Tone.BAD;
             case "warning" -> Tone.WARNING;
-            default -> Tone.NOTE;
+            default -> Tone.INFO;
         };
     }
 
     /** The roots are the co-primaries and the servers whose source is not in the tree. */
     private List<Row> rows() {
-        Set<String> known = new HashSet<>();
-        cluster.members().forEach(member -> known.add(member.key()));
+        Set<String> memberKeys = new HashSet<>();
+        cluster.members().forEach(member -> memberKeys.add(member.key()));
         List<Row> rows = new ArrayList<>();
-        Set<String> drawn = new HashSet<>();
+        Set<String> drawnKeys = new HashSet<>();
         for (Member member : cluster.members()) {
-            if (member.isCoPrimary() || member.source().filter(known::contains).isEmpty()) {
-                draw(member, "", "", rows, drawn);
+            if (member.isCoPrimary()
+                    || member.source().filter(memberKeys::contains).isEmpty()) {
+                draw(member, "", "", rows, drawnKeys);
             }
         }
         // Any remaining servers are in replication rings, which have no root.
-        cluster.members().forEach(member -> draw(member, "", "", rows, drawn));
+        cluster.members().forEach(member -> draw(member, "", "", rows, drawnKeys));
         return rows;
     }
 
-    private void draw(Member member, String branch, String margin, List<Row> rows, Set<String> drawn) {
-        if (!drawn.add(member.key())) {
+    private void draw(Member member, String branch, String margin, List<Row> rows, Set<String> drawnKeys) {
+        if (!drawnKeys.add(member.key())) {
             return;
         }
         List<Member> replicas = new ArrayList<>();
-        for (Member other : cluster.members()) {
-            boolean isBelow = other.source().filter(member.key()::equals).isPresent();
-            if (isBelow && !other.isCoPrimary() && !drawn.contains(other.key())) {
-                replicas.add(other);
+        for (Member candidate : cluster.members()) {
+            boolean isReplica = candidate.source().filter(member.key()::equals).isPresent();
+            if (isReplica && !candidate.isCoPrimary() && !drawnKeys.contains(candidate.key())) {
+                replicas.add(candidate);
             }
         }
         String name = member.alias().isEmpty() ? member.key() : member.key() + " (" + member.alias() + ")";
-        String below = replicas.isEmpty() ? margin + "  " : margin + (isUnicode ? "│ " : "| ");
-        rows.add(new Row(branch + name, member, below));
+        String errorMargin = replicas.isEmpty() ? margin + "  " : margin + (isUnicode ? "│ " : "| ");
+        rows.add(new Row(branch + name, member, errorMargin));
         for (int i = 0; i < replicas.size(); i++) {
             boolean isLast = i == replicas.size() - 1;
-            String fork = isUnicode ? (isLast ? "└─ " : "├─ ") : (isLast ? "`- " : "|- ");
-            String next = isLast ? "   " : isUnicode ? "│  " : "|  ";
-            draw(replicas.get(i), margin + fork, margin + next, rows, drawn);
+            String branchSymbol = isUnicode ? (isLast ? "└─ " : "├─ ") : (isLast ? "`- " : "|- ");
+            String childIndent = isLast ? "   " : isUnicode ? "│  " : "|  ";
+            draw(replicas.get(i), margin + branchSymbol, margin + childIndent, rows, drawnKeys);
         }
     }
 
     private String describe(Member member) {
-        List<String> words = new ArrayList<>();
-        words.add(state(member));
-        words.add(member.flavor()
+        List<String> attributes = new ArrayList<>();
+        attributes.add(state(member));
+        attributes.add(member.flavor()
                         .filter(flavor -> !flavor.equals("MySQL"))
                         .map(flavor -> flavor + " ")
                         .orElse("")
                 + member.version().orElse("version unknown"));
-        words.add(member.isReadOnly()
+        attributes.add(member.isReadOnly()
                 .map(readOnly -> readOnly ? "read-only" : style.paint("writable", Tone.BOLD))
                 .orElse("mode unknown"));
         if (usesGroupReplicationOnly(member)) {
-            words.add("member of the group");
+            attributes.add("member of the group");
         } else if (member.source().isPresent()) {
-            words.add(lag(member));
+            attributes.add(lag(member));
         }
         if (member.isCoPrimary()) {
-            member.source().ifPresent(other -> words.add("replicates from " + other));
+            member.source().ifPresent(source -> attributes.add("replicates from " + source));
         }
         if (member.delaySeconds() > 0) {
-            words.add(style.paint("delayed by " + member.delaySeconds() + " s", Tone.NOTE));
+            attributes.add(style.paint("delayed by " + member.delaySeconds() + " s", Tone.INFO));
         }
         if (member.hasErrantGtids()) {
-            words.add(style.paint("errant GTIDs", Tone.BAD));
+            attributes.add(style.paint("errant GTIDs", Tone.BAD));
         }
         if (member.isDetached()) {
-            words.add(style.paint("detached", Tone.WARNING));
+            attributes.add(style.paint("detached", Tone.WARNING));
         }
         if (!member.dataCenter().isEmpty()) {
-            words.add(style.paint(member.dataCenter(), Tone.FAINT));
+            attributes.add(style.paint(member.dataCenter(), Tone.FAINT));
         }
         if (!member.promotionRule().isEmpty() && !member.promotionRule().equals("neutral")) {
-            words.add(style.paint(member.promotionRule(), Tone.NOTE));
+            attributes.add(style.paint(member.promotionRule(), Tone.INFO));
         }
-        member.downtime().ifPresent(note -> words.add(style.paint("downtime (" + note + ")", Tone.WARNING)));
-        member.maintenance().ifPresent(note -> words.add(style.paint("maintenance (" + note + ")", Tone.WARNING)));
-        return String.join("  ", words);
+        member.downtime().ifPresent(note -> attributes.add(style.paint("downtime (" + note + ")", Tone.WARNING)));
+        member.maintenance().ifPresent(note -> attributes.add(style.paint("maintenance (" + note + ")", Tone.WARNING)));
+        return String.join("  ", attributes);
     }
 
     private String state(Member member) {

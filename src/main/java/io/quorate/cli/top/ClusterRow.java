@@ -16,17 +16,21 @@ import java.util.stream.Stream;
  * @param readiness the API's summary of the cluster's failover readiness; Jackson's {@code MissingNode} if unknown
  * @param recovery the running recovery, or else the cluster's most recent recovery in the response of
  *     {@code /api/v2/fleet}
- * @param leftBehind former primaries and lost replicas, which the API lists as clusters of their own
+ * @param leftBehindClusters former primaries and lost replicas, which the API lists as clusters of their own
  */
 record ClusterRow(
-        String id, ClusterTree tree, JsonNode readiness, Optional<JsonNode> recovery, List<JsonNode> leftBehind) {
+        String id,
+        ClusterTree tree,
+        JsonNode readiness,
+        Optional<JsonNode> recovery,
+        List<JsonNode> leftBehindClusters) {
 
-    private static final List<String> HEALTH = List.of("failing", "degraded", "healthy");
-    private static final List<String> READINESS = List.of("not_ready", "undecided", "ready", "left_alone");
+    private static final List<String> HEALTH_ORDER = List.of("failing", "degraded", "healthy");
+    private static final List<String> READINESS_ORDER = List.of("not_ready", "undecided", "ready", "left_alone");
 
     static final Comparator<ClusterRow> WORST_FIRST = Comparator.comparing((ClusterRow row) -> !row.isRecovering())
-            .thenComparingInt(row -> HEALTH.indexOf(row.tree().health()))
-            .thenComparingInt(row -> READINESS.indexOf(row.readinessState()))
+            .thenComparingInt(row -> HEALTH_ORDER.indexOf(row.tree().health()))
+            .thenComparingInt(row -> READINESS_ORDER.indexOf(row.readinessState()))
             .thenComparing(row -> row.tree().alias());
 
     boolean isRecovering() {
@@ -35,8 +39,8 @@ record ClusterRow(
 
     /** Includes former primaries and lost replicas. */
     List<ClusterTree.Member> servers() {
-        return Stream.concat(Stream.of(tree), leftBehind.stream().map(ClusterTree::of))
-                .flatMap(part -> part.members().stream())
+        return Stream.concat(Stream.of(tree), leftBehindClusters.stream().map(ClusterTree::of))
+                .flatMap(clusterTree -> clusterTree.members().stream())
                 .toList();
     }
 
@@ -59,14 +63,16 @@ record ClusterRow(
     }
 
     boolean matches(String search) {
-        String wanted = search.toLowerCase(Locale.ROOT);
+        String searchText = search.toLowerCase(Locale.ROOT);
         return Stream.of(
                         Stream.of(tree.alias(), tree.health(), readinessState().replace('_', ' ')),
-                        leftBehind.stream().map(rest -> rest.path("name").asText()),
+                        leftBehindClusters.stream()
+                                .map(leftBehindCluster ->
+                                        leftBehindCluster.path("name").asText()),
                         tree.findings().stream().map(ClusterTree.Finding::code),
                         tree.members().stream()
                                 .flatMap(member -> Stream.of(member.key(), member.alias(), member.dataCenter())))
                 .flatMap(Function.identity())
-                .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(wanted));
+                .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(searchText));
     }
 }

@@ -34,21 +34,21 @@ final class ClusterText {
     List<String> lines(ClusterRow cluster, int width) {
         List<String> lines = new ArrayList<>();
         if (cluster.isRecovering()) {
-            lines.addAll(recovery(cluster.recovery().orElseThrow(), MAX_LIVE_STEPS, width));
+            lines.addAll(recoveryLines(cluster.recovery().orElseThrow(), MAX_LIVE_STEPS, width));
             lines.add("");
         }
         lines.addAll(new TopologyTree(cluster.tree(), style, isUnicode).lines());
-        cluster.leftBehind().forEach(rest -> lines.addAll(leftBehind(rest)));
+        cluster.leftBehindClusters().forEach(leftBehindCluster -> lines.addAll(leftBehindLines(leftBehindCluster)));
         lines.add("");
-        lines.addAll(readiness(cluster, width));
+        lines.addAll(readinessLines(cluster, width));
         cluster.recovery().ifPresent(recovery -> {
             lines.add("");
-            lines.addAll(recovery(recovery, Integer.MAX_VALUE, width));
+            lines.addAll(recoveryLines(recovery, Integer.MAX_VALUE, width));
         });
         return lines;
     }
 
-    private List<String> leftBehind(JsonNode cluster) {
+    private List<String> leftBehindLines(JsonNode cluster) {
         JsonNode status = cluster.path("leftBehind");
         String heading =
                 style.paint(status.path("wasPrimary").asBoolean() ? "Former primary" : "Lost replica", Tone.WARNING)
@@ -60,11 +60,11 @@ final class ClusterText {
                 .toList();
     }
 
-    private List<String> readiness(ClusterRow cluster, int width) {
+    private List<String> readinessLines(ClusterRow cluster, int width) {
         JsonNode summary = cluster.readiness();
         List<String> lines = new ArrayList<>();
         lines.add(style.paint("Failover readiness", Tone.BOLD) + "  "
-                + new FleetText(style).state(cluster.readinessState()));
+                + new FleetText(style).styledState(cluster.readinessState()));
         lines.addAll(paragraph("  ", summary.path("sentence"), width));
         lines.addAll(paragraph("  remedy: ", summary.path("remedy"), width));
         lines.addAll(paragraph("  data loss: ", summary.path("risk"), width));
@@ -73,11 +73,12 @@ final class ClusterText {
         return lines;
     }
 
-    private List<String> recovery(JsonNode recovery, int maxSteps, int width) {
+    private List<String> recoveryLines(JsonNode recovery, int maxSteps, int width) {
         List<String> lines = new ArrayList<>();
-        lines.add(style.paint("Recovery " + recovery.path("id").asText(), Tone.BOLD) + "  " + outcome(recovery) + "  "
-                + recovery.path("analysis").asText() + " on "
-                + recovery.path("failed").asText());
+        lines.add(
+                style.paint("Recovery " + recovery.path("id").asText(), Tone.BOLD) + "  " + outcomeText(recovery) + "  "
+                        + recovery.path("analysis").asText() + " on "
+                        + recovery.path("failed").asText());
         lines.add("  started: " + recovery.path("startedAt").asText());
         lines.addAll(paragraph("  successor: ", recovery.path("successor"), width));
         recovery.path("lostReplicas").forEach(replica -> lines.addAll(paragraph("  lost replica: ", replica, width)));
@@ -91,9 +92,9 @@ final class ClusterText {
         return lines;
     }
 
-    private String outcome(JsonNode recovery) {
+    private String outcomeText(JsonNode recovery) {
         if (!recovery.hasNonNull("endedAt")) {
-            return style.paint("running", Tone.NOTE);
+            return style.paint("running", Tone.INFO);
         }
         return (recovery.path("isSuccessful").asBoolean()
                         ? style.paint("succeeded", Tone.GOOD)

@@ -31,8 +31,8 @@ final class Columns {
     }
 
     /** Returns the width of the text in terminal cells, without its colour codes. */
-    static int width(String painted) {
-        return Style.spans(painted).stream()
+    static int width(String styledText) {
+        return Style.spans(styledText).stream()
                 .mapToInt(span -> TerminalTextUtils.getColumnWidth(span.text()))
                 .sum();
     }

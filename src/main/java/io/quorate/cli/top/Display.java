@@ -29,7 +29,7 @@ final class Display implements AutoCloseable {
     }
 
     /** Does not block. */
-    Optional<KeyStroke> key() throws IOException {
+    Optional<KeyStroke> pollKey() throws IOException {
         return Optional.ofNullable(screen.pollInput());
     }
 
@@ -48,7 +48,11 @@ final class Display implements AutoCloseable {
             drawLine(line, 0, row++, false);
         }
         for (int i = 0; i < frame.body().size(); i++) {
-            drawLine(frame.body().get(i), -frame.left(), row++, frame.cursor().equals(Optional.of(i)));
+            drawLine(
+                    frame.body().get(i),
+                    -frame.horizontalOffset(),
+                    row++,
+                    frame.cursor().equals(Optional.of(i)));
         }
         drawLine(frame.footer(), 0, Math.max(row, size().getRows() - 1), false);
         screen.refresh();
@@ -58,7 +62,7 @@ final class Display implements AutoCloseable {
         int column = firstColumn;
         for (Style.Span span : Style.spans(isSelected ? line + " ".repeat(size().getColumns()) : line)) {
             TextGraphics graphics = screen.newTextGraphics();
-            span.tone().ifPresent(tone -> apply(tone, graphics));
+            span.tone().ifPresent(tone -> applyTone(tone, graphics));
             if (isSelected) {
                 graphics.enableModifiers(SGR.REVERSE);
             }
@@ -71,13 +75,13 @@ final class Display implements AutoCloseable {
         }
     }
 
-    private static void apply(Style.Tone tone, TextGraphics graphics) {
+    private static void applyTone(Style.Tone tone, TextGraphics graphics) {
         graphics.setForegroundColor(
                 switch (tone) {
                     case GOOD -> TextColor.ANSI.GREEN;
                     case WARNING -> TextColor.ANSI.YELLOW;
                     case BAD -> TextColor.ANSI.RED;
-                    case NOTE -> TextColor.ANSI.CYAN;
+                    case INFO -> TextColor.ANSI.CYAN;
                     case BOLD, FAINT -> TextColor.ANSI.DEFAULT;
                 });
         if (tone == Style.Tone.BOLD || tone == Style.Tone.BAD) {

@@ -37,85 +37,85 @@ final class FleetText {
                                 .map(server -> server.key())
                                 .distinct()
                                 .count(),
-                count("failing", rows, row -> row.tree().health().equals("failing"), Tone.BAD),
-                count("degraded", rows, row -> row.tree().health().equals("degraded"), Tone.WARNING),
-                count("not ready", rows, row -> row.readinessState().equals("not_ready"), Tone.WARNING),
-                count("recovering", rows, ClusterRow::isRecovering, Tone.NOTE)));
+                countLabel("failing", rows, row -> row.tree().health().equals("failing"), Tone.BAD),
+                countLabel("degraded", rows, row -> row.tree().health().equals("degraded"), Tone.WARNING),
+                countLabel("not ready", rows, row -> row.readinessState().equals("not_ready"), Tone.WARNING),
+                countLabel("recovering", rows, ClusterRow::isRecovering, Tone.INFO)));
         if (node.hasNonNull("trouble")) {
             lines.add(style.paint("Node unhealthy: " + node.path("trouble").asText(), Tone.BAD));
         }
         return lines;
     }
 
-    private String count(String label, List<ClusterRow> rows, Predicate<ClusterRow> test, Tone tone) {
-        long count = rows.stream().filter(test).count();
+    private String countLabel(String label, List<ClusterRow> rows, Predicate<ClusterRow> condition, Tone tone) {
+        long count = rows.stream().filter(condition).count();
         return style.paint(label + " " + count, count == 0 ? Tone.FAINT : tone);
     }
 
-    List<String> clusters(List<ClusterRow> rows) {
+    List<String> clusterTable(List<ClusterRow> rows) {
         return Columns.lines(
                 style,
                 List.of("CLUSTER", "HEALTH", "FAILOVER", "PRIMARY", "UP", "LAG", "PROBLEM"),
-                rows.stream().map(this::cluster).toList());
+                rows.stream().map(this::clusterCells).toList());
     }
 
-    private List<String> cluster(ClusterRow row) {
+    private List<String> clusterCells(ClusterRow row) {
         ClusterTree tree = row.tree();
-        List<ClusterTree.Member> reachable =
+        List<ClusterTree.Member> reachableMembers =
                 tree.members().stream().filter(ClusterTree.Member::isReachable).toList();
         return List.of(
                 tree.alias(),
-                state(tree.health()),
-                state(row.isRecovering() ? "recovering" : row.readinessState()),
+                styledState(tree.health()),
+                styledState(row.isRecovering() ? "recovering" : row.readinessState()),
                 tree.primary().orElse("-"),
                 row.servers().stream().filter(ClusterTree.Member::isReachable).count() + "/"
                         + row.servers().size(),
-                reachable.stream()
+                reachableMembers.stream()
                         .filter(member -> member.source().isPresent())
                         .flatMap(member ->
                                 member.lagSeconds().map(lag -> Math.max(0, lag - member.delaySeconds())).stream())
                         .max(Long::compare)
                         .map(lag -> lag + " s")
                         .orElse("-"),
-                problem(row));
+                firstProblem(row));
     }
 
-    private static String problem(ClusterRow row) {
+    private static String firstProblem(ClusterRow row) {
         Stream<String> diagnoses = row.tree().findings().stream()
                 .filter(finding -> !finding.severity().equals("info"))
                 .map(ClusterTree.Finding::code);
-        Stream<String> servers = row.tree().members().stream()
+        Stream<String> serverProblems = row.tree().members().stream()
                 .filter(member -> member.downtime().isEmpty())
                 .flatMap(member ->
                         member.problems().stream().map(problem -> problem.replace('_', ' ') + ": " + member.key()));
-        return Stream.concat(diagnoses, servers)
+        return Stream.concat(diagnoses, serverProblems)
                 .findFirst()
                 .orElse(
                         row.readinessState().equals("not_ready")
                                 ? row.readiness().path("sentence").asText()
-                                : row.leftBehind().stream()
+                                : row.leftBehindClusters().stream()
                                         .findFirst()
-                                        .map(part -> "not rejoined: "
-                                                + part.path("name").asText())
+                                        .map(leftBehindCluster -> "not rejoined: "
+                                                + leftBehindCluster.path("name").asText())
                                         .orElse(""));
     }
 
-    String state(String state) {
+    String styledState(String state) {
         Tone tone = switch (state) {
             case "healthy", "ready" -> Tone.GOOD;
             case "failing", "not_ready" -> Tone.BAD;
-            case "recovering" -> Tone.NOTE;
+            case "recovering" -> Tone.INFO;
             case "left_alone" -> Tone.FAINT;
             default -> Tone.WARNING;
         };
         return style.paint(state.replace('_', ' '), tone);
     }
 
-    List<String> nodes(Snapshot snapshot) {
+    List<String> nodeTable(Snapshot snapshot) {
         List<List<String>> rows = new ArrayList<>();
         boolean hasLeader = snapshot.raft().hasNonNull("leader");
-        snapshot.raft().path("members").forEach(member -> rows.add(member(member, hasLeader)));
-        snapshot.raft().path("nodes").forEach(node -> rows.add(member(node, hasLeader)));
+        snapshot.raft().path("members").forEach(member -> rows.add(nodeCells(member, hasLeader)));
+        snapshot.raft().path("nodes").forEach(node -> rows.add(nodeCells(node, hasLeader)));
         if (rows.isEmpty()) {
             JsonNode node = snapshot.node();
             rows.add(List.of(
@@ -137,14 +137,14 @@ final class FleetText {
      * Renders one row of the node table. Without a leader the node's state is shown as unknown, because only a leader
      * tracks which members answer.
      */
-    private List<String> member(JsonNode member, boolean hasLeader) {
+    private List<String> nodeCells(JsonNode member, boolean hasLeader) {
         String role = member.path("voter").asBoolean() ? "follower" : "learner";
         String state =
                 member.path("active").asBoolean() ? style.paint("up", Tone.GOOD) : style.paint("unreachable", Tone.BAD);
         return List.of(
                 member.path("id").asText(),
                 member.path("leads").asBoolean() ? style.paint("leader", Tone.BOLD) : role,
-                hasLeader ? state : state("unknown"),
+                hasLeader ? state : styledState("unknown"),
                 member.path("labels")
                         .path("dataCenter")
                         .asText(member.path("dataCenter").asText("-")),

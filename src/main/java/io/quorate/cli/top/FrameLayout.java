@@ -33,14 +33,14 @@ final class FrameLayout {
             """.lines().toList();
 
     private final Style style;
-    private final FleetText fleet;
-    private final ClusterText cluster;
+    private final FleetText fleetText;
+    private final ClusterText clusterText;
     private final Navigation navigation;
 
     FrameLayout(Style style, boolean isUnicode, Navigation navigation) {
         this.style = style;
-        this.fleet = new FleetText(style);
-        this.cluster = new ClusterText(style, isUnicode);
+        this.fleetText = new FleetText(style);
+        this.clusterText = new ClusterText(style, isUnicode);
         this.navigation = navigation;
     }
 
@@ -48,55 +48,55 @@ final class FrameLayout {
     Frame frame(Snapshot snapshot, Optional<String> staleness, int width, int height) {
         List<String> header = new ArrayList<>();
         staleness.ifPresent(warning -> header.add(style.paint(warning, Tone.BAD)));
-        header.addAll(fleet.header(snapshot));
+        header.addAll(fleetText.header(snapshot));
         header.add("");
 
         // The first line of each view is its heading, which stays in place.
         List<String> content = content(snapshot, width);
-        int lines = content.size() - 1;
+        int lineCount = content.size() - 1;
         int pageHeight = Math.max(1, height - header.size() - 2);
-        int from = navigation.scroll(lines, pageHeight);
-        int to = Math.min(lines, from + pageHeight);
+        int from = navigation.adjustScroll(lineCount, pageHeight);
+        int to = Math.min(lineCount, from + pageHeight);
         List<String> body = new ArrayList<>(content.subList(0, 1));
         body.addAll(content.subList(from + 1, to + 1));
-        if (lines == 0) {
+        if (lineCount == 0) {
             body.add(navigation.search().isEmpty() ? Top.NO_CLUSTERS : "Nothing matches the search.");
         }
-        boolean hasCursor = navigation.view() == Navigation.View.CLUSTERS && lines > 0;
+        boolean hasCursor = navigation.view() == Navigation.View.CLUSTERS && lineCount > 0;
         return new Frame(
                 header,
                 body,
-                navigation.left(),
+                navigation.horizontalOffset(),
                 hasCursor ? Optional.of(navigation.cursor() - from + 1) : Optional.empty(),
-                footer() + (lines > pageHeight ? "  [" + (from + 1) + "-" + to + " of " + lines + "]" : ""));
+                footer() + (lineCount > pageHeight ? "  [" + (from + 1) + "-" + to + " of " + lineCount + "]" : ""));
     }
 
     private List<String> content(Snapshot snapshot, int width) {
         return switch (navigation.view()) {
-            case CLUSTERS -> fleet.clusters(navigation.list(snapshot.clusters()));
+            case CLUSTERS -> fleetText.clusterTable(navigation.listMatching(snapshot.clusters()));
             case CLUSTER ->
-                matching(navigation
-                        .selectedIn(snapshot.clusters())
-                        .map(row -> cluster.lines(row, width))
+                filterBySearch(navigation
+                        .findSelected(snapshot.clusters())
+                        .map(row -> clusterText.lines(row, width))
                         .orElse(List.of("This cluster is no longer known.", "Press Esc for the list.")));
-            case NODES -> matching(fleet.nodes(snapshot));
-            case HELP -> matching(HELP);
+            case NODES -> filterBySearch(fleetText.nodeTable(snapshot));
+            case HELP -> filterBySearch(HELP);
         };
     }
 
-    private List<String> matching(List<String> lines) {
-        String wanted = navigation.search().toLowerCase(Locale.ROOT);
+    private List<String> filterBySearch(List<String> lines) {
+        String searchText = navigation.search().toLowerCase(Locale.ROOT);
         Predicate<String> matches = line -> Style.spans(line).stream()
                 .map(Style.Span::text)
                 .collect(Collectors.joining())
                 .toLowerCase(Locale.ROOT)
-                .contains(wanted);
+                .contains(searchText);
         return Stream.concat(lines.stream().limit(1), lines.stream().skip(1).filter(matches))
                 .toList();
     }
 
     private String footer() {
-        String search = "/" + TerminalText.line(navigation.search());
+        String search = "/" + TerminalText.escapeSingleLine(navigation.search());
         if (navigation.isTyping()) {
             return search + "_  Enter apply  Esc cancel";
         }
@@ -104,6 +104,6 @@ final class FrameLayout {
                 + style.paint(
                         (navigation.view() == Navigation.View.CLUSTERS ? "Enter open" : "Esc back")
                                 + "  / search  c clusters  n nodes  ? help  q quit",
-                        Tone.NOTE);
+                        Tone.INFO);
     }
 }

@@ -15,23 +15,23 @@ final class Navigation {
     }
 
     private static final int HORIZONTAL_STEP = 20;
-    private static final int TO_THE_END = 1_000_000;
+    private static final int SCROLL_TO_END_LINES = 1_000_000;
 
     private View view = View.CLUSTERS;
-    private View beforeHelp = View.CLUSTERS;
+    private View viewBeforeHelp = View.CLUSTERS;
 
     /**
      * The selected cluster. Empty until the operator moves the cursor; until then the cursor stays on the first row,
      * which is always the cluster in the worst state.
      */
-    private Optional<ClusterRow> selected = Optional.empty();
+    private Optional<ClusterRow> selectedCluster = Optional.empty();
 
-    private List<ClusterRow> listed = List.of();
+    private List<ClusterRow> listedClusters = List.of();
     private String search = "";
     private boolean isTyping;
     private boolean hasQuit;
-    private int top;
-    private int left;
+    private int verticalOffset;
+    private int horizontalOffset;
     private int pageHeight = 1;
 
     View view() {
@@ -50,18 +50,18 @@ final class Navigation {
         return hasQuit;
     }
 
-    int left() {
-        return left;
+    int horizontalOffset() {
+        return horizontalOffset;
     }
 
     void open(ClusterRow cluster) {
-        selected = Optional.of(cluster);
+        selectedCluster = Optional.of(cluster);
         show(View.CLUSTER);
     }
 
     /** The current state of the selected cluster. */
-    Optional<ClusterRow> selectedIn(List<ClusterRow> clusters) {
-        return selected.flatMap(
+    Optional<ClusterRow> findSelected(List<ClusterRow> clusters) {
+        return selectedCluster.flatMap(
                 row -> clusters.stream().filter(row::isSameCluster).findFirst());
     }
 
@@ -69,108 +69,109 @@ final class Navigation {
      * Returns the clusters that match the search, and remembers them, so that later key presses act on the rows that
      * the operator sees.
      */
-    List<ClusterRow> list(List<ClusterRow> clusters) {
-        listed = clusters.stream().filter(row -> row.matches(search)).toList();
-        return listed;
+    List<ClusterRow> listMatching(List<ClusterRow> clusters) {
+        listedClusters = clusters.stream().filter(row -> row.matches(search)).toList();
+        return listedClusters;
     }
 
     int cursor() {
-        return selectedIn(listed).map(listed::indexOf).orElse(0);
+        return findSelected(listedClusters).map(listedClusters::indexOf).orElse(0);
     }
 
     /** Fits the scroll position to the content, and returns the first visible line. */
-    int scroll(int lines, int height) {
+    int adjustScroll(int lineCount, int height) {
         pageHeight = height;
         if (view == View.CLUSTERS) {
-            top = clamp(top, cursor() - height + 1, cursor());
+            verticalOffset = clamp(verticalOffset, cursor() - height + 1, cursor());
         }
-        top = clamp(top, 0, lines - height);
-        return top;
+        verticalOffset = clamp(verticalOffset, 0, lineCount - height);
+        return verticalOffset;
     }
 
-    void press(KeyStroke key) {
+    void handleKey(KeyStroke key) {
         switch (key.getKeyType()) {
-            case Character -> character(key);
+            case Character -> handleCharacter(key);
             case EOF -> hasQuit = true;
-            case Enter -> enter();
-            case Escape -> back();
+            case Enter -> handleEnter();
+            case Escape -> goBack();
             case Backspace -> search = isTyping ? search.replaceFirst("(?s).$", "") : search;
             case ArrowUp -> move(-1);
             case ArrowDown -> move(1);
             case PageUp -> move(-pageHeight);
             case PageDown -> move(pageHeight);
-            case Home -> move(-TO_THE_END);
-            case End -> move(TO_THE_END);
-            case ArrowLeft -> left = Math.max(0, left - HORIZONTAL_STEP);
-            case ArrowRight -> left += HORIZONTAL_STEP;
+            case Home -> move(-SCROLL_TO_END_LINES);
+            case End -> move(SCROLL_TO_END_LINES);
+            case ArrowLeft -> horizontalOffset = Math.max(0, horizontalOffset - HORIZONTAL_STEP);
+            case ArrowRight -> horizontalOffset += HORIZONTAL_STEP;
             default -> {}
         }
     }
 
-    private void character(KeyStroke key) {
+    private void handleCharacter(KeyStroke key) {
         char character = key.getCharacter();
         if (key.isAltDown()) {
             // The terminal reports Escape followed quickly by another key as Alt plus that key, so handle the Escape
             // first.
-            back();
+            goBack();
         }
         if (key.isCtrlDown()) {
             hasQuit |= character == 'c';
         } else if (isTyping) {
             search += character;
         } else {
-            command(character);
+            handleCommandKey(character);
         }
     }
 
-    private void command(char character) {
+    private void handleCommandKey(char character) {
         switch (character) {
             case 'q' -> hasQuit = true;
             case 'c' -> show(View.CLUSTERS);
             case 'n' -> show(View.NODES);
-            case '?' -> show(view == View.HELP ? beforeHelp : View.HELP);
+            case '?' -> show(view == View.HELP ? viewBeforeHelp : View.HELP);
             case '/' -> {
                 isTyping = true;
                 search = "";
             }
             case 'k' -> move(-1);
             case 'j' -> move(1);
-            case 'g' -> move(-TO_THE_END);
-            case 'G' -> move(TO_THE_END);
+            case 'g' -> move(-SCROLL_TO_END_LINES);
+            case 'G' -> move(SCROLL_TO_END_LINES);
             default -> {}
         }
     }
 
-    private void enter() {
+    private void handleEnter() {
         if (isTyping) {
             isTyping = false;
-        } else if (view == View.CLUSTERS && !listed.isEmpty()) {
-            open(listed.get(cursor()));
+        } else if (view == View.CLUSTERS && !listedClusters.isEmpty()) {
+            open(listedClusters.get(cursor()));
         }
     }
 
-    private void back() {
+    private void goBack() {
         if (isTyping || !search.isEmpty()) {
             isTyping = false;
             search = "";
         } else {
-            show(view == View.HELP ? beforeHelp : View.CLUSTERS);
+            show(view == View.HELP ? viewBeforeHelp : View.CLUSTERS);
         }
     }
 
-    private void show(View next) {
-        beforeHelp = view;
-        view = next;
+    private void show(View nextView) {
+        viewBeforeHelp = view;
+        view = nextView;
         search = "";
-        top = 0;
-        left = 0;
+        verticalOffset = 0;
+        horizontalOffset = 0;
     }
 
-    private void move(int lines) {
+    private void move(int lineCount) {
         if (view != View.CLUSTERS) {
-            top += lines;
-        } else if (!listed.isEmpty()) {
-            selected = Optional.of(listed.get(clamp(cursor() + lines, 0, listed.size() - 1)));
+            verticalOffset += lineCount;
+        } else if (!listedClusters.isEmpty()) {
+            selectedCluster =
+                    Optional.of(listedClusters.get(clamp(cursor() + lineCount, 0, listedClusters.size() - 1)));
         }
     }
 

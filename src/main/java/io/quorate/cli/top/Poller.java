@@ -17,32 +17,32 @@ final class Poller {
 
     private final Supplier<Snapshot> source;
     private final Duration interval;
-    private volatile Snapshot latest;
+    private volatile Snapshot latestSnapshot;
     private volatile Optional<String> failure = Optional.empty();
 
-    Poller(Snapshot first, Supplier<Snapshot> source, Duration interval) {
-        this.latest = first;
+    Poller(Snapshot firstSnapshot, Supplier<Snapshot> source, Duration interval) {
+        this.latestSnapshot = firstSnapshot;
         this.source = source;
         this.interval = interval;
     }
 
     void poll() {
         try {
-            latest = source.get();
+            latestSnapshot = source.get();
             failure = Optional.empty();
         } catch (RuntimeException e) {
-            failure = Optional.of(TerminalText.line(String.valueOf(e.getMessage())));
+            failure = Optional.of(TerminalText.escapeSingleLine(String.valueOf(e.getMessage())));
         }
     }
 
-    Snapshot latest() {
-        return latest;
+    Snapshot latestSnapshot() {
+        return latestSnapshot;
     }
 
-    Optional<String> staleness(Instant now) {
-        Duration age = Duration.between(latest.at(), now);
+    Optional<String> stalenessWarning(Instant now) {
+        Duration age = Duration.between(latestSnapshot.receivedAt(), now);
         boolean isLate = age.compareTo(interval.plus(STALE_AFTER_DELAY)) > 0;
-        return failure.or(() -> isLate ? Optional.of("waiting for " + latest.address()) : Optional.empty())
+        return failure.or(() -> isLate ? Optional.of("waiting for " + latestSnapshot.address()) : Optional.empty())
                 .map(reason -> "STALE: data is " + age.toSeconds() + " s old; " + reason);
     }
 }

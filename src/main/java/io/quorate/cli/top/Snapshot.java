@@ -16,42 +16,42 @@ import java.util.stream.Collectors;
 /**
  * The data from one poll of a node. All text is already escaped for the terminal.
  *
- * @param at when the response was received, by the client's clock
+ * @param receivedAt when the response was received, by the client's clock
  * @param raft the Raft status, or the list of nodes if Raft is not enabled
  * @param clusters ordered worst first
  */
 record Snapshot(
-        Instant at,
+        Instant receivedAt,
         String address,
         JsonNode node,
         boolean recoveriesEnabled,
         JsonNode raft,
         List<ClusterRow> clusters) {
 
-    static Snapshot of(Instant at, String address, JsonNode rawFleet, JsonNode readiness, JsonNode raft) {
-        JsonNode fleet = escaped(rawFleet);
+    static Snapshot of(Instant receivedAt, String address, JsonNode rawFleet, JsonNode readiness, JsonNode raft) {
+        JsonNode fleet = escapeForTerminal(rawFleet);
         Map<String, JsonNode> summaries = new HashMap<>();
-        escaped(readiness)
+        escapeForTerminal(readiness)
                 .path("clusters")
                 .forEach(summary -> summaries.put(summary.path("cluster").asText(), summary));
         List<ClusterRow> rows = new ArrayList<>();
-        Map<String, List<JsonNode>> byOwner = groupByOriginalCluster(fleet.path("clusters"));
-        for (JsonNode cluster : byOwner.getOrDefault("", List.of())) {
+        Map<String, List<JsonNode>> byOriginalCluster = groupByOriginalCluster(fleet.path("clusters"));
+        for (JsonNode cluster : byOriginalCluster.getOrDefault("", List.of())) {
             ClusterTree tree = ClusterTree.of(cluster);
             rows.add(new ClusterRow(
                     cluster.path("id").asText(""),
                     tree,
                     summaries.getOrDefault(tree.name(), MissingNode.getInstance()),
                     latestRecovery(tree, fleet.path("recoveries")),
-                    byOwner.getOrDefault(tree.name(), List.of())));
+                    byOriginalCluster.getOrDefault(tree.name(), List.of())));
         }
         rows.sort(ClusterRow.WORST_FIRST);
         return new Snapshot(
-                at,
-                TerminalText.line(address),
+                receivedAt,
+                TerminalText.escapeSingleLine(address),
                 fleet.path("node"),
                 fleet.path("recoveriesEnabled").asBoolean(),
-                escaped(raft),
+                escapeForTerminal(raft),
                 List.copyOf(rows));
     }
 
@@ -61,22 +61,22 @@ record Snapshot(
      * clusters are stored under the empty string.
      */
     private static Map<String, List<JsonNode>> groupByOriginalCluster(JsonNode clusters) {
-        Map<String, String> clusterOf = new HashMap<>();
+        Map<String, String> clusterNameByMember = new HashMap<>();
         for (JsonNode cluster : clusters) {
             if (!cluster.hasNonNull("leftBehind")) {
                 cluster.path("members")
-                        .forEach(member -> clusterOf.put(
+                        .forEach(member -> clusterNameByMember.put(
                                 member.path("key").asText(),
                                 cluster.path("name").asText()));
             }
         }
         return clusters.valueStream()
-                .collect(Collectors.groupingBy(cluster ->
-                        clusterOf.getOrDefault(cluster.at("/leftBehind/primary").asText(), "")));
+                .collect(Collectors.groupingBy(cluster -> clusterNameByMember.getOrDefault(
+                        cluster.at("/leftBehind/primary").asText(), "")));
     }
 
-    private static JsonNode escaped(JsonNode document) {
-        return TerminalText.fields(document, Set.of());
+    private static JsonNode escapeForTerminal(JsonNode document) {
+        return TerminalText.escapeJson(document, Set.of());
     }
 
     /**

@@ -27,58 +27,61 @@ final class SnapshotSource {
 
     private final ClientSettings settings;
     private final InstantSource clock;
-    private URI current;
-    private boolean isAtLeader;
+    private URI currentEndpoint;
+    private boolean isUsingLeader;
 
     /**
      * The last Raft status. It supplies the addresses of the other members, which are tried if the given addresses
      * fail.
      */
-    private JsonNode raft = MissingNode.getInstance();
+    private JsonNode lastRaftStatus = MissingNode.getInstance();
 
     SnapshotSource(ClientSettings settings, InstantSource clock) {
         this.settings = settings;
         this.clock = clock;
-        this.current = settings.endpoints().get(0);
+        this.currentEndpoint = settings.endpoints().get(0);
     }
 
     /** @throws QuorateException the first failure, if no node answers */
     Snapshot read() {
         List<QuorateException> failures = new ArrayList<>();
-        for (URI endpoint : candidates()) {
+        for (URI endpoint : candidateEndpoints()) {
             try {
                 Snapshot snapshot = readFrom(endpoint);
                 // Accept an address that a member advertised only if it has the same Raft cluster ID. If the client
                 // connects through a tunnel, that address can belong to another installation.
                 if (settings.endpoints().contains(endpoint)
-                        || snapshot.raft().path("group").equals(raft.path("group"))) {
-                    current = endpoint;
-                    isAtLeader = snapshot.isFromLeader();
-                    raft = snapshot.raft();
+                        || snapshot.raft().path("group").equals(lastRaftStatus.path("group"))) {
+                    currentEndpoint = endpoint;
+                    isUsingLeader = snapshot.isFromLeader();
+                    lastRaftStatus = snapshot.raft();
                     return snapshot;
                 }
             } catch (QuorateException e) {
                 failures.add(e);
             }
         }
-        isAtLeader = false;
+        isUsingLeader = false;
         throw failures.get(0);
     }
 
-    private Set<URI> candidates() {
-        Set<URI> candidates = new LinkedHashSet<>();
-        candidates.add(isAtLeader || settings.endpoints().size() == 1 ? current : leaderOrCurrent());
-        candidates.addAll(settings.endpoints());
-        raft.path("members")
-                .forEach(member -> advertised(member.path("httpUri").asText("")).ifPresent(candidates::add));
-        return candidates;
+    private Set<URI> candidateEndpoints() {
+        Set<URI> candidateEndpoints = new LinkedHashSet<>();
+        candidateEndpoints.add(
+                isUsingLeader || settings.endpoints().size() == 1 ? currentEndpoint : leaderOrCurrentEndpoint());
+        candidateEndpoints.addAll(settings.endpoints());
+        lastRaftStatus
+                .path("members")
+                .forEach(member -> parseAdvertisedAddress(member.path("httpUri").asText(""))
+                        .ifPresent(candidateEndpoints::add));
+        return candidateEndpoints;
     }
 
-    private URI leaderOrCurrent() {
+    private URI leaderOrCurrentEndpoint() {
         try {
-            return QuorateClient.await(client(settings.endpoints()).endpoint());
+            return QuorateClient.await(newClient(settings.endpoints()).endpoint());
         } catch (QuorateException.NoLeader e) {
-            return current;
+            return currentEndpoint;
         }
     }
 
@@ -86,25 +89,25 @@ final class SnapshotSource {
      * Parses the address that a member advertises. Returns empty if its scheme differs from that of the current
      * address, so that credentials meant for HTTPS are never sent unencrypted.
      */
-    private Optional<URI> advertised(String address) {
+    private Optional<URI> parseAdvertisedAddress(String address) {
         try {
             return Optional.of(URI.create(address))
-                    .filter(uri -> current.getScheme().equals(uri.getScheme()) && uri.getHost() != null)
-                    .map(uri -> uri.resolve(current.getRawPath()));
+                    .filter(uri -> currentEndpoint.getScheme().equals(uri.getScheme()) && uri.getHost() != null)
+                    .map(uri -> uri.resolve(currentEndpoint.getRawPath()));
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }
     }
 
     private Snapshot readFrom(URI endpoint) {
-        QuorateClient client = client(List.of(endpoint));
+        QuorateClient client = newClient(List.of(endpoint));
         JsonNode fleet = QuorateClient.await(client.call(Call.read("v2/fleet"))).value();
-        Instant at = clock.instant();
+        Instant receivedAt = clock.instant();
         return Snapshot.of(
-                at,
+                receivedAt,
                 Objects.requireNonNullElse(endpoint.getAuthority(), endpoint.toString()),
                 fleet,
-                optional(client, "v2/readiness"),
+                readOrMissing(client, "v2/readiness"),
                 readRaftStatus(client));
     }
 
@@ -112,7 +115,7 @@ final class SnapshotSource {
      * Reads the path, and returns Jackson's {@code MissingNode} on failure. The topology is still worth showing without
      * these details.
      */
-    private static JsonNode optional(QuorateClient client, String path) {
+    private static JsonNode readOrMissing(QuorateClient client, String path) {
         try {
             return QuorateClient.await(client.call(Call.read(path))).value();
         } catch (QuorateException e) {
@@ -123,13 +126,13 @@ final class SnapshotSource {
     private static JsonNode readRaftStatus(QuorateClient client) {
         try {
             return QuorateClient.await(client.call(Call.read("v2/raft"))).value();
-        } catch (QuorateException.Refused | QuorateException.Unexpected withoutRaft) {
-            return optional(client, "v2/nodes");
+        } catch (QuorateException.Refused | QuorateException.Unexpected raftNotEnabled) {
+            return readOrMissing(client, "v2/nodes");
         }
     }
 
     /** Creates a client that does not retry, because the next poll repeats the request anyway. */
-    private QuorateClient client(List<URI> endpoints) {
+    private QuorateClient newClient(List<URI> endpoints) {
         return QuorateClient.forOneQuestion(new ClientSettings(
                 endpoints,
                 settings.credentials(),

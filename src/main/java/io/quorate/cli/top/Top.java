@@ -22,12 +22,12 @@ public final class Top {
     static final String NO_CLUSTERS = "No clusters yet. Add one with: quorate-client discover HOST[:PORT]";
 
     private static final int PLAIN_WIDTH = 100;
-    private static final Duration KEY_POLL = Duration.ofMillis(20);
+    private static final Duration KEY_POLL_INTERVAL = Duration.ofMillis(20);
 
     private final InstantSource clock = InstantSource.system();
     private final Navigation navigation = new Navigation();
     private final SnapshotSource source;
-    private final Snapshot first;
+    private final Snapshot firstSnapshot;
     private final boolean isUnicode;
 
     /**
@@ -36,17 +36,17 @@ public final class Top {
      */
     public Top(ClientSettings settings, boolean isUnicode) {
         this.source = new SnapshotSource(settings, clock);
-        this.first = source.read();
+        this.firstSnapshot = source.read();
         this.isUnicode = isUnicode;
     }
 
     /** Opens the view of the cluster with this alias, ID or member. Returns false if there is no such cluster. */
     public boolean open(String name) {
-        Optional<ClusterRow> found = first.clusters().stream()
-                .filter(row -> row.isNamed(TerminalText.line(name)))
+        Optional<ClusterRow> matchingCluster = firstSnapshot.clusters().stream()
+                .filter(row -> row.isNamed(TerminalText.escapeSingleLine(name)))
                 .findFirst();
-        found.ifPresent(navigation::open);
-        return found.isPresent();
+        matchingCluster.ifPresent(navigation::open);
+        return matchingCluster.isPresent();
     }
 
     /**
@@ -54,57 +54,60 @@ public final class Top {
      * the terminal's width.
      */
     public List<String> plainFrame() {
-        Style plain = new Style(false);
-        FleetText fleet = new FleetText(plain);
-        List<String> lines = new ArrayList<>(fleet.header(first));
+        Style plainStyle = new Style(false);
+        FleetText fleet = new FleetText(plainStyle);
+        List<String> lines = new ArrayList<>(fleet.header(firstSnapshot));
         lines.add("");
-        Optional<ClusterRow> open = navigation.selectedIn(first.clusters());
-        if (open.isPresent()) {
-            lines.addAll(new ClusterText(plain, isUnicode).lines(open.get(), PLAIN_WIDTH));
+        Optional<ClusterRow> openCluster = navigation.findSelected(firstSnapshot.clusters());
+        if (openCluster.isPresent()) {
+            lines.addAll(new ClusterText(plainStyle, isUnicode).lines(openCluster.get(), PLAIN_WIDTH));
         } else {
-            lines.addAll(first.clusters().isEmpty() ? List.of(NO_CLUSTERS) : fleet.clusters(first.clusters()));
+            lines.addAll(
+                    firstSnapshot.clusters().isEmpty()
+                            ? List.of(NO_CLUSTERS)
+                            : fleet.clusterTable(firstSnapshot.clusters()));
             lines.add("");
-            lines.addAll(fleet.nodes(first));
+            lines.addAll(fleet.nodeTable(firstSnapshot));
         }
         return lines;
     }
 
     /** Returns when the operator quits. */
     public void run(Style style, Duration interval) throws IOException {
-        Poller poller = new Poller(first, source::read, interval);
-        ScheduledExecutorService polling = Executors.newSingleThreadScheduledExecutor();
-        var unused = polling.scheduleWithFixedDelay(
+        Poller poller = new Poller(firstSnapshot, source::read, interval);
+        ScheduledExecutorService pollExecutor = Executors.newSingleThreadScheduledExecutor();
+        var unused = pollExecutor.scheduleWithFixedDelay(
                 poller::poll, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
         try (Display display = new Display()) {
-            loop(display, new FrameLayout(style, isUnicode, navigation), poller);
+            runEventLoop(display, new FrameLayout(style, isUnicode, navigation), poller);
         } finally {
-            polling.shutdownNow();
+            pollExecutor.shutdownNow();
         }
     }
 
-    private void loop(Display display, FrameLayout layout, Poller poller) throws IOException {
-        Instant drawn = Instant.MIN;
+    private void runEventLoop(Display display, FrameLayout layout, Poller poller) throws IOException {
+        Instant drawnSnapshotTime = Instant.MIN;
         Optional<String> drawnStaleness = Optional.empty();
         Optional<KeyStroke> key = Optional.empty();
         while (!navigation.hasQuit()) {
-            Optional<String> staleness = poller.staleness(clock.instant());
-            Snapshot snapshot = poller.latest();
+            Optional<String> staleness = poller.stalenessWarning(clock.instant());
+            Snapshot snapshot = poller.latestSnapshot();
             if (display.wasResized()
                     || key.isPresent()
-                    || !snapshot.at().equals(drawn)
+                    || !snapshot.receivedAt().equals(drawnSnapshotTime)
                     || !staleness.equals(drawnStaleness)) {
                 display.draw(layout.frame(
                         snapshot,
                         staleness,
                         display.size().getColumns(),
                         display.size().getRows()));
-                drawn = snapshot.at();
+                drawnSnapshotTime = snapshot.receivedAt();
                 drawnStaleness = staleness;
             } else {
-                LockSupport.parkNanos(KEY_POLL.toNanos());
+                LockSupport.parkNanos(KEY_POLL_INTERVAL.toNanos());
             }
-            key = display.key();
-            key.ifPresent(navigation::press);
+            key = display.pollKey();
+            key.ifPresent(navigation::handleKey);
         }
     }
 }

@@ -11,12 +11,12 @@ public final class ToAudit {
 
     private ToAudit() {}
 
-    public static AuditSettings settings(Configuration c) {
+    public static AuditSettings settings(Configuration config) {
         return new AuditSettings(
-                c.get(ProcessKeys.AUDIT_TO_BACKEND_DB),
-                Optional.of(c.get(ProcessKeys.AUDIT_LOG_FILE))
+                config.get(ProcessKeys.AUDIT_TO_BACKEND_DB),
+                Optional.of(config.get(ProcessKeys.AUDIT_LOG_FILE))
                         .filter(file -> !file.isEmpty())
                         .map(Path::of),
-                c.get(ProcessKeys.AUDIT_TO_SYSLOG));
+                config.get(ProcessKeys.AUDIT_TO_SYSLOG));
     }
 }

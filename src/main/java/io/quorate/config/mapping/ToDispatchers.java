@@ -14,9 +14,11 @@ public final class ToDispatchers {
 
     private ToDispatchers() {}
 
-    public static Config config(Configuration c) {
+    public static Config config(Configuration configuration) {
         return ConfigFactory.parseMap(
-                Map.of("quorate.probe-io.threads", Math.max(1, c.get(DiscoveryKeys.DISCOVERY_MAX_CONCURRENCY))),
+                Map.of(
+                        "quorate.probe-io.threads",
+                        Math.max(1, configuration.get(DiscoveryKeys.DISCOVERY_MAX_CONCURRENCY))),
                 "configuration file");
     }
 }

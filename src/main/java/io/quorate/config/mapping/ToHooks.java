@@ -19,8 +19,8 @@ public final class ToHooks {
     private ToHooks() {}
 
     /** @throws IllegalArgumentException with a message for the operator if a CA file cannot be used */
-    public static HookSettings settings(Configuration c) {
-        return settings(c, Map.of());
+    public static HookSettings settings(Configuration config) {
+        return settings(config, Map.of());
     }
 
     /**
@@ -28,29 +28,29 @@ public final class ToHooks {
      *
      * @throws IllegalArgumentException if a CA file cannot be used
      */
-    public static Map<String, HookSettings> sets(Configuration c) {
+    public static Map<String, HookSettings> sets(Configuration config) {
         Map<String, HookSettings> sets = new TreeMap<>();
-        c.hookSets().forEach((name, set) -> sets.put(name, settings(c, set)));
+        config.hookSets().forEach((name, set) -> sets.put(name, settings(config, set)));
         return sets;
     }
 
-    private static HookSettings settings(Configuration c, Map<HookPoint, List<HookDefinition>> set) {
+    private static HookSettings settings(Configuration config, Map<HookPoint, List<HookDefinition>> set) {
         Map<HookPoint, List<HookDefinition>> definitions = new EnumMap<>(HookPoint.class);
         for (HookPoint point : HookPoint.values()) {
-            definitions.put(point, set.getOrDefault(point, c.hooks(point)));
+            definitions.put(point, set.getOrDefault(point, config.hooks(point)));
         }
         return HookSettings.ofDefinitions(
                 definitions,
-                c.get(HookKeys.PROCESSES_SHELL_COMMAND),
-                c.duration(HookKeys.HOOK_TIMEOUT_SECONDS),
-                new HookSettings.ConfiguredSecrets(c.secretVariables(), secrets(c)),
+                config.get(HookKeys.PROCESSES_SHELL_COMMAND),
+                config.duration(HookKeys.HOOK_TIMEOUT_SECONDS),
+                new HookSettings.ConfiguredSecrets(config.secretVariables(), secrets(config)),
                 TlsContexts::trusting);
     }
 
-    private static List<String> secrets(Configuration c) {
+    private static List<String> secrets(Configuration config) {
         return Catalogue.keys().stream()
-                .filter(key -> key.isSecret() && key.target().isEmpty())
-                .map(key -> (Secret) c.get(key))
+                .filter(key -> key.isSecret() && key.aliasTarget().isEmpty())
+                .map(key -> (Secret) config.get(key))
                 .map(Secret::reveal)
                 .toList();
     }

@@ -29,113 +29,116 @@ public final class ToHttp {
 
     private ToHttp() {}
 
-    public static HttpSettings settings(Configuration c) {
-        String listen = c.get(ProcessKeys.LISTEN_ADDRESS);
-        int colon = listen.lastIndexOf(':');
+    public static HttpSettings settings(Configuration config) {
+        String listenAddress = config.get(ProcessKeys.LISTEN_ADDRESS);
+        int colon = listenAddress.lastIndexOf(':');
         return new HttpSettings(
-                colon < 0 ? listen : listen.substring(0, colon),
-                port(listen, colon),
-                c.get(ProcessKeys.URL_PREFIX),
-                c.get(ProcessKeys.STATUS_ENDPOINT),
-                authentication(c),
-                OperationPolicy.thresholds(c),
-                c.get(TopologyKeys.DEFAULT_INSTANCE_PORT),
-                c.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS).multipliedBy(FORGET_POLL_PERIODS),
-                filters(c),
-                new ConfiguredPolicy(c, c.given(), ""),
-                registration(c),
+                colon < 0 ? listenAddress : listenAddress.substring(0, colon),
+                port(listenAddress, colon),
+                config.get(ProcessKeys.URL_PREFIX),
+                config.get(ProcessKeys.STATUS_ENDPOINT),
+                authentication(config),
+                OperationPolicy.thresholds(config),
+                config.get(TopologyKeys.DEFAULT_INSTANCE_PORT),
+                config.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS).multipliedBy(FORGET_POLL_PERIODS),
+                filters(config),
+                new ConfiguredPolicy(config, config.explicitKeyNames(), ""),
+                registration(config),
                 new HttpSettings.Transport(
-                        c.optionalText(ProcessKeys.LISTEN_SOCKET).map(Path::of),
-                        encryption(c),
-                        c.get(HttpSecurityKeys.HTTP_MUTATIONS_BY_GET),
-                        c.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS),
-                        c.get(ProcessKeys.API_DIALECT).equalsIgnoreCase("ham4db")),
-                identity(c),
+                        config.optionalText(ProcessKeys.LISTEN_SOCKET).map(Path::of),
+                        httpsSettings(config),
+                        config.get(HttpSecurityKeys.HTTP_MUTATIONS_BY_GET),
+                        config.get(HttpSecurityKeys.HTTP_ALLOWED_ORIGINS),
+                        config.get(ProcessKeys.API_DIALECT).equalsIgnoreCase("ham4db")),
+                identity(config),
                 new HttpSettings.WebUi(
-                        c.get(ProcessKeys.WEB_MESSAGE), c.get(ProcessKeys.REMOVE_TEXT_FROM_HOSTNAME_DISPLAY)));
+                        config.get(ProcessKeys.WEB_MESSAGE),
+                        config.get(ProcessKeys.REMOVE_TEXT_FROM_HOSTNAME_DISPLAY)));
     }
 
     /**
      * The node name that is put before API messages. The host name comes from the system; for a host without a domain,
      * the FQDN and the plain name are the same.
      */
-    private static Optional<String> identity(Configuration c) {
-        return switch (c.get(ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY)) {
-            case "FQDN" -> LocalHostName.canonical().or(() -> custom(c));
-            case "hostname" -> LocalHostName.plain().or(() -> custom(c));
-            case "custom" -> custom(c);
+    private static Optional<String> identity(Configuration config) {
+        return switch (config.get(ProcessKeys.PREPEND_MESSAGES_WITH_ORC_IDENTITY)) {
+            case "FQDN" -> LocalHostName.canonical().or(() -> customIdentity(config));
+            case "hostname" -> LocalHostName.plain().or(() -> customIdentity(config));
+            case "custom" -> customIdentity(config);
             default -> Optional.empty();
         };
     }
 
-    private static Optional<String> custom(Configuration c) {
-        return c.optionalText(ProcessKeys.CUSTOM_ORC_IDENTITY);
+    private static Optional<String> customIdentity(Configuration config) {
+        return config.optionalText(ProcessKeys.CUSTOM_ORC_IDENTITY);
     }
 
     /** The HTTP listen address and the key that sets it, for messages. */
-    public static String listener(Configuration c) {
-        return c.optionalText(ProcessKeys.LISTEN_SOCKET)
+    public static String describeListenAddress(Configuration config) {
+        return config.optionalText(ProcessKeys.LISTEN_SOCKET)
                 .map(socket -> socket + " (ListenSocket)")
-                .orElseGet(() -> c.get(ProcessKeys.LISTEN_ADDRESS) + " (ListenAddress)");
+                .orElseGet(() -> config.get(ProcessKeys.LISTEN_ADDRESS) + " (ListenAddress)");
     }
 
     /** The HTTP port; 0 lets the system choose. */
-    public static int port(Configuration c) {
-        String listen = c.get(ProcessKeys.LISTEN_ADDRESS);
-        return port(listen, listen.lastIndexOf(':'));
+    public static int port(Configuration config) {
+        String listenAddress = config.get(ProcessKeys.LISTEN_ADDRESS);
+        return port(listenAddress, listenAddress.lastIndexOf(':'));
     }
 
-    private static int port(String listen, int colon) {
-        return colon < 0 || colon == listen.length() - 1 ? DEFAULT_PORT : Integer.parseInt(listen.substring(colon + 1));
+    private static int port(String listenAddress, int colon) {
+        return colon < 0 || colon == listenAddress.length() - 1
+                ? DEFAULT_PORT
+                : Integer.parseInt(listenAddress.substring(colon + 1));
     }
 
-    private static Authentication authentication(Configuration c) {
+    private static Authentication authentication(Configuration config) {
         return new Authentication(
-                Authentication.Method.of(c.get(HttpSecurityKeys.AUTHENTICATION_METHOD)),
-                c.get(HttpSecurityKeys.READ_ONLY),
-                c.get(HttpSecurityKeys.HTTP_AUTH_USER),
-                c.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal(),
-                c.get(HttpSecurityKeys.AUTH_USER_HEADER),
-                c.get(HttpSecurityKeys.POWER_AUTH_USERS),
-                c.get(HttpSecurityKeys.POWER_AUTH_GROUPS));
+                Authentication.Method.of(config.get(HttpSecurityKeys.AUTHENTICATION_METHOD)),
+                config.get(HttpSecurityKeys.READ_ONLY),
+                config.get(HttpSecurityKeys.HTTP_AUTH_USER),
+                config.get(HttpSecurityKeys.HTTP_AUTH_PASSWORD).reveal(),
+                config.get(HttpSecurityKeys.AUTH_USER_HEADER),
+                config.get(HttpSecurityKeys.POWER_AUTH_USERS),
+                config.get(HttpSecurityKeys.POWER_AUTH_GROUPS));
     }
 
     /** Empty without {@code UseSSL}. */
-    public static Optional<HttpsSettings> encryption(Configuration c) {
-        return c.get(HttpSecurityKeys.USE_SSL)
+    public static Optional<HttpsSettings> httpsSettings(Configuration config) {
+        return config.get(HttpSecurityKeys.USE_SSL)
                 ? Optional.of(new HttpsSettings(
-                        Path.of(c.get(HttpSecurityKeys.SSL_CERT_FILE)),
-                        Path.of(c.get(HttpSecurityKeys.SSL_PRIVATE_KEY_FILE)),
-                        c.optionalText(HttpSecurityKeys.SSL_CA_FILE).map(Path::of),
-                        c.get(HttpSecurityKeys.SSL_SKIP_VERIFY),
-                        c.get(HttpSecurityKeys.USE_MUTUAL_TLS)
+                        Path.of(config.get(HttpSecurityKeys.SSL_CERT_FILE)),
+                        Path.of(config.get(HttpSecurityKeys.SSL_PRIVATE_KEY_FILE)),
+                        config.optionalText(HttpSecurityKeys.SSL_CA_FILE).map(Path::of),
+                        config.get(HttpSecurityKeys.SSL_SKIP_VERIFY),
+                        config.get(HttpSecurityKeys.USE_MUTUAL_TLS)
                                 ? Optional.of(new HttpsSettings.OrganizationalUnits(
-                                        c.get(HttpSecurityKeys.SSL_VALID_OUS),
-                                        c.get(HttpSecurityKeys.STATUS_OU_VERIFY)))
+                                        config.get(HttpSecurityKeys.SSL_VALID_OUS),
+                                        config.get(HttpSecurityKeys.STATUS_OU_VERIFY)))
                                 : Optional.empty()))
                 : Optional.empty();
     }
 
-    private static HttpSettings.RegistrationSettings registration(Configuration c) {
+    private static HttpSettings.RegistrationSettings registration(Configuration config) {
         return new HttpSettings.RegistrationSettings(
-                c.duration(ClassificationKeys.INSTANCE_POOL_EXPIRY_MINUTES),
-                c.get(ClassificationKeys.SUPPORT_FUZZY_POOL_HOSTNAMES),
-                c.duration(RecoveryKeys.CANDIDATE_INSTANCE_EXPIRE_MINUTES),
-                c.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
-                c.duration(HttpSecurityKeys.ACCESS_TOKEN_USE_EXPIRY_SECONDS),
-                c.duration(HttpSecurityKeys.ACCESS_TOKEN_EXPIRY_MINUTES));
+                config.duration(ClassificationKeys.INSTANCE_POOL_EXPIRY_MINUTES),
+                config.get(ClassificationKeys.SUPPORT_FUZZY_POOL_HOSTNAMES),
+                config.duration(RecoveryKeys.CANDIDATE_INSTANCE_EXPIRE_MINUTES),
+                config.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
+                config.duration(HttpSecurityKeys.ACCESS_TOKEN_USE_EXPIRY_SECONDS),
+                config.duration(HttpSecurityKeys.ACCESS_TOKEN_EXPIRY_MINUTES));
     }
 
-    private static Predicate<InstanceKey> matching(List<UserPattern> patterns) {
-        return key -> patterns.stream().anyMatch(p -> p.isFoundIn(key.toString()));
+    private static Predicate<InstanceKey> matchesAny(List<UserPattern> patterns) {
+        return key -> patterns.stream().anyMatch(pattern -> pattern.isFoundIn(key.toString()));
     }
 
-    private static HttpSettings.Filters filters(Configuration c) {
+    private static HttpSettings.Filters filters(Configuration config) {
         return new HttpSettings.Filters(
-                c.clusterFilter(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS),
-                c.clusterFilter(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS),
-                c.get(RecoveryKeys.RECOVERY_IGNORE_HOSTNAME_FILTERS),
-                matching(c.patterns(ProcessKeys.PROBLEM_IGNORE_HOSTNAME_FILTERS)),
-                matching(c.patterns(ClassificationKeys.OSC_IGNORE_HOSTNAME_FILTERS)));
+                config.clusterFilter(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS),
+                config.clusterFilter(RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS),
+                config.get(RecoveryKeys.RECOVERY_IGNORE_HOSTNAME_FILTERS),
+                matchesAny(config.patterns(ProcessKeys.PROBLEM_IGNORE_HOSTNAME_FILTERS)),
+                matchesAny(config.patterns(ClassificationKeys.OSC_IGNORE_HOSTNAME_FILTERS)));
     }
 }

@@ -23,117 +23,127 @@ public final class ToJournal {
      * {@code reference.conf} the second refers to the first, but that reference is resolved before these overrides
      * apply, so both must be set.
      */
-    private static final List<String> STORES = List.of("quorate.journal.store.", "quorate.snapshot-store.store.");
+    private static final List<String> STORE_PATHS = List.of("quorate.journal.store.", "quorate.snapshot-store.store.");
 
     private ToJournal() {}
 
-    public static Config config(Configuration c) {
+    public static Config config(Configuration configuration) {
         Map<String, Object> values = new HashMap<>();
         values.put("akka.persistence.journal.plugin", "quorate.journal");
         values.put("akka.persistence.snapshot-store.plugin", "quorate.snapshot-store");
-        for (String store : STORES) {
-            if (isMysql(c)) {
-                mysql(c).forEach((key, value) -> values.put(store + key, value));
+        for (String store : STORE_PATHS) {
+            if (isMysql(configuration)) {
+                mysqlSettings(configuration).forEach((key, value) -> values.put(store + key, value));
                 // Akka's timeout must be longer than the JDBC read timeout, so that Akka does not give up on a write
                 // before the driver does.
                 values.put(
                         store.replaceFirst("store\\.$", "circuit-breaker.call-timeout"),
-                        Math.max(60, 2 * readTimeoutSeconds(c)) + "s");
-            } else if (isInMemory(c)) {
+                        Math.max(60, 2 * readTimeoutSeconds(configuration)) + "s");
+            } else if (isInMemory(configuration)) {
                 values.put(store + "kind", "memory");
             } else {
                 values.put(store + "kind", "sqlite");
-                values.put(store + "sqlite.file", file(c).toString());
+                values.put(store + "sqlite.file", file(configuration).toString());
             }
         }
         return ConfigFactory.parseMap(values, "configuration file");
     }
 
-    private static Map<String, Object> mysql(Configuration c) {
+    private static Map<String, Object> mysqlSettings(Configuration configuration) {
         Map<String, Object> values = new HashMap<>();
         values.put("kind", "mysql");
-        values.put("mysql.url", url(c));
+        values.put("mysql.url", url(configuration));
         values.put(
-                "mysql.password", c.get(BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD).reveal());
-        values.put("mysql.user", c.get(BackendKeys.MYSQL_ORCHESTRATOR_USER));
-        values.put("mysql.reject-read-only", c.get(BackendKeys.MYSQL_ORCHESTRATOR_REJECT_READ_ONLY));
-        values.put("mysql.max-packet-bytes", c.get(BackendKeys.MYSQL_ORCHESTRATOR_MAX_ALLOWED_PACKET));
-        values.put("mysql.tls.required", c.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS));
-        values.put("mysql.tls.ca", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE));
-        values.put("mysql.tls.certificate", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE));
-        values.put("mysql.tls.private-key", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE));
-        values.put("mysql.tls.skip-verify", c.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY));
+                "mysql.password",
+                configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_PASSWORD).reveal());
+        values.put("mysql.user", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_USER));
+        values.put("mysql.reject-read-only", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_REJECT_READ_ONLY));
+        values.put("mysql.max-packet-bytes", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_MAX_ALLOWED_PACKET));
+        values.put("mysql.tls.required", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS));
+        values.put("mysql.tls.ca", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CA_FILE));
+        values.put("mysql.tls.certificate", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_CERT_FILE));
+        values.put("mysql.tls.private-key", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_PRIVATE_KEY_FILE));
+        values.put("mysql.tls.skip-verify", configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_SSL_SKIP_VERIFY));
 
-        values.put("mysql.socket-timeout", readTimeoutSeconds(c) + "s");
+        values.put("mysql.socket-timeout", readTimeoutSeconds(configuration) + "s");
         values.put(
                 "mysql.create-schema",
-                !c.get(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE)
-                        && !c.get(BackendKeys.PANIC_IF_DIFFERENT_DATABASE_DEPLOY));
+                !configuration.get(BackendKeys.SKIP_ORCHESTRATOR_DATABASE_UPDATE)
+                        && !configuration.get(BackendKeys.PANIC_IF_DIFFERENT_DATABASE_DEPLOY));
         // The journal normally yields to an active orchestrator in the same schema. That check is off with
         // ObserveOnly, and on a single node, which checks orchestrator's election row itself (see OrchestratorWatch).
         values.put(
                 "mysql.check-election-row",
-                !c.get(RecoveryKeys.OBSERVE_ONLY) && !c.get(RaftKeys.LOG_MODE).equals("single"));
+                !configuration.get(RecoveryKeys.OBSERVE_ONLY)
+                        && !configuration.get(RaftKeys.LOG_MODE).equals("single"));
         // Override only if the key is true. Otherwise a Java system property can still set the journal's
         // allow-unsafe-durability.
-        if (c.get(BackendKeys.BACKEND_ALLOW_UNSAFE_DURABILITY)) {
+        if (configuration.get(BackendKeys.BACKEND_ALLOW_UNSAFE_DURABILITY)) {
             values.put("mysql.allow-unsafe-durability", true);
         }
         // The journal uses four connections by default: one for the writer, one for the named lock and two for readers.
         // If fewer are allowed, use one reader.
-        int connections = c.get(BackendKeys.MYSQL_ORCHESTRATOR_MAX_POOL_CONNECTIONS);
+        int connections = configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_MAX_POOL_CONNECTIONS);
         if (connections > 0 && connections < 4) {
             values.put("read-connections", 1);
         }
         return values;
     }
 
-    private static long readTimeoutSeconds(Configuration c) {
-        long longest = Duration.ofDays(1).toSeconds();
-        int seconds = c.get(BackendKeys.MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS);
-        return seconds == 0 ? longest : Math.min(longest, seconds);
+    private static long readTimeoutSeconds(Configuration configuration) {
+        long maxSeconds = Duration.ofDays(1).toSeconds();
+        int seconds = configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS);
+        return seconds == 0 ? maxSeconds : Math.min(maxSeconds, seconds);
     }
 
-    private static boolean asksForMemory(Configuration c) {
-        return !isMysql(c)
-                && !ToRaft.isRaftMode(c)
-                && c.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:");
+    private static boolean isMemoryConfigured(Configuration configuration) {
+        return !isMysql(configuration)
+                && !ToRaft.isRaftMode(configuration)
+                && configuration.get(BackendKeys.SQLITE3_DATA_FILE).contains(":memory:");
     }
 
-    private static boolean isInMemory(Configuration c) {
-        return asksForMemory(c) && fileInsteadOfMemory(c).isEmpty();
+    private static boolean isInMemory(Configuration configuration) {
+        return isMemoryConfigured(configuration)
+                && legacyJournalFile(configuration).isEmpty();
     }
 
     /**
      * Returns the journal file that an earlier release wrote although {@code SQLite3DataFile} was {@code :memory:}.
      * While that file exists, it is used instead of memory.
      */
-    public static Optional<Path> fileInsteadOfMemory(Configuration c) {
-        return asksForMemory(c) ? Optional.of(file(c)).filter(Files::exists) : Optional.empty();
+    public static Optional<Path> legacyJournalFile(Configuration configuration) {
+        return isMemoryConfigured(configuration)
+                ? Optional.of(file(configuration)).filter(Files::exists)
+                : Optional.empty();
     }
 
     /** Describes the database in messages: a file, or {@code host:port/schema}. */
-    public static String description(Configuration c) {
-        if (isInMemory(c)) {
+    public static String description(Configuration configuration) {
+        if (isInMemory(configuration)) {
             return ":memory:";
         }
-        return isMysql(c)
-                ? c.get(BackendKeys.MYSQL_ORCHESTRATOR_HOST) + ":" + c.get(BackendKeys.MYSQL_ORCHESTRATOR_PORT) + "/"
-                        + c.get(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE)
-                : file(c).toString();
+        return isMysql(configuration)
+                ? configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_HOST) + ":"
+                        + configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_PORT) + "/"
+                        + configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE)
+                : file(configuration).toString();
     }
 
     /** {@code SQLite3DataFile}, if the backend is SQLite and the setting names a file other than the journal. */
-    public static Optional<Path> dataFile(Configuration c) {
-        String configured = c.get(BackendKeys.SQLITE3_DATA_FILE);
-        return isMysql(c) || configured.isEmpty() || configured.contains(":memory:")
+    public static Optional<Path> dataFile(Configuration configuration) {
+        String configured = configuration.get(BackendKeys.SQLITE3_DATA_FILE);
+        return isMysql(configuration) || configured.isEmpty() || configured.contains(":memory:")
                 ? Optional.empty()
                 : Optional.of(Path.of(configured).toAbsolutePath().normalize())
-                        .filter(path -> !path.equals(file(c).toAbsolutePath().normalize()));
+                        .filter(path -> !path.equals(
+                                file(configuration).toAbsolutePath().normalize()));
     }
 
-    public static boolean isMysql(Configuration c) {
-        return c.get(BackendKeys.BACKEND_DB).toLowerCase(Locale.ROOT).equals("mysql");
+    public static boolean isMysql(Configuration configuration) {
+        return configuration
+                .get(BackendKeys.BACKEND_DB)
+                .toLowerCase(Locale.ROOT)
+                .equals("mysql");
     }
 
     /**
@@ -141,16 +151,17 @@ public final class ToJournal {
      * file next to {@code SQLite3DataFile}. That leaves orchestrator's tables in the data file intact, so that an
      * operator can go back to orchestrator.
      */
-    public static Path file(Configuration c) {
-        if (ToRaft.isRaftMode(c)) {
-            return ToRaft.folder(c).resolve("quorate-log.db");
+    public static Path file(Configuration configuration) {
+        if (ToRaft.isRaftMode(configuration)) {
+            return ToRaft.dataDirectory(configuration).resolve("quorate-log.db");
         }
-        String configured = c.get(BackendKeys.SQLITE3_DATA_FILE);
+        String configured = configuration.get(BackendKeys.SQLITE3_DATA_FILE);
         if (configured.isEmpty() || configured.contains(":memory:")) {
             return Path.of("quorate-log.db").toAbsolutePath();
         }
-        Path old = Path.of(configured).toAbsolutePath();
-        return old.resolveSibling(withoutExtension(String.valueOf(old.getFileName())) + "-log.db");
+        Path orchestratorFile = Path.of(configured).toAbsolutePath();
+        return orchestratorFile.resolveSibling(
+                withoutExtension(String.valueOf(orchestratorFile.getFileName())) + "-log.db");
     }
 
     private static String withoutExtension(String name) {
@@ -158,8 +169,9 @@ public final class ToJournal {
         return dot > 0 ? name.substring(0, dot) : name;
     }
 
-    private static String url(Configuration c) {
-        return "jdbc:mysql://" + c.get(BackendKeys.MYSQL_ORCHESTRATOR_HOST) + ":"
-                + c.get(BackendKeys.MYSQL_ORCHESTRATOR_PORT) + "/" + c.get(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE);
+    private static String url(Configuration configuration) {
+        return "jdbc:mysql://" + configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_HOST) + ":"
+                + configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_PORT) + "/"
+                + configuration.get(BackendKeys.MYSQL_ORCHESTRATOR_DATABASE);
     }
 }

@@ -31,43 +31,48 @@ public final class ToKeyValueStores {
      *
      * @throws IllegalArgumentException with a message for the operator if an address or a file cannot be used
      */
-    public static List<KeyValueStore> stores(Configuration c) {
+    public static List<KeyValueStore> stores(Configuration config) {
         List<KeyValueStore> stores = new ArrayList<>();
-        c.optionalText(PublishingKeys.ZK_ADDRESS).ifPresent(servers -> stores.add(new ZooKeeperStore(servers)));
-        c.optionalText(PublishingKeys.CONSUL_ADDRESS).ifPresent(agent -> stores.add(new ConsulStore(consul(c, agent))));
-        c.optionalText(PublishingKeys.ETCD_ADDRESS).ifPresent(members -> stores.add(new EtcdStore(etcd(c, members))));
+        config.optionalText(PublishingKeys.ZK_ADDRESS).ifPresent(servers -> stores.add(new ZooKeeperStore(servers)));
+        config.optionalText(PublishingKeys.CONSUL_ADDRESS)
+                .ifPresent(agent -> stores.add(new ConsulStore(consul(config, agent))));
+        config.optionalText(PublishingKeys.ETCD_ADDRESS)
+                .ifPresent(members -> stores.add(new EtcdStore(etcd(config, members))));
         return List.copyOf(stores);
     }
 
-    private static ConsulSettings consul(Configuration c, String agent) {
-        Optional<SSLContext> tls = c.get(PublishingKeys.CONSUL_SKIP_VERIFY)
-                ? Optional.of(TlsContexts.of(Optional.empty(), TlsContexts.trust(Optional.empty(), true)))
-                : c.optionalText(PublishingKeys.CONSUL_CA_FILE).map(Path::of).map(TlsContexts::trusting);
+    private static ConsulSettings consul(Configuration config, String agent) {
+        Optional<SSLContext> tls = config.get(PublishingKeys.CONSUL_SKIP_VERIFY)
+                ? Optional.of(TlsContexts.of(Optional.empty(), TlsContexts.trustManager(Optional.empty(), true)))
+                : config.optionalText(PublishingKeys.CONSUL_CA_FILE)
+                        .map(Path::of)
+                        .map(TlsContexts::trusting);
         return new ConsulSettings(
-                address(PublishingKeys.CONSUL_ADDRESS, c.get(PublishingKeys.CONSUL_SCHEME) + "://" + agent, 8500),
-                c.get(PublishingKeys.CONSUL_ACL_TOKEN),
-                c.get(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION),
+                address(PublishingKeys.CONSUL_ADDRESS, config.get(PublishingKeys.CONSUL_SCHEME) + "://" + agent, 8500),
+                config.get(PublishingKeys.CONSUL_ACL_TOKEN),
+                config.get(PublishingKeys.CONSUL_CROSS_DATA_CENTER_DISTRIBUTION),
                 tls);
     }
 
-    private static EtcdSettings etcd(Configuration c, String members) {
+    private static EtcdSettings etcd(Configuration config, String members) {
         List<URI> endpoints = Arrays.stream(members.split(",", -1))
                 .map(String::strip)
                 .filter(member -> !member.isEmpty())
                 .map(member -> member.contains("://") ? member : "http://" + member)
                 .map(member -> address(PublishingKeys.ETCD_ADDRESS, member, ETCD_PORT))
                 .toList();
-        Optional<Path> caFile = c.optionalText(PublishingKeys.ETCD_CA_FILE).map(Path::of);
+        Optional<Path> caFile = config.optionalText(PublishingKeys.ETCD_CA_FILE).map(Path::of);
         Optional<Path> certificate =
-                c.optionalText(PublishingKeys.ETCD_CERT_FILE).map(Path::of);
-        Optional<Path> key = c.optionalText(PublishingKeys.ETCD_KEY_FILE).map(Path::of);
+                config.optionalText(PublishingKeys.ETCD_CERT_FILE).map(Path::of);
+        Optional<Path> key = config.optionalText(PublishingKeys.ETCD_KEY_FILE).map(Path::of);
         Optional<SSLContext> tls = caFile.isPresent() || certificate.isPresent()
                 ? Optional.of(TlsContexts.of(
-                        certificate.map(
-                                file -> TlsContexts.identity(file, key.orElse(file), PassphrasePrompt::entered)),
-                        TlsContexts.trust(caFile, false)))
+                        certificate.map(file ->
+                                TlsContexts.keyManager(file, key.orElse(file), PassphrasePrompt::cachedPassphrase)),
+                        TlsContexts.trustManager(caFile, false)))
                 : Optional.empty();
-        return new EtcdSettings(endpoints, c.get(PublishingKeys.ETCD_USER), c.get(PublishingKeys.ETCD_PASSWORD), tls);
+        return new EtcdSettings(
+                endpoints, config.get(PublishingKeys.ETCD_USER), config.get(PublishingKeys.ETCD_PASSWORD), tls);
     }
 
     private static URI address(Key<String> key, String text, int defaultPort) {

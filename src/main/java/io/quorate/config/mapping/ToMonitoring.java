@@ -21,36 +21,37 @@ public final class ToMonitoring {
 
     private ToMonitoring() {}
 
-    public static MetricsSettings metrics(Configuration c, Supplier<Thresholds> thresholds) {
+    public static MetricsSettings metrics(Configuration config, Supplier<Thresholds> thresholds) {
         return new MetricsSettings(
-                c.get(ProcessKeys.PROMETHEUS_ENABLED),
-                c.get(ProcessKeys.PROMETHEUS_PER_SERVER),
-                StoreQuota.configured(c.get(RaftKeys.STORE_QUOTA_MEGABYTES)),
+                config.get(ProcessKeys.PROMETHEUS_ENABLED),
+                config.get(ProcessKeys.PROMETHEUS_PER_SERVER),
+                StoreQuota.configured(config.get(RaftKeys.STORE_QUOTA_MEGABYTES)),
                 thresholds);
     }
 
-    public static Optional<GraphiteExport.Target> graphite(Configuration c, String hostname) {
-        int seconds = c.get(ProcessKeys.GRAPHITE_POLL_SECONDS);
-        String name = c.get(ProcessKeys.GRAPHITE_CONVERT_HOSTNAME_DOTS_TO_UNDERSCORES)
+    public static Optional<GraphiteExport.Target> graphite(Configuration config, String hostname) {
+        int seconds = config.get(ProcessKeys.GRAPHITE_POLL_SECONDS);
+        String name = config.get(ProcessKeys.GRAPHITE_CONVERT_HOSTNAME_DOTS_TO_UNDERSCORES)
                 ? hostname.replace('.', '_')
                 : hostname;
-        return NodeAddress.parse(c.get(ProcessKeys.GRAPHITE_ADDR), GRAPHITE_PORT)
+        return NodeAddress.parse(config.get(ProcessKeys.GRAPHITE_ADDR), GRAPHITE_PORT)
                 .filter(address -> seconds > 0)
                 .map(address -> new GraphiteExport.Target(
                         address.host(),
                         address.port(),
-                        c.get(ProcessKeys.GRAPHITE_PATH).replace("{hostname}", name),
+                        config.get(ProcessKeys.GRAPHITE_PATH).replace("{hostname}", name),
                         Duration.ofSeconds(seconds)));
     }
 
-    public static Optional<RemoteJmx.Listener> remoteJmx(Configuration c) {
-        return NodeAddress.parse(c.get(ProcessKeys.JMX_LISTEN_ADDRESS), 0)
+    public static Optional<RemoteJmx.Listener> remoteJmx(Configuration config) {
+        return NodeAddress.parse(config.get(ProcessKeys.JMX_LISTEN_ADDRESS), 0)
                 .map(address -> new RemoteJmx.Listener(
                         address.host(),
                         address.port(),
-                        c.get(ProcessKeys.JMX_USER),
-                        c.get(ProcessKeys.JMX_PASSWORD),
-                        c.get(ProcessKeys.JMX_READ_ONLY),
-                        ToHttp.encryption(c).map(files -> Certificates.of(files).context())));
+                        config.get(ProcessKeys.JMX_USER),
+                        config.get(ProcessKeys.JMX_PASSWORD),
+                        config.get(ProcessKeys.JMX_READ_ONLY),
+                        ToHttp.httpsSettings(config)
+                                .map(files -> Certificates.of(files).context())));
     }
 }

@@ -15,25 +15,25 @@ public final class ToPeers {
 
     private ToPeers() {}
 
-    public static PeerSettings settings(Configuration c) {
+    public static PeerSettings settings(Configuration config) {
         Map<String, List<String>> fallback = new TreeMap<>();
-        c.get(RaftKeys.PROBE_DATA_CENTER_FALLBACK)
+        config.get(RaftKeys.PROBE_DATA_CENTER_FALLBACK)
                 .forEach((from, to) -> fallback.put(from, List.of(to.strip().split("\\s*,\\s*"))));
         return new PeerSettings(
-                votedCodes(c),
-                c.duration(RecoveryKeys.FAILURE_AGREEMENT_TIMEOUT_SECONDS),
-                c.duration(TopologyKeys.PULSE_TIMEOUT_MILLISECONDS),
-                c.get(RaftKeys.PROBE_ASSIGNMENT).equals("shared") && ToRaft.isRaftMode(c),
-                c.get(RaftKeys.PROBE_OWNERS_PRIMARY),
-                c.get(RaftKeys.PROBE_OWNERS_REPLICA),
+                codesRequiringVote(config),
+                config.duration(RecoveryKeys.FAILURE_AGREEMENT_TIMEOUT_SECONDS),
+                config.duration(TopologyKeys.PING_TIMEOUT_MILLISECONDS),
+                config.get(RaftKeys.PROBE_ASSIGNMENT).equals("shared") && ToRaft.isRaftMode(config),
+                config.get(RaftKeys.PROBE_OWNERS_PRIMARY),
+                config.get(RaftKeys.PROBE_OWNERS_REPLICA),
                 fallback);
     }
 
-    private static Set<String> votedCodes(Configuration c) {
-        if (c.get(RecoveryKeys.FAILURE_AGREEMENT).equals("leader")) {
+    private static Set<String> codesRequiringVote(Configuration config) {
+        if (config.get(RecoveryKeys.FAILURE_AGREEMENT).equals("leader")) {
             return Set.of();
         }
-        List<String> listed = c.get(RecoveryKeys.FAILURE_AGREEMENT_CODES);
-        return listed.isEmpty() ? PeerSettings.votableCodes() : Set.copyOf(listed);
+        List<String> configuredCodes = config.get(RecoveryKeys.FAILURE_AGREEMENT_CODES);
+        return configuredCodes.isEmpty() ? PeerSettings.votableCodes() : Set.copyOf(configuredCodes);
     }
 }

@@ -13,25 +13,25 @@ public final class ToProbing {
     private ToProbing() {}
 
     /** Empty if write probes are off. */
-    public static Optional<WriteProbeTable> writeProbeTable(Configuration c) {
-        return c.duration(TopologyKeys.WRITE_PROBE_SECONDS).isZero()
+    public static Optional<WriteProbeTable> writeProbeTable(Configuration config) {
+        return config.duration(TopologyKeys.WRITE_PROBE_SECONDS).isZero()
                 ? Optional.empty()
-                : WriteProbeTable.parse(c.get(TopologyKeys.WRITE_PROBE_TABLE));
+                : WriteProbeTable.parse(config.get(TopologyKeys.WRITE_PROBE_TABLE));
     }
 
-    public static ProbeSettings settings(Configuration c) {
+    public static ProbeSettings settings(Configuration config) {
         return new ProbeSettings(
-                c.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS),
-                c.duration(TopologyKeys.PULSE_MILLISECONDS),
-                c.duration(TopologyKeys.PULSE_TIMEOUT_MILLISECONDS),
+                config.duration(DiscoveryKeys.INSTANCE_POLL_SECONDS),
+                config.duration(TopologyKeys.PING_INTERVAL_MILLISECONDS),
+                config.duration(TopologyKeys.PING_TIMEOUT_MILLISECONDS),
                 ProbeSettings.DEFAULT.probeTimeout(),
                 ProbeSettings.DEFAULT.fastRetries(),
                 new ProbeSettings.Limits(
-                        c.get(TopologyKeys.MAX_PINGS_PER_SECOND),
-                        c.get(DiscoveryKeys.DISCOVERY_MAX_CONCURRENCY),
-                        c.get(DiscoveryKeys.DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY),
-                        c.get(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MULTIPLY_FACTOR),
-                        c.duration(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX),
-                        c.get(DiscoveryKeys.DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED)));
+                        config.get(TopologyKeys.MAX_PINGS_PER_SECOND),
+                        config.get(DiscoveryKeys.DISCOVERY_MAX_CONCURRENCY),
+                        config.get(DiscoveryKeys.DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY),
+                        config.get(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MULTIPLY_FACTOR),
+                        config.duration(DiscoveryKeys.DEAD_INSTANCE_POLL_SECONDS_MAX),
+                        config.get(DiscoveryKeys.DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED)));
     }
 }

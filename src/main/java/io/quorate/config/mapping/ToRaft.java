@@ -24,33 +24,33 @@ public final class ToRaft {
 
     private ToRaft() {}
 
-    public static boolean isRaftMode(Configuration c) {
-        return c.get(RaftKeys.LOG_MODE).equals("raft");
+    public static boolean isRaftMode(Configuration config) {
+        return config.get(RaftKeys.LOG_MODE).equals("raft");
     }
 
-    public static RaftNodeSettings settings(Configuration c) {
-        NodeAddress bind = address(c.get(RaftKeys.RAFT_BIND), c);
-        NodeAddress advertised = advertised(c);
-        NodeId id = new NodeId(c.get(RaftKeys.NODE_ID));
-        List<Peer> peers = peers(c);
+    public static RaftNodeSettings settings(Configuration config) {
+        NodeAddress bindAddress = address(config.get(RaftKeys.RAFT_BIND), config);
+        NodeAddress advertisedAddress = advertisedAddress(config);
+        NodeId id = new NodeId(config.get(RaftKeys.NODE_ID));
+        List<Peer> peers = peers(config);
         return new RaftNodeSettings(
                 id,
-                bind.host(),
-                bind.port(),
-                bracketed(advertised.host()),
-                advertised.port(),
-                c.optionalText(RaftKeys.DATA_CENTER),
-                httpUri(c),
+                bindAddress.host(),
+                bindAddress.port(),
+                bracketIfIpv6(advertisedAddress.host()),
+                advertisedAddress.port(),
+                config.optionalText(RaftKeys.DATA_CENTER),
+                httpUri(config),
                 peers,
-                !c.get(RaftKeys.RAFT_JOIN).isEmpty(),
-                raftSettings(c),
+                !config.get(RaftKeys.RAFT_JOIN).isEmpty(),
+                raftSettings(config),
                 PROPOSAL_TIMEOUT,
                 LOG_NAME,
                 "quorate.journal",
                 "quorate.snapshot-store",
-                Optional.of(folder(c)),
+                Optional.of(dataDirectory(config)),
                 SNAPSHOT_BYTES_PER_SECOND,
-                tls(c),
+                tls(config),
                 Optional.empty(),
                 Optional.empty(),
                 true,
@@ -58,38 +58,40 @@ public final class ToRaft {
     }
 
     /** {@code RaftDataDir}. */
-    public static Path folder(Configuration c) {
-        return Path.of(c.get(RaftKeys.RAFT_DATA_DIR)).toAbsolutePath();
+    public static Path dataDirectory(Configuration config) {
+        return Path.of(config.get(RaftKeys.RAFT_DATA_DIR)).toAbsolutePath();
     }
 
     /** The address at which other nodes reach this node. */
-    public static NodeAddress advertised(Configuration c) {
-        return address(c.get(RaftKeys.RAFT_ADVERTISE), c);
+    public static NodeAddress advertisedAddress(Configuration config) {
+        return address(config.get(RaftKeys.RAFT_ADVERTISE), config);
     }
 
-    private static List<Peer> peers(Configuration c) {
-        List<Peer> listed =
-                c.get(RaftKeys.RAFT_NODES).stream().map(entry -> peer(entry, c)).toList();
-        return listed.isEmpty() && c.get(RaftKeys.RAFT_JOIN).isEmpty()
+    private static List<Peer> peers(Configuration config) {
+        List<Peer> configuredPeers = config.get(RaftKeys.RAFT_NODES).stream()
+                .map(entry -> peer(entry, config))
+                .toList();
+        return configuredPeers.isEmpty() && config.get(RaftKeys.RAFT_JOIN).isEmpty()
                 ? List.of(new Peer(
-                        new NodeId(c.get(RaftKeys.NODE_ID)), advertised(c).toString()))
-                : listed;
+                        new NodeId(config.get(RaftKeys.NODE_ID)),
+                        advertisedAddress(config).toString()))
+                : configuredPeers;
     }
 
     /** {@code [id@]host[:port]}. */
-    private static Peer peer(String entry, Configuration c) {
-        int at = entry.indexOf('@');
-        String address = address(entry.substring(at + 1), c).toString();
-        return at < 0 ? Peer.of(address) : new Peer(new NodeId(entry.substring(0, at)), address);
+    private static Peer peer(String entry, Configuration config) {
+        int atSignIndex = entry.indexOf('@');
+        String address = address(entry.substring(atSignIndex + 1), config).toString();
+        return atSignIndex < 0 ? Peer.of(address) : new Peer(new NodeId(entry.substring(0, atSignIndex)), address);
     }
 
-    private static RaftSettings raftSettings(Configuration c) {
-        RaftSettings defaults = RaftSettings.of(c.duration(RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS));
+    private static RaftSettings raftSettings(Configuration config) {
+        RaftSettings defaults = RaftSettings.of(config.duration(RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS));
         return new RaftSettings(
                 defaults.electionTimeout(),
-                c.get(RaftKeys.RAFT_HEARTBEAT_MILLIS) == 0
+                config.get(RaftKeys.RAFT_HEARTBEAT_MILLIS) == 0
                         ? defaults.heartbeat()
-                        : c.duration(RaftKeys.RAFT_HEARTBEAT_MILLIS),
+                        : config.duration(RaftKeys.RAFT_HEARTBEAT_MILLIS),
                 defaults.lease(),
                 defaults.leaseReads(),
                 defaults.maxAppendBytes(),
@@ -98,46 +100,46 @@ public final class ToRaft {
                 defaults.maxInflightBytes(),
                 defaults.maxPendingProposals(),
                 defaults.maxPendingBytes(),
-                c.get(RaftKeys.RAFT_SNAPSHOT_ENTRIES),
-                c.get(RaftKeys.RAFT_SNAPSHOT_BYTES),
-                c.get(RaftKeys.RAFT_KEEP_ENTRIES));
+                config.get(RaftKeys.RAFT_SNAPSHOT_ENTRIES),
+                config.get(RaftKeys.RAFT_SNAPSHOT_BYTES),
+                config.get(RaftKeys.RAFT_KEEP_ENTRIES));
     }
 
     /**
      * {@code HTTPAdvertise}, or else the advertised Raft host with the HTTP port. Empty if the system chooses that
      * port.
      */
-    private static Optional<String> httpUri(Configuration c) {
-        if (!c.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
-            return c.optionalText(RaftKeys.HTTP_ADVERTISE);
+    private static Optional<String> httpUri(Configuration config) {
+        if (!config.get(RaftKeys.HTTP_ADVERTISE).isEmpty()) {
+            return config.optionalText(RaftKeys.HTTP_ADVERTISE);
         }
-        int port = ToHttp.port(c);
+        int port = ToHttp.port(config);
         return port == 0
                 ? Optional.empty()
-                : Optional.of((c.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://")
-                        + bracketed(advertised(c).host()) + ":" + port);
+                : Optional.of((config.get(HttpSecurityKeys.USE_SSL) ? "https://" : "http://")
+                        + bracketIfIpv6(advertisedAddress(config).host()) + ":" + port);
     }
 
-    private static Optional<RaftNodeSettings.Tls> tls(Configuration c) {
-        if (!c.get(RaftKeys.RAFT_TLS_ENABLED)) {
+    private static Optional<RaftNodeSettings.Tls> tls(Configuration config) {
+        if (!config.get(RaftKeys.RAFT_TLS_ENABLED)) {
             return Optional.empty();
         }
         return Optional.of(new RaftNodeSettings.Tls(
-                file(RaftKeys.RAFT_TLS_CERT_FILE, HttpSecurityKeys.SSL_CERT_FILE, c),
-                file(RaftKeys.RAFT_TLS_PRIVATE_KEY_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE, c),
-                file(RaftKeys.RAFT_TLS_CA_FILE, HttpSecurityKeys.SSL_CA_FILE, c)));
+                file(RaftKeys.RAFT_TLS_CERT_FILE, HttpSecurityKeys.SSL_CERT_FILE, config),
+                file(RaftKeys.RAFT_TLS_PRIVATE_KEY_FILE, HttpSecurityKeys.SSL_PRIVATE_KEY_FILE, config),
+                file(RaftKeys.RAFT_TLS_CA_FILE, HttpSecurityKeys.SSL_CA_FILE, config)));
     }
 
-    private static Path file(Key<String> key, Key<String> other, Configuration c) {
-        return Path.of(c.optionalText(key).orElseGet(() -> c.get(other)));
+    private static Path file(Key<String> key, Key<String> fallbackKey, Configuration config) {
+        return Path.of(config.optionalText(key).orElseGet(() -> config.get(fallbackKey)));
     }
 
-    private static String bracketed(String host) {
+    private static String bracketIfIpv6(String host) {
         return host.contains(":") ? "[" + host + "]" : host;
     }
 
-    private static NodeAddress address(String text, Configuration c) {
-        return NodeAddress.parse(text, c.get(RaftKeys.DEFAULT_RAFT_PORT))
+    private static NodeAddress address(String text, Configuration config) {
+        return NodeAddress.parse(text, config.get(RaftKeys.DEFAULT_RAFT_PORT))
                 .orElseThrow(() -> new IllegalArgumentException("\"" + text + "\" is not a valid Raft address"));
     }
 }

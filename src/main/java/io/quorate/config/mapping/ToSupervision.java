@@ -12,19 +12,19 @@ public final class ToSupervision {
 
     private ToSupervision() {}
 
-    public static DiscoverySettings discovery(Configuration c) {
+    public static DiscoverySettings discovery(Configuration config) {
         return new DiscoverySettings(
-                c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_HOSTNAME_FILTERS),
-                c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_MASTER_HOSTNAME_FILTERS),
-                c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS),
-                c.patterns(DiscoveryKeys.DISCOVERY_IGNORE_REPLICATION_USERNAME_FILTERS),
-                c.get(DiscoveryKeys.ENABLE_DISCOVERY_FILTERS_LOGS));
+                config.patterns(DiscoveryKeys.DISCOVERY_IGNORE_HOSTNAME_FILTERS),
+                config.patterns(DiscoveryKeys.DISCOVERY_IGNORE_MASTER_HOSTNAME_FILTERS),
+                config.patterns(DiscoveryKeys.DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS),
+                config.patterns(DiscoveryKeys.DISCOVERY_IGNORE_REPLICATION_USERNAME_FILTERS),
+                config.get(DiscoveryKeys.ENABLE_DISCOVERY_FILTERS_LOGS));
     }
 
-    public static Housekeeping housekeeping(Configuration c) {
+    public static Housekeeping housekeeping(Configuration config) {
         return new Housekeeping(
-                c.duration(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS),
-                c.duration(RecoveryKeys.CANDIDATE_INSTANCE_EXPIRE_MINUTES),
-                c.duration(ProcessKeys.AUDIT_PURGE_DAYS));
+                config.duration(DiscoveryKeys.UNSEEN_INSTANCE_FORGET_HOURS),
+                config.duration(RecoveryKeys.CANDIDATE_INSTANCE_EXPIRE_MINUTES),
+                config.duration(ProcessKeys.AUDIT_PURGE_DAYS));
     }
 }

@@ -71,15 +71,15 @@ public final class AccessTokens {
             throw new BadRequest(
                     "The owner of an access token must have 1 to " + TokenGenerator.MAX_OWNER_LENGTH + " characters");
         }
-        return tokenGenerator.of(owner, isReentrant, clock.instant());
+        return tokenGenerator.newToken(owner, isReentrant, clock.instant());
     }
 
     /** The owner of the request's access token; empty without a valid cookie. */
     Optional<String> owner(HttpRequest request) {
         for (HttpHeader header : request.getHeaders()) {
             if (header.is("cookie")) {
-                for (String pair : header.value().split(";", -1)) {
-                    Optional<String> owner = cookieOwner(pair.strip());
+                for (String cookiePair : header.value().split(";", -1)) {
+                    Optional<String> owner = cookieOwner(cookiePair.strip());
                     if (owner.isPresent()) {
                         return owner;
                     }
@@ -89,17 +89,18 @@ public final class AccessTokens {
         return Optional.empty();
     }
 
-    private Optional<String> cookieOwner(String pair) {
-        if (!pair.startsWith(COOKIE + "=")) {
+    private Optional<String> cookieOwner(String cookiePair) {
+        if (!cookiePair.startsWith(COOKIE + "=")) {
             return Optional.empty();
         }
-        String value = pair.substring(COOKIE.length() + 1).replace("\"", "");
+        String value = cookiePair.substring(COOKIE.length() + 1).replace("\"", "");
         int colon = value.indexOf(':');
         if (colon < 0) {
             return Optional.empty();
         }
-        Map<String, AccessToken> all = log.state().registrations().accessTokens();
-        return Optional.ofNullable(all.get(value.substring(0, colon)))
+        Map<String, AccessToken> tokensByPublicToken =
+                log.state().registrations().accessTokens();
+        return Optional.ofNullable(tokensByPublicToken.get(value.substring(0, colon)))
                 .filter(token -> token.accepts(digest(value.substring(colon + 1)), clock.instant()))
                 .map(AccessToken::owner);
     }
@@ -107,21 +108,21 @@ public final class AccessTokens {
     /** Sets the cookie and redirects to the web UI. A refusal has status 200, as in orchestrator. */
     public CompletionStage<ApiResponse> acquire(HttpRequest request, Caller caller) {
         String publicToken = new ApiRequest(request, Map.of(), caller, "").query("publicToken");
-        String secret = tokenGenerator.secret();
-        return catchUpOn(publicToken)
+        String secret = tokenGenerator.newSecret();
+        return catchUpIfUnknown(publicToken)
                 .thenCompose(done -> exchange(
                         new AcquireAccessToken(publicToken, digest(secret), clock.instant()),
-                        CallerNames.direct(request, caller)))
+                        CallerNames.ofDirectRequest(request, caller)))
                 .handle((outcome, failure) -> failure == null
-                        ? acquired(outcome, publicToken, secret)
-                        : refused("the access token cannot be exchanged now: " + Failures.messageOf(failure)));
+                        ? signInResponse(outcome, publicToken, secret)
+                        : refusalResponse("the access token cannot be exchanged now: " + Failures.messageOf(failure)));
     }
 
     /**
      * If the token is unknown here, waits until this node has caught up with the leader, because a follower may not
      * have applied a new token yet.
      */
-    private CompletionStage<Void> catchUpOn(String publicToken) {
+    private CompletionStage<Void> catchUpIfUnknown(String publicToken) {
         return localMember.isEmpty()
                         || log.state().registrations().accessTokens().containsKey(publicToken)
                 ? CompletableFuture.completedFuture(null)
@@ -136,9 +137,9 @@ public final class AccessTokens {
     private CompletionStage<Outcome> exchange(AcquireAccessToken change, String auditUser) {
         ReplicatedState state = log.state();
         AccessToken token = state.registrations().accessTokens().get(change.publicToken());
-        Outcome expected = change.applyTo(state).outcome();
-        if (token == null || !(expected instanceof Outcome.Done)) {
-            return CompletableFuture.completedFuture(expected);
+        Outcome predictedOutcome = change.applyTo(state).outcome();
+        if (token == null || !(predictedOutcome instanceof Outcome.Done)) {
+            return CompletableFuture.completedFuture(predictedOutcome);
         }
         return log.propose(change).thenApply(outcome -> {
             audit.record(
@@ -150,29 +151,29 @@ public final class AccessTokens {
         });
     }
 
-    private ApiResponse acquired(Outcome outcome, String publicToken, String secret) {
+    private ApiResponse signInResponse(Outcome outcome, String publicToken, String secret) {
         return outcome.fold(
                 id -> ApiResponse.raw(HttpResponse.create()
                         .withStatus(302)
                         .addHeader(RawHeader.create("Set-Cookie", cookie(publicToken + ":" + secret)))
                         .addHeader(RawHeader.create("Location", settings.urlPrefix() + "/"))),
-                AccessTokens::refused);
+                AccessTokens::refusalResponse);
     }
 
-    private static ApiResponse refused(String reason) {
+    private static ApiResponse refusalResponse(String reason) {
         return ApiResponse.withStatus(200, Envelope.error(reason));
     }
 
     /** The cookie is hidden from JavaScript and is not sent with cross-site requests. */
     private String cookie(String value) {
-        boolean isEncrypted = settings.transport().encryptionOfListener().isPresent();
+        boolean isEncrypted = settings.transport().listenerHttpsSettings().isPresent();
         return COOKIE + "=" + value + "; Path=/; HttpOnly; SameSite=Strict" + (isEncrypted ? "; Secure" : "");
     }
 
     private static String digest(String secret) {
         try {
-            byte[] sum = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(sum);
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is unavailable, although every JVM must provide it", e);
         }

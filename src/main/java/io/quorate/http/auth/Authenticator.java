@@ -17,7 +17,7 @@ import java.util.Optional;
 public final class Authenticator {
 
     private static final String READ_ONLY_USER = "readonly";
-    private static final HttpResponse DENIED = HttpResponse.create()
+    private static final HttpResponse UNAUTHORIZED_RESPONSE = HttpResponse.create()
             .withStatus(401)
             .addHeader(RawHeader.create("WWW-Authenticate", "Basic realm=\"Authorization Required\""))
             .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, "Not Authorized\n"));
@@ -38,42 +38,46 @@ public final class Authenticator {
     public Optional<Caller> caller(HttpRequest request) {
         return switch (authentication.method()) {
             case NONE -> Optional.of(new Caller("", true)).map(this::applyReadOnly);
-            case NO_WRITER -> Optional.of(new Caller("", false));
-            case TOKEN -> Optional.of(withToken(request)).map(this::applyReadOnly);
-            case PROXY -> Optional.of(behindProxy(request)).map(this::applyReadOnly);
+            case READ_ONLY -> Optional.of(new Caller("", false));
+            case TOKEN -> Optional.of(tokenCaller(request)).map(this::applyReadOnly);
+            case PROXY -> Optional.of(proxyCaller(request)).map(this::applyReadOnly);
             case BASIC ->
-                credentials(request).filter(this::isConfigured).map(c -> applyReadOnly(new Caller(c.user(), true)));
+                credentials(request)
+                        .filter(this::matchesConfiguredAccount)
+                        .map(credentials -> applyReadOnly(new Caller(credentials.user(), true)));
             case MULTI ->
                 credentials(request)
-                        .filter(c -> c.user().equals(READ_ONLY_USER) || isConfigured(c))
-                        .map(c -> applyReadOnly(new Caller(c.user(), !c.user().equals(READ_ONLY_USER))));
+                        .filter(credentials ->
+                                credentials.user().equals(READ_ONLY_USER) || matchesConfiguredAccount(credentials))
+                        .map(credentials -> applyReadOnly(new Caller(
+                                credentials.user(), !credentials.user().equals(READ_ONLY_USER))));
         };
     }
 
-    public HttpResponse denied() {
-        return DENIED;
+    public HttpResponse unauthorizedResponse() {
+        return UNAUTHORIZED_RESPONSE;
     }
 
     private Caller applyReadOnly(Caller caller) {
         return authentication.readOnly() ? new Caller("", false) : caller;
     }
 
-    private Caller withToken(HttpRequest request) {
-        boolean isOperator = !authentication.user().isEmpty()
-                && credentials(request).filter(this::isConfigured).isPresent();
-        return isOperator
+    private Caller tokenCaller(HttpRequest request) {
+        boolean isConfiguredAccount = !authentication.user().isEmpty()
+                && credentials(request).filter(this::matchesConfiguredAccount).isPresent();
+        return isConfiguredAccount
                 ? new Caller(authentication.user(), true)
                 : tokens.owner(request).map(owner -> new Caller(owner, true)).orElse(new Caller("", false));
     }
 
-    private Caller behindProxy(HttpRequest request) {
+    private Caller proxyCaller(HttpRequest request) {
         String user = request.getHeader(authentication.userHeader())
                 .map(HttpHeader::value)
                 .orElse("");
         boolean allowsAll = authentication.powerUsers().contains("*");
         boolean isPowerUser = !user.isEmpty() && authentication.powerUsers().contains(user);
-        boolean isInPowerGroup =
-                !user.isEmpty() && authentication.powerGroups().stream().anyMatch(g -> groups.isMember(user, g));
+        boolean isInPowerGroup = !user.isEmpty()
+                && authentication.powerGroups().stream().anyMatch(group -> groups.isMember(user, group));
         return new Caller(user, allowsAll || isPowerUser || isInPowerGroup);
     }
 
@@ -83,25 +87,27 @@ public final class Authenticator {
             return Optional.empty();
         }
         try {
-            byte[] decoded = Base64.getDecoder().decode(value.substring(6).strip());
-            String pair = new String(decoded, StandardCharsets.UTF_8);
-            int colon = pair.indexOf(':');
+            byte[] decodedBytes = Base64.getDecoder().decode(value.substring(6).strip());
+            String userAndPassword = new String(decodedBytes, StandardCharsets.UTF_8);
+            int colon = userAndPassword.indexOf(':');
             return colon < 0
                     ? Optional.empty()
-                    : Optional.of(new Credentials(pair.substring(0, colon), pair.substring(colon + 1)));
+                    : Optional.of(
+                            new Credentials(userAndPassword.substring(0, colon), userAndPassword.substring(colon + 1)));
         } catch (IllegalArgumentException notBase64) {
             return Optional.empty();
         }
     }
 
     /** Whether the user name and password match the configured account. Compares in constant time. */
-    private boolean isConfigured(Credentials given) {
-        boolean user = constantTimeEquals(given.user(), authentication.user());
-        boolean password = constantTimeEquals(given.password(), authentication.password());
-        return user && password;
+    private boolean matchesConfiguredAccount(Credentials supplied) {
+        boolean userMatches = constantTimeEquals(supplied.user(), authentication.user());
+        boolean passwordMatches = constantTimeEquals(supplied.password(), authentication.password());
+        return userMatches && passwordMatches;
     }
 
-    private static boolean constantTimeEquals(String given, String expected) {
-        return MessageDigest.isEqual(given.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
+    private static boolean constantTimeEquals(String supplied, String expected) {
+        return MessageDigest.isEqual(
+                supplied.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
     }
 }

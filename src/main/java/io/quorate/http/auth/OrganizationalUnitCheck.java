@@ -17,8 +17,8 @@ import javax.naming.ldap.Rdn;
 /** Checks that a client certificate belongs to one of the allowed organizational units. */
 public final class OrganizationalUnitCheck {
 
-    private static final HttpResponse NO_TLS = denied("No TLS");
-    private static final HttpResponse INVALID_UNIT = denied("Invalid OU");
+    private static final HttpResponse NO_TLS = unauthorizedResponse("No TLS");
+    private static final HttpResponse INVALID_UNIT = unauthorizedResponse("Invalid OU");
 
     private final Optional<HttpsSettings.OrganizationalUnits> units;
     private final String statusPath;
@@ -29,27 +29,27 @@ public final class OrganizationalUnitCheck {
         this.statusPath = statusPath;
     }
 
-    private static HttpResponse denied(String reason) {
+    private static HttpResponse unauthorizedResponse(String reason) {
         return HttpResponse.create()
                 .withStatus(401)
                 .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, reason + "\n"));
     }
 
     /** The error response, or empty if the request may proceed. */
-    public Optional<HttpResponse> refusal(HttpRequest request, String path) {
-        if (units.isEmpty() || (path.equals(statusPath) && !units.get().checksStatus())) {
+    public Optional<HttpResponse> refusalResponse(HttpRequest request, String path) {
+        if (units.isEmpty() || (path.equals(statusPath) && !units.get().appliesToStatusEndpoint())) {
             return Optional.empty();
         }
         Optional<X509Certificate> clientCertificate =
-                request.getAttribute(AttributeKeys.sslSession).flatMap(OrganizationalUnitCheck::verified);
+                request.getAttribute(AttributeKeys.sslSession).flatMap(OrganizationalUnitCheck::verifiedCertificate);
         if (clientCertificate.isEmpty()) {
             return Optional.of(NO_TLS);
         }
-        return isValid(clientCertificate.get(), units.get()) ? Optional.empty() : Optional.of(INVALID_UNIT);
+        return hasAllowedUnit(clientCertificate.get(), units.get()) ? Optional.empty() : Optional.of(INVALID_UNIT);
     }
 
     /** The client's own certificate; the handshake has verified its chain. */
-    private static Optional<X509Certificate> verified(SslSessionInfo session) {
+    private static Optional<X509Certificate> verifiedCertificate(SslSessionInfo session) {
         try {
             Certificate[] chain = session.getSession().getPeerCertificates();
             return chain.length > 0 && chain[0] instanceof X509Certificate leaf ? Optional.of(leaf) : Optional.empty();
@@ -58,13 +58,13 @@ public final class OrganizationalUnitCheck {
         }
     }
 
-    private static boolean isValid(X509Certificate certificate, HttpsSettings.OrganizationalUnits units) {
+    private static boolean hasAllowedUnit(X509Certificate certificate, HttpsSettings.OrganizationalUnits units) {
         try {
             return new LdapName(certificate.getSubjectX500Principal().getName())
                     .getRdns().stream()
-                            .filter(part -> part.getType().equalsIgnoreCase("OU"))
+                            .filter(rdn -> rdn.getType().equalsIgnoreCase("OU"))
                             .map(Rdn::getValue)
-                            .anyMatch(unit -> units.valid().contains(unit.toString()));
+                            .anyMatch(unit -> units.allowedNames().contains(unit.toString()));
         } catch (InvalidNameException e) {
             return false;
         }

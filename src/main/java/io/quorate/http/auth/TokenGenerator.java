@@ -14,20 +14,25 @@ public final class TokenGenerator {
 
     private static final int SECRET_BYTES = 32;
 
-    private final HttpSettings.RegistrationSettings expiry;
+    private final HttpSettings.RegistrationSettings registrationSettings;
     private final SecureRandom random = new SecureRandom();
 
     public TokenGenerator(HttpSettings settings) {
-        this.expiry = settings.registration();
+        this.registrationSettings = settings.registration();
     }
 
     /** Builds the change that creates a token. The caller must propose it. */
-    public GenerateAccessToken of(String owner, boolean isReentrant, Instant now) {
+    public GenerateAccessToken newToken(String owner, boolean isReentrant, Instant now) {
         return new GenerateAccessToken(
-                secret(), owner, now, now.plus(expiry.tokenUseExpiry()), now.plus(expiry.tokenExpiry()), isReentrant);
+                newSecret(),
+                owner,
+                now,
+                now.plus(registrationSettings.tokenUseExpiry()),
+                now.plus(registrationSettings.tokenExpiry()),
+                isReentrant);
     }
 
-    public String secret() {
+    public String newSecret() {
         byte[] bytes = new byte[SECRET_BYTES];
         random.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);

@@ -10,29 +10,30 @@ import java.util.stream.Stream;
 /** Looks up group membership in the local {@code passwd} and {@code group} files. */
 public final class UnixGroups {
 
-    private final Path passwd;
-    private final Path group;
+    private final Path passwdFile;
+    private final Path groupFile;
 
-    public UnixGroups(Path etc) {
-        this.passwd = etc.resolve("passwd");
-        this.group = etc.resolve("group");
+    public UnixGroups(Path etcDirectory) {
+        this.passwdFile = etcDirectory.resolve("passwd");
+        this.groupFile = etcDirectory.resolve("group");
     }
 
     /** Whether the group lists the user or is the user's primary group. False if either is unknown. */
     boolean isMember(String user, String groupName) {
-        Optional<String[]> found = row(group, groupName);
-        if (found.isEmpty() || found.get().length < 3) {
+        Optional<String[]> groupEntry = findEntry(groupFile, groupName);
+        if (groupEntry.isEmpty() || groupEntry.get().length < 3) {
             return false;
         }
-        String[] fields = found.get();
-        boolean listed = fields.length > 3 && List.of(fields[3].split(",")).contains(user);
-        return listed
-                || row(passwd, user)
-                        .filter(u -> u.length > 3 && u[3].equals(fields[2]))
+        String[] fields = groupEntry.get();
+        boolean isListedInGroup =
+                fields.length > 3 && List.of(fields[3].split(",")).contains(user);
+        return isListedInGroup
+                || findEntry(passwdFile, user)
+                        .filter(userFields -> userFields.length > 3 && userFields[3].equals(fields[2]))
                         .isPresent();
     }
 
-    private static Optional<String[]> row(Path file, String name) {
+    private static Optional<String[]> findEntry(Path file, String name) {
         try (Stream<String> lines = Files.lines(file)) {
             return lines.map(line -> line.split(":"))
                     .filter(fields -> fields[0].equals(name))

@@ -41,20 +41,20 @@ public final class HraftdHandler {
     public static final String PREFIX = "/hraftd/";
 
     private static final Logger LOG = LoggerFactory.getLogger(HraftdHandler.class);
-    private static final String KEY = PREFIX + "key";
-    private static final String RAFT = PREFIX + "raft/";
-    private static final String JOB = PREFIX + "dojob";
-    static final HttpResponse EMPTY = HttpResponse.create().withEntity(HttpEntities.EMPTY);
+    private static final String KEY_PATH = PREFIX + "key";
+    private static final String RAFT_PATH = PREFIX + "raft/";
+    private static final String JOB_PATH = PREFIX + "dojob";
+    static final HttpResponse EMPTY_RESPONSE = HttpResponse.create().withEntity(HttpEntities.EMPTY);
 
     private final ActorSystem<?> system;
-    private final KeyRoutes keys;
-    private final KeyWatch watch;
+    private final KeyRoutes keyRoutes;
+    private final KeyWatch keyWatch;
     private final HraftdMembership membership;
 
     public HraftdHandler(ActorSystem<?> system, HttpSettings settings, Ports ports, Optional<LeaderProxy> leaderProxy) {
         this.system = system;
-        this.keys = new KeyRoutes(system, settings, ports, leaderProxy);
-        this.watch = new KeyWatch(ports.log(), HttpThreads.requests(system));
+        this.keyRoutes = new KeyRoutes(system, settings, ports, leaderProxy);
+        this.keyWatch = new KeyWatch(ports.log(), HttpThreads.requestExecutor(system));
         this.membership = new HraftdMembership(system, ports);
     }
 
@@ -64,12 +64,12 @@ public final class HraftdHandler {
      */
     public static HttpRequest withPrefix(HttpRequest request) {
         String path = request.getUri().getPathString();
-        boolean isBare = path.equals("/key") || path.startsWith("/key/") || path.startsWith("/raft/");
-        return isBare ? request.withUri(request.getUri().path(PREFIX + path.substring(1))) : request;
+        boolean lacksPrefix = path.equals("/key") || path.startsWith("/key/") || path.startsWith("/raft/");
+        return lacksPrefix ? request.withUri(request.getUri().path(PREFIX + path.substring(1))) : request;
     }
 
     static HttpResponse status(int status) {
-        return EMPTY.withStatus(status);
+        return EMPTY_RESPONSE.withStatus(status);
     }
 
     static HttpResponse json(int status, Json.Body body) {
@@ -87,15 +87,16 @@ public final class HraftdHandler {
             return discardBodyAndRespond(request, json(403, HraftdJson.failed("Unauthorized")));
         }
         if (!isRead && crossSiteCheck.forbidsChange(request)) {
-            return discardBodyAndRespond(request, json(403, HraftdJson.failed(CrossSiteCheck.REFUSAL)));
+            return discardBodyAndRespond(request, json(403, HraftdJson.failed(CrossSiteCheck.REFUSAL_MESSAGE)));
         }
         try {
             if (!isRead && !KeyQuery.isEmpty(request)) {
                 refuseDryRun(new ApiRequest(request, Map.of(), caller, ""));
             }
-            return dispatch(request, path, method, caller).exceptionally(failure -> failed(request, path, failure));
+            return dispatch(request, path, method, caller)
+                    .exceptionally(failure -> errorResponse(request, path, failure));
         } catch (RuntimeException e) {
-            return discardBodyAndRespond(request, failed(request, path, e));
+            return discardBodyAndRespond(request, errorResponse(request, path, e));
         }
     }
 
@@ -107,31 +108,33 @@ public final class HraftdHandler {
     }
 
     private CompletionStage<HttpResponse> dispatch(HttpRequest request, String path, HttpMethod method, Caller caller) {
-        if (path.startsWith(KEY)) {
-            return keys.handle(request, method, keyOf(path), caller);
+        if (path.startsWith(KEY_PATH)) {
+            return keyRoutes.handle(request, method, keyOf(path), caller);
         }
-        if (path.startsWith(RAFT)) {
-            return membership.handle(request, method, path.substring(RAFT.length()), caller);
+        if (path.startsWith(RAFT_PATH)) {
+            return membership.handle(request, method, path.substring(RAFT_PATH.length()), caller);
         }
         if (path.equals(PREFIX + "list")) {
-            return method.equals(HttpMethods.GET) ? keys.list(request) : discardBodyAndRespond(request, status(405));
+            return method.equals(HttpMethods.GET)
+                    ? keyRoutes.list(request)
+                    : discardBodyAndRespond(request, status(405));
         }
         if (path.equals(PREFIX + "watch")) {
             return method.equals(HttpMethods.GET)
-                    ? CompletableFuture.completedFuture(watch.open(request))
+                    ? CompletableFuture.completedFuture(keyWatch.open(request))
                     : discardBodyAndRespond(request, status(405));
         }
-        if (path.startsWith(JOB)) {
-            return discardBodyAndRespond(request, job(path, method));
+        if (path.startsWith(JOB_PATH)) {
+            return discardBodyAndRespond(request, jobResponse(path, method));
         }
         return discardBodyAndRespond(request, status(404));
     }
 
     /** Returns the rest of the path, so {@code key/a/b} names the key {@code a/b}. */
     private static String keyOf(String path) {
-        int start = path.startsWith("/", KEY.length()) ? KEY.length() + 1 : KEY.length();
+        int start = path.startsWith("/", KEY_PATH.length()) ? KEY_PATH.length() + 1 : KEY_PATH.length();
         try {
-            return PathElements.decoded(path.substring(start));
+            return PathElements.decode(path.substring(start));
         } catch (IllegalArgumentException malformed) {
             throw new BadRequest("the key in the path is not percent-encoded UTF-8");
         }
@@ -141,11 +144,11 @@ public final class HraftdHandler {
      * Answers that the job is unknown. In hraftd, a job is code that the embedding program registers, and Quorate
      * registers no jobs.
      */
-    private static HttpResponse job(String path, HttpMethod method) {
+    private static HttpResponse jobResponse(String path, HttpMethod method) {
         if (!method.equals(HttpMethods.POST)) {
             return status(405);
         }
-        String name = PathElements.decoded(path.substring(JOB.length()));
+        String name = PathElements.decode(path.substring(JOB_PATH.length()));
         return json(200, HraftdJson.failed("no job is registered as '" + name + "': Quorate does not support jobs"));
     }
 
@@ -154,35 +157,35 @@ public final class HraftdHandler {
         return CompletableFuture.completedFuture(response);
     }
 
-    private static HttpResponse failed(HttpRequest request, String path, Throwable thrown) {
+    private static HttpResponse errorResponse(HttpRequest request, String path, Throwable thrown) {
         Throwable failure = Failures.cause(thrown);
-        if (failure instanceof BadRequest bad) {
-            return json(400, HraftdJson.failed(bad.explanation()));
+        if (failure instanceof BadRequest badRequest) {
+            return json(400, HraftdJson.failed(badRequest.explanation()));
         }
         if (failure instanceof RequestBodies.TooLong) {
             return json(413, HraftdJson.failed(Failures.messageOf(failure)));
         }
-        if (failure instanceof ChangeRejected rejected) {
-            return json(Failures.code(rejected).status(), HraftdJson.failed(Failures.messageOf(rejected)));
+        if (failure instanceof ChangeRejected rejection) {
+            return json(Failures.code(rejection).status(), HraftdJson.failed(Failures.messageOf(rejection)));
         }
         if (failure instanceof LogUnavailable) {
             String prefix = request.method().equals(HttpMethods.GET) ? "" : "nothing was changed: ";
             return json(503, HraftdJson.failed(prefix + failure.getMessage())).addHeader(ApiResponse.RETRY_SOON);
         }
         if (failure instanceof OutcomeUnknown) {
-            return outcomeUnknown(request, failure);
+            return outcomeUnknownResponse(request, failure);
         }
         LOG.error("hraftd endpoint failed [path={}]: {}", path, Failures.messageOf(failure), failure);
         return json(500, HraftdJson.failed("internal error; the log of this node has the details"));
     }
 
-    private static HttpResponse outcomeUnknown(HttpRequest request, Throwable failure) {
+    private static HttpResponse outcomeUnknownResponse(HttpRequest request, Throwable failure) {
         String message = "it is not known whether this took effect: " + failure.getMessage();
         return RequestIds.fromClient(request)
                 .map(id -> json(
                                 500,
-                                HraftdJson.failed(
-                                        message + "; it is safe to repeat the request with the same " + RequestIds.HEADER))
+                                HraftdJson.failed(message + "; it is safe to repeat the request with the same "
+                                        + RequestIds.HEADER))
                         .addHeader(RawHeader.create(RequestIds.HEADER, id)))
                 .orElseGet(() -> json(500, HraftdJson.failed(message)));
     }

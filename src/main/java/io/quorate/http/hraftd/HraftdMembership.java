@@ -47,7 +47,7 @@ final class HraftdMembership {
     private static final String CLUSTER_KEY = "raft/cluster";
     private static final DateTimeFormatter LOCAL_TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
-    private static final HttpResponse HEALTH =
+    private static final HttpResponse HEALTHY_RESPONSE =
             HttpResponse.create().withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, "OK"));
 
     private final ActorSystem<?> system;
@@ -58,32 +58,32 @@ final class HraftdMembership {
         this.ports = ports;
     }
 
-    CompletionStage<HttpResponse> handle(HttpRequest request, HttpMethod method, String name, Caller caller) {
-        HttpMethod expected = switch (name) {
+    CompletionStage<HttpResponse> handle(HttpRequest request, HttpMethod method, String endpointName, Caller caller) {
+        HttpMethod expectedMethod = switch (endpointName) {
             case "join" -> HttpMethods.POST;
             case "remove" -> HttpMethods.DELETE;
             default -> HttpMethods.GET;
         };
         boolean isKnown = List.of("health", "state", "stats", "cluster", "node", "join", "remove")
-                .contains(name);
-        if (!isKnown || !method.equals(expected)) {
+                .contains(endpointName);
+        if (!isKnown || !method.equals(expectedMethod)) {
             RequestBodies.discard(request, system);
             return CompletableFuture.completedFuture(HraftdHandler.status(isKnown ? 405 : 404));
         }
         if (!method.equals(HttpMethods.GET)) {
-            return change(request, name, CallerNames.direct(request, caller));
+            return changeMembership(request, endpointName, CallerNames.ofDirectRequest(request, caller));
         }
         RequestBodies.discard(request, system);
-        return CompletableFuture.completedFuture(read(name));
+        return CompletableFuture.completedFuture(read(endpointName));
     }
 
-    private HttpResponse read(String name) {
-        return switch (name) {
-            case "health" -> HEALTH;
+    private HttpResponse read(String endpointName) {
+        return switch (endpointName) {
+            case "health" -> HEALTHY_RESPONSE;
             case "state" -> HraftdHandler.json(200, HraftdJson.ok(status().role()));
             case "stats" -> HraftdHandler.json(200, HraftdJson.stats(status()));
             case "cluster" -> HraftdHandler.json(200, HraftdJson.cluster(status()));
-            default -> HraftdHandler.json(200, node());
+            default -> HraftdHandler.json(200, nodeJson());
         };
     }
 
@@ -133,7 +133,7 @@ final class HraftdMembership {
                 Optional.empty());
     }
 
-    private Json.Body node() {
+    private Json.Body nodeJson() {
         NodeFacts node = ports.readModel().node();
         NodeClusterStatus status = status();
         String id = Members.byId(status, status.self()).map(HraftdJson::idOf).orElse(status.self());
@@ -147,17 +147,18 @@ final class HraftdMembership {
                 address);
     }
 
-    private CompletionStage<HttpResponse> change(HttpRequest request, String name, String auditUser) {
+    private CompletionStage<HttpResponse> changeMembership(HttpRequest request, String endpointName, String auditUser) {
         return RequestBodies.read(request, MAX_BODY_BYTES, system)
                 .thenCompose(body -> {
                     Map<String, String> fields = MembershipRoutes.parseStringFields(body.toArrayUnsafe());
                     LocalMember localMember = ports.localMember()
                             .orElseThrow(() -> new BadRequest("this node was not started with Raft"));
-                    CompletionStage<Void> changed =
-                            name.equals("join") ? join(request, fields, localMember) : remove(fields, localMember);
-                    return changed.whenComplete((done, failure) -> ports.audit()
+                    CompletionStage<Void> membershipChange = endpointName.equals("join")
+                            ? join(request, fields, localMember)
+                            : remove(fields, localMember);
+                    return membershipChange.whenComplete((done, failure) -> ports.audit()
                             .record(
-                                    "raft-" + name,
+                                    "raft-" + endpointName,
                                     Optional.empty(),
                                     auditUser,
                                     (failure == null ? "" : "failed: " + Failures.messageOf(failure) + "; ") + "member "
@@ -173,12 +174,12 @@ final class HraftdMembership {
             throw new BadRequest("ID not found");
         }
         NodeClusterStatus status = localMember.nodeCluster().status();
-        return find(status, id)
+        return findMember(status, id)
                 .map(member -> localMember.nodeCluster().remove(member.id()))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    private static Optional<MemberStatus> find(NodeClusterStatus status, String id) {
+    private static Optional<MemberStatus> findMember(NodeClusterStatus status, String id) {
         return status.members().stream()
                 .filter(member -> member.id().equals(id)
                         || HraftdJson.idOf(member).equals(id)
@@ -192,20 +193,22 @@ final class HraftdMembership {
      */
     private CompletionStage<Void> join(HttpRequest request, Map<String, String> fields, LocalMember localMember) {
         String remoteHost = remoteHost(request);
-        String address = withRemoteHost(remoteHost, required(fields, "addr"));
-        String[] idParts = required(fields, "id").split(",", -1);
-        String http = idParts.length == 2 ? withRemoteHost(remoteHost, idParts[0]) : "";
-        String id = idParts.length == 2 ? http + "," + withRemoteHost(remoteHost, idParts[1]) : idParts[0];
+        String address = withRemoteHost(remoteHost, requiredField(fields, "addr"));
+        String[] idParts = requiredField(fields, "id").split(",", -1);
+        String httpAddress = idParts.length == 2 ? withRemoteHost(remoteHost, idParts[0]) : "";
+        String id = idParts.length == 2 ? httpAddress + "," + withRemoteHost(remoteHost, idParts[1]) : idParts[0];
         NodeClusterStatus status = localMember.nodeCluster().status();
-        Optional<MemberStatus> present = find(status, id).or(() -> find(status, address));
-        if (present.filter(member -> member.address().equals(address)
+        Optional<MemberStatus> existingMember = findMember(status, id).or(() -> findMember(status, address));
+        if (existingMember
+                .filter(member -> member.address().equals(address)
                         && (member.id().equals(id) || HraftdJson.idOf(member).equals(id)))
                 .isPresent()) {
             return CompletableFuture.completedFuture(null);
         }
         String scheme = localMember.tls().isPresent() ? "https://" : "http://";
-        Map<String, String> labels = http.isEmpty() ? Map.of() : Map.of("httpUri", scheme + http);
-        return present.map(member -> localMember.nodeCluster().remove(member.id()))
+        Map<String, String> labels = httpAddress.isEmpty() ? Map.of() : Map.of("httpUri", scheme + httpAddress);
+        return existingMember
+                .map(member -> localMember.nodeCluster().remove(member.id()))
                 .orElseGet(() -> CompletableFuture.completedFuture(null))
                 .thenCompose(done -> localMember.nodeCluster().add(id, address, labels))
                 .thenCompose(done -> storeClusterDescription(localMember));
@@ -220,7 +223,7 @@ final class HraftdMembership {
                 .<Void>handle((done, failure) -> null);
     }
 
-    private static String required(Map<String, String> fields, String name) {
+    private static String requiredField(Map<String, String> fields, String name) {
         return Optional.ofNullable(fields.get(name))
                 .filter(text -> !text.isBlank())
                 .orElseThrow(() -> new BadRequest("the body has no field '" + name

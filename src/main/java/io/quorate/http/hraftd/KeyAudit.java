@@ -26,50 +26,53 @@ final class KeyAudit {
 
     private final Audit audit;
     private final String publicationPrefix;
-    private final Executor afterWindow;
+    private final Executor windowEndExecutor;
     private final Map<String, Long> writesByCaller = new ConcurrentHashMap<>();
 
-    /** @param afterWindow runs a task when {@link #WINDOW} has passed */
-    KeyAudit(Audit audit, String publicationPrefix, Executor afterWindow) {
+    /** @param windowEndExecutor runs a task when {@link #WINDOW} has passed */
+    KeyAudit(Audit audit, String publicationPrefix, Executor windowEndExecutor) {
         this.audit = audit;
         this.publicationPrefix = publicationPrefix;
-        this.afterWindow = afterWindow;
+        this.windowEndExecutor = windowEndExecutor;
     }
 
     void record(String type, Collection<String> keys, String caller, String result) {
-        if (keys.stream().anyMatch(this::isPublished) || isWithinRate(caller)) {
-            String named = keys.stream()
-                    .sorted(Comparator.comparing(key -> !isPublished(key)))
+        if (keys.stream().anyMatch(this::isPublicationKey) || countWriteAndCheckRate(caller)) {
+            String listedKeys = keys.stream()
+                    .sorted(Comparator.comparing(key -> !isPublicationKey(key)))
                     .limit(MAX_LISTED_KEYS)
                     .collect(Collectors.joining(", "));
-            String more = keys.size() > MAX_LISTED_KEYS ? " and " + (keys.size() - MAX_LISTED_KEYS) + " more" : "";
-            audit.record(type, Optional.empty(), caller, result + "; keys: " + named + more);
+            String omittedKeysSuffix =
+                    keys.size() > MAX_LISTED_KEYS ? " and " + (keys.size() - MAX_LISTED_KEYS) + " more" : "";
+            audit.record(type, Optional.empty(), caller, result + "; keys: " + listedKeys + omittedKeysSuffix);
         }
     }
 
-    private boolean isPublished(String key) {
+    private boolean isPublicationKey(String key) {
         return key.startsWith(publicationPrefix);
     }
 
-    private boolean isWithinRate(String caller) {
+    private boolean countWriteAndCheckRate(String caller) {
         if (writesByCaller.size() >= MAX_CALLERS && !writesByCaller.containsKey(caller)) {
             return true;
         }
-        long writes = writesByCaller.merge(caller, 1L, Long::sum);
-        if (writes == 1) {
-            afterWindow.execute(() -> summarise(caller));
+        long writeCount = writesByCaller.merge(caller, 1L, Long::sum);
+        if (writeCount == 1) {
+            windowEndExecutor.execute(() -> recordSummary(caller));
         }
-        return writes <= RECORDS_PER_WINDOW;
+        return writeCount <= RECORDS_PER_WINDOW;
     }
 
-    private void summarise(String caller) {
-        Long writes = writesByCaller.remove(caller);
-        if (writes != null && writes > RECORDS_PER_WINDOW) {
+    private void recordSummary(String caller) {
+        Long writeCount = writesByCaller.remove(caller);
+        if (writeCount != null && writeCount > RECORDS_PER_WINDOW) {
             audit.record(
                     "write-keys",
                     Optional.empty(),
                     caller,
-                    (writes - RECORDS_PER_WINDOW) + " further key writes in the last minute were not audited individually; none was under " + publicationPrefix);
+                    (writeCount - RECORDS_PER_WINDOW)
+                            + " further key writes in the last minute were not audited individually; none was under "
+                            + publicationPrefix);
         }
     }
 }

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 final class KeyListing {
 
     private static final int MAX_UNSTREAMED_CHARS = 256 * 1024;
-    private static final int CHARS_AROUND_ENTRY = 40;
+    private static final int ENTRY_OVERHEAD_CHARS = 40;
 
     /**
      * A streamed listing keeps the listed keys and values in memory until they are sent, so both the number of such
@@ -35,37 +35,42 @@ final class KeyListing {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final Semaphore streams = new Semaphore(MAX_STREAMS);
+    private final Semaphore streamPermits = new Semaphore(MAX_STREAMS);
 
-    HttpResponse of(KeyValues store, String prefix, int limit) {
-        List<Map.Entry<String, KeyValues.Entry>> found =
+    HttpResponse respond(KeyValues store, String prefix, int limit) {
+        List<Map.Entry<String, KeyValues.Entry>> matchingEntries =
                 store.withPrefix(prefix).entrySet().stream().limit(limit + 1L).toList();
-        List<Map.Entry<String, KeyValues.Entry>> listed = found.subList(0, Math.min(limit, found.size()));
-        long chars = listed.stream()
-                .mapToLong(entry -> CHARS_AROUND_ENTRY
+        List<Map.Entry<String, KeyValues.Entry>> listedEntries =
+                matchingEntries.subList(0, Math.min(limit, matchingEntries.size()));
+        long estimatedChars = listedEntries.stream()
+                .mapToLong(entry -> ENTRY_OVERHEAD_CHARS
                         + entry.getKey().length()
                         + entry.getValue().value().length())
                 .sum();
-        if (chars <= MAX_UNSTREAMED_CHARS) {
+        if (estimatedChars <= MAX_UNSTREAMED_CHARS) {
             return HraftdHandler.json(200, HraftdJson.list(store, prefix, limit));
         }
-        if (!streams.tryAcquire()) {
-            throw new LogUnavailable(MAX_STREAMS + " large listings are in progress; retry, or use a longer prefix or a lower limit");
+        if (!streamPermits.tryAcquire()) {
+            throw new LogUnavailable(
+                    MAX_STREAMS + " large listings are in progress; retry, or use a longer prefix or a lower limit");
         }
         // The timeout also frees the slot of a client that disconnected before the response began.
-        Queue<Map.Entry<String, KeyValues.Entry>> unsent = new ConcurrentLinkedQueue<>(listed);
-        CompletableFuture<Done> ended = new CompletableFuture<>();
-        var unused = ended.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).whenComplete((done, failure) -> {
-            unsent.clear();
-            streams.release();
-        });
-        Source<ByteString, ?> body = Source.range(1, listed.size())
-                .map(position -> render(unsent.remove()))
+        Queue<Map.Entry<String, KeyValues.Entry>> unsentEntries = new ConcurrentLinkedQueue<>(listedEntries);
+        CompletableFuture<Done> streamEnded = new CompletableFuture<>();
+        var unused = streamEnded
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .whenComplete((done, failure) -> {
+                    unsentEntries.clear();
+                    streamPermits.release();
+                });
+        Source<ByteString, ?> body = Source.range(1, listedEntries.size())
+                .map(position -> render(unsentEntries.remove()))
                 .intersperse(
                         ByteString.fromString("{\"revision\":" + store.revision() + ",\"keys\":["),
                         ByteString.fromString(","),
-                        ByteString.fromString("],\"more\":" + (found.size() > limit) + "}"))
-                .watchTermination((notUsed, end) -> end.whenComplete((done, failure) -> ended.complete(Done.done())));
+                        ByteString.fromString("],\"more\":" + (matchingEntries.size() > limit) + "}"))
+                .watchTermination((notUsed, termination) ->
+                        termination.whenComplete((done, failure) -> streamEnded.complete(Done.done())));
         return HttpResponse.create().withEntity(HttpEntities.createChunked(ApiResponse.JSON, body));
     }
 

@@ -42,17 +42,19 @@ final class KeyQuery {
     }
 
     int limit() {
-        return get("limit").map(text -> (int) number("limit", text, MAX_LIMIT)).orElse(MAX_LIMIT);
+        return get("limit")
+                .map(text -> (int) parseNumber("limit", text, MAX_LIMIT))
+                .orElse(MAX_LIMIT);
     }
 
     /** The revision after which a watch starts; empty if not given. */
-    Optional<Long> from() {
-        return get("from").map(text -> number("from", text, Long.MAX_VALUE));
+    Optional<Long> fromRevision() {
+        return get("from").map(text -> parseNumber("from", text, Long.MAX_VALUE));
     }
 
     /** The precondition of a write, from {@code ifVersion}, {@code ifValue} or {@code ifAbsent}. */
     Optional<Condition> condition(String key) {
-        Optional<Long> version = get("ifVersion").map(text -> number("ifVersion", text, Long.MAX_VALUE));
+        Optional<Long> version = get("ifVersion").map(text -> parseNumber("ifVersion", text, Long.MAX_VALUE));
         Optional<String> value = get("ifValue");
         refuseUnknownConditions();
         if (get("ifAbsent").filter(KeyQuery::isTrue).isPresent()) {
@@ -86,7 +88,7 @@ final class KeyQuery {
         };
     }
 
-    private static long number(String name, String text, long max) {
+    private static long parseNumber(String name, String text, long max) {
         try {
             long number = Long.parseLong(text);
             if (number >= 0 && number <= max) {

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyRoutes {
 
     /** Carries the key's version after a read, and the new revision after a write. */
-    static final String VERSION = "X-Quorate-Version";
+    static final String VERSION_HEADER = "X-Quorate-Version";
 
     private static final CompletionStage<HttpResponse> NOT_FOUND =
             CompletableFuture.completedFuture(HraftdHandler.status(404));
@@ -53,7 +53,7 @@ final class KeyRoutes {
     private final Optional<NodeCluster> nodeCluster;
     private final Optional<LeaderProxy> leaderProxy;
     private final KeyAudit audit;
-    private final BodyBudget bodies;
+    private final BodyBudget bodyBudget;
     private final KeyListing listing = new KeyListing();
 
     KeyRoutes(ActorSystem<?> system, HttpSettings settings, Ports ports, Optional<LeaderProxy> leaderProxy) {
@@ -61,7 +61,7 @@ final class KeyRoutes {
         this.log = ports.log();
         this.nodeCluster = ports.localMember().map(LocalMember::nodeCluster);
         this.leaderProxy = leaderProxy;
-        this.bodies = new BodyBudget(
+        this.bodyBudget = new BodyBudget(
                 system,
                 Math.max(2L * KeyWrites.MAX_BODY_BYTES, Runtime.getRuntime().maxMemory() / 16));
         this.audit = new KeyAudit(
@@ -78,8 +78,10 @@ final class KeyRoutes {
                     : read(request, () -> readKey(key));
         }
         if (method.equals(HttpMethods.POST)) {
-            return bodies.read(
-                    request, KeyWrites.MAX_BODY_BYTES, body -> write(request, caller, KeyWrites.puts(request, body)));
+            return bodyBudget.read(
+                    request,
+                    KeyWrites.MAX_BODY_BYTES,
+                    body -> write(request, caller, KeyWrites.parsePuts(request, body)));
         }
         RequestBodies.discard(request, system);
         if (!method.equals(HttpMethods.DELETE)) {
@@ -87,7 +89,7 @@ final class KeyRoutes {
         }
         return key.isEmpty()
                 ? CompletableFuture.completedFuture(HraftdHandler.status(400))
-                : write(request, caller, Optional.of(KeyWrites.delete(request, key)));
+                : write(request, caller, Optional.of(KeyWrites.parseDelete(request, key)));
     }
 
     /** All keys that begin with {@code ?prefix=}, with their versions; at most {@code ?limit=}. */
@@ -98,7 +100,8 @@ final class KeyRoutes {
         int limit = query.limit();
         return read(
                 request,
-                () -> CompletableFuture.completedFuture(listing.of(log.state().keyValues(), prefix, limit)));
+                () -> CompletableFuture.completedFuture(
+                        listing.respond(log.state().keyValues(), prefix, limit)));
     }
 
     /** Reads from this node's state at the time of the call. */
@@ -119,7 +122,7 @@ final class KeyRoutes {
                 nodeCluster
                         .get()
                         .readBarrier()
-                        .thenComposeAsync(reached -> localRead.execute(), HttpThreads.requests(system));
+                        .thenComposeAsync(barrierResult -> localRead.execute(), HttpThreads.requestExecutor(system));
             default ->
                 throw new BadRequest(
                         "consistency '" + consistency + "' is unknown; expected stale, leader or linearizable");
@@ -128,7 +131,7 @@ final class KeyRoutes {
 
     /** Reads locally on the leader, and otherwise forwards the request to the leader. */
     private CompletionStage<HttpResponse> readOnLeader(HttpRequest request, LocalRead localRead) {
-        if (nodeCluster.map(NodeCluster::leadsNow).orElse(true)) {
+        if (nodeCluster.map(NodeCluster::holdsLeaderLease).orElse(true)) {
             return localRead.execute();
         }
         if (log.leadership().isLeader()) {
@@ -143,25 +146,26 @@ final class KeyRoutes {
             return NOT_FOUND;
         }
         return CompletableFuture.completedFuture(HttpResponse.create()
-                .addHeader(version(entry.version()))
-                .withEntity(HttpEntities.create(ApiResponse.JSON, HraftdJson.pair(key, entry.value()))));
+                .addHeader(versionHeader(entry.version()))
+                .withEntity(HttpEntities.create(ApiResponse.JSON, HraftdJson.keyValuePair(key, entry.value()))));
     }
 
-    private static HttpHeader version(long version) {
-        return RawHeader.create(VERSION, Long.toString(version));
+    private static HttpHeader versionHeader(long version) {
+        return RawHeader.create(VERSION_HEADER, Long.toString(version));
     }
 
     /** @param change empty when there is nothing to write */
     private CompletionStage<HttpResponse> write(HttpRequest request, Caller caller, Optional<KeyValueChange> change) {
         if (change.isEmpty()) {
-            return CompletableFuture.completedFuture(HraftdHandler.EMPTY);
+            return CompletableFuture.completedFuture(HraftdHandler.EMPTY_RESPONSE);
         }
         Optional<String> id = RequestIds.fromClient(request);
         CompletionStage<Outcome> outcome =
                 id.isPresent() ? log.propose(change.get(), id.get()) : log.propose(change.get());
-        return outcome.whenComplete((done, failure) -> audit(request, caller, change.get(), done, failure))
-                .thenApply(done -> done.fold(
-                        revision -> HraftdHandler.EMPTY.addHeader(version(revision)),
+        return outcome.whenComplete(
+                        (writeOutcome, failure) -> audit(request, caller, change.get(), writeOutcome, failure))
+                .thenApply(writeOutcome -> writeOutcome.fold(
+                        revision -> HraftdHandler.EMPTY_RESPONSE.addHeader(versionHeader(revision)),
                         reason -> HraftdHandler.json(409, HraftdJson.failed(reason))));
     }
 
@@ -174,13 +178,13 @@ final class KeyRoutes {
             KeyValueChange change,
             @Nullable Outcome outcome,
             @Nullable Throwable failure) {
-        boolean isUnknown = failure != null && Failures.cause(failure) instanceof OutcomeUnknown;
-        if (isUnknown || outcome instanceof Outcome.Done) {
+        boolean isOutcomeUnknown = failure != null && Failures.cause(failure) instanceof OutcomeUnknown;
+        if (isOutcomeUnknown || outcome instanceof Outcome.Done) {
             audit.record(
                     request.method().equals(HttpMethods.DELETE) ? "delete-key" : "put-key",
                     keysOf(change),
-                    CallerNames.direct(request, caller),
-                    isUnknown ? "outcome unknown" : "done");
+                    CallerNames.ofDirectRequest(request, caller),
+                    isOutcomeUnknown ? "outcome unknown" : "done");
         }
     }
 

@@ -41,8 +41,8 @@ final class KeyWatch {
 
     private record EventKey(long revision, String key, boolean isPut, boolean hasId) {}
 
-    KeyWatch(ReplicatedLog log, Executor threads) {
-        this.buffers = new EventBuffers(BUFFER_BYTES, threads);
+    KeyWatch(ReplicatedLog log, Executor executor) {
+        this.buffers = new EventBuffers(BUFFER_BYTES, executor);
         this.log = log;
         // The subscription lasts as long as the node, so it is never closed.
         log.onApplied(state -> {
@@ -54,24 +54,25 @@ final class KeyWatch {
     }
 
     HttpResponse open(HttpRequest request) {
-        if (buffers.connections() >= MAX_WATCHERS) {
-            throw new LogUnavailable(MAX_WATCHERS + " clients are already watching keys, which is the limit; close an existing watch first");
+        if (buffers.connectionCount() >= MAX_WATCHERS) {
+            throw new LogUnavailable(MAX_WATCHERS
+                    + " clients are already watching keys, which is the limit; close an existing watch first");
         }
         KeyQuery query = KeyQuery.of(request);
-        long from = request.getHeader("Last-Event-ID")
+        long startRevision = request.getHeader("Last-Event-ID")
                 .map(HttpHeader::value)
-                .flatMap(KeyWatch::number)
-                .or(query::from)
+                .flatMap(KeyWatch::parseRevision)
+                .or(query::fromRevision)
                 .orElseGet(() -> log.state().keyValues().revision());
         String prefix = query.get("prefix").orElse("");
         return buffers.open(
-                ByteString.fromString("retry: 1000\nevent: hello\nid: " + from + "\ndata: {}\n\n"),
+                ByteString.fromString("retry: 1000\nevent: hello\nid: " + startRevision + "\ndata: {}\n\n"),
                 () -> HEARTBEAT,
-                client -> start(new Watcher(client, prefix, from)),
+                client -> start(new Watcher(client, prefix, startRevision)),
                 watchers::remove);
     }
 
-    private static Optional<Long> number(String text) {
+    private static Optional<Long> parseRevision(String text) {
         try {
             return Optional.of(Long.parseLong(text.strip()));
         } catch (NumberFormatException e) {
@@ -91,34 +92,35 @@ final class KeyWatch {
         private long processedRevision;
         private long lastSentId;
 
-        Watcher(EventBuffers.Client client, String prefix, long from) {
+        Watcher(EventBuffers.Client client, String prefix, long startRevision) {
             this.client = client;
             this.prefix = prefix;
-            this.processedRevision = from;
-            this.lastSentId = from;
+            this.processedRevision = startRevision;
+            this.lastSentId = startRevision;
         }
 
         synchronized void sendNewWrites(KeyValues store) {
             if (store.revision() <= processedRevision) {
                 return;
             }
-            Optional<List<KeyWrite>> missed = store.since(processedRevision);
+            Optional<List<KeyWrite>> newWrites = store.writesSince(processedRevision);
             processedRevision = store.revision();
-            if (missed.isEmpty()) {
+            if (newWrites.isEmpty()) {
                 client.offer("event: reset\ndata: {}\n\n");
                 client.close();
                 return;
             }
-            List<KeyWrite> wanted = missed.get().stream()
+            List<KeyWrite> matchingWrites = newWrites.get().stream()
                     .filter(write -> write.key().startsWith(prefix))
                     .toList();
-            for (int i = 0; i < wanted.size(); i++) {
-                boolean isLastOfItsRevision = i + 1 == wanted.size()
-                        || wanted.get(i + 1).revision() != wanted.get(i).revision();
-                if (!offer(wanted.get(i), isLastOfItsRevision)) {
+            for (int i = 0; i < matchingWrites.size(); i++) {
+                boolean isLastOfItsRevision = i + 1 == matchingWrites.size()
+                        || matchingWrites.get(i + 1).revision()
+                                != matchingWrites.get(i).revision();
+                if (!offer(matchingWrites.get(i), isLastOfItsRevision)) {
                     return;
                 }
-                lastSentId = isLastOfItsRevision ? wanted.get(i).revision() : lastSentId;
+                lastSentId = isLastOfItsRevision ? matchingWrites.get(i).revision() : lastSentId;
             }
             if (processedRevision - lastSentId > MAX_REVISIONS_WITHOUT_ID) {
                 // Send the current revision as an ID even to a client whose keys have not changed. Otherwise, when the

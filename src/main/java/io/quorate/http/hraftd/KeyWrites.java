@@ -52,8 +52,8 @@ final class KeyWrites {
      *
      * @throws BadRequest if the body is not such an object or exceeds a limit
      */
-    static Optional<KeyValueChange> puts(HttpRequest request, ByteString body) {
-        SortedMap<String, String> pairs = pairs(body.toArrayUnsafe());
+    static Optional<KeyValueChange> parsePuts(HttpRequest request, ByteString body) {
+        SortedMap<String, String> pairs = parsePairs(body.toArrayUnsafe());
         if (pairs.isEmpty()) {
             return Optional.empty();
         }
@@ -64,7 +64,7 @@ final class KeyWrites {
                         : new WriteKeyValues(conditions, pairs, TreePSet.empty()));
     }
 
-    static KeyValueChange delete(HttpRequest request, String key) {
+    static KeyValueChange parseDelete(HttpRequest request, String key) {
         return new WriteKeyValues(conditions(request, List.of(key)), TreePMap.empty(), TreePSet.singleton(key));
     }
 
@@ -80,20 +80,20 @@ final class KeyWrites {
         return conditions;
     }
 
-    private static SortedMap<String, String> pairs(byte[] body) {
-        try (JsonParser in = JSON.createParser(body)) {
-            if (in.nextToken() != JsonToken.START_OBJECT) {
+    private static SortedMap<String, String> parsePairs(byte[] body) {
+        try (JsonParser parser = JSON.createParser(body)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new BadRequest("the body is not a JSON object of keys and values");
             }
             SortedMap<String, String> pairs = new TreeMap<>();
             long bytes = 0;
-            while (in.nextToken() == JsonToken.FIELD_NAME) {
-                String key = in.currentName();
-                if (in.nextToken() != JsonToken.VALUE_STRING) {
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String key = parser.currentName();
+                if (parser.nextToken() != JsonToken.VALUE_STRING) {
                     throw new BadRequest("the value of key '" + key + "' is not a string");
                 }
-                String value = in.getText();
-                KeyValues.problemWith(key, value).ifPresent(problem -> {
+                String value = parser.getText();
+                KeyValues.findValidationError(key, value).ifPresent(problem -> {
                     throw new BadRequest(problem);
                 });
                 bytes += utf8Length(key) + utf8Length(value);

@@ -79,7 +79,7 @@ public final class ApiHandler {
         this.leaderProxy = leaderProxy;
         this.startupGrace = new StartupGrace(ports.readModel(), ports.clock());
         this.audit = ports.audit();
-        this.callerNames = new CallerNames(ports.localMember(), HttpThreads.blocking(system));
+        this.callerNames = new CallerNames(ports.localMember(), HttpThreads.blockingExecutor(system));
         this.crossSiteCheck = new CrossSiteCheck(settings.transport().allowedOrigins());
         this.allowsMutationsByGet = settings.transport().allowsMutationsByGet();
         this.messagePrefix = settings.identity().map(NodePrefix::new);
@@ -103,54 +103,57 @@ public final class ApiHandler {
             return discardBodyAndRespond(request, ErrorFormat.notFound(request, path, endpoints.methods(path)));
         }
         EndpointTable.Endpoint endpoint = match.get().endpoint();
-        if (endpoint.changes() && crossSiteCheck.forbidsChange(request)) {
-            return discardBodyAndRespond(request, endpoint.errors().crossSite());
+        if (endpoint.isChange() && crossSiteCheck.forbidsChange(request)) {
+            return discardBodyAndRespond(request, endpoint.errorFormat().crossSiteRefusal());
         }
-        if (endpoint.changes() && !allowsMutationsByGet && request.method().equals(HttpMethods.GET)) {
+        if (endpoint.isChange() && !allowsMutationsByGet && request.method().equals(HttpMethods.GET)) {
             return discardBodyAndRespond(request, POST_REQUIRED);
         }
         if (endpoint.requiresWriteAccess() && !caller.mayWrite()) {
-            return discardBodyAndRespond(request, endpoint.errors().unauthorized());
+            return discardBodyAndRespond(request, endpoint.errorFormat().unauthorized());
         }
-        String id;
+        String requestId;
         ApiRequest apiRequest;
         boolean isDryRun;
         boolean hasPlanId;
         try {
-            id = endpoint.changes() ? RequestIds.of(request) : "";
-            apiRequest = new ApiRequest(request, match.get().parameters(), caller, id);
-            if (endpoint.changes() && !endpoint.isV2()) {
+            requestId = endpoint.isChange() ? RequestIds.of(request) : "";
+            apiRequest = new ApiRequest(request, match.get().parameters(), caller, requestId);
+            if (endpoint.isChange() && !endpoint.isV2()) {
                 apiRequest.rejectMisspeltDryRun();
             }
-            isDryRun = endpoint.changes() && apiRequest.isDryRun();
-            hasPlanId = endpoint.changes() && apiRequest.planId().isPresent();
-        } catch (BadRequest bad) {
-            return discardBodyAndRespond(request, endpoint.errors().of(endpoint, "", bad));
+            isDryRun = endpoint.isChange() && apiRequest.isDryRun();
+            hasPlanId = endpoint.isChange() && apiRequest.planId().isPresent();
+        } catch (BadRequest badRequest) {
+            return discardBodyAndRespond(request, endpoint.errorFormat().of(endpoint, "", badRequest));
         }
         if ((isDryRun || hasPlanId) && !endpoint.supportsDryRun()) {
             return discardBodyAndRespond(request, DRY_RUN_UNSUPPORTED);
         }
-        if (isForLeader(request, endpoint)) {
-            return forward(request, endpoint, id)
-                    .handle((done, failure) -> responseOrError(endpoint, id, done, failure));
+        if (shouldForwardToLeader(request, endpoint)) {
+            return forward(request, endpoint, requestId)
+                    .handle((response, failure) -> responseOrError(endpoint, requestId, response, failure));
         }
-        CompletionStage<ApiResponse> run = shouldForwardDuringStartup(endpoint)
+        CompletionStage<ApiResponse> handlerResponse = shouldForwardDuringStartup(endpoint)
                 ? forwardOrRunLocally(apiRequest, endpoint)
                 : run(apiRequest, endpoint);
         CompletionStage<ApiResponse> apiResponse =
-                run.handle((done, failure) -> responseOrError(endpoint, id, done, failure));
-        return endpoint.changes() && !isDryRun
+                handlerResponse.handle((response, failure) -> responseOrError(endpoint, requestId, response, failure));
+        return endpoint.isChange() && !isDryRun
                 ? apiResponse.thenCombine(
                         callerNames.of(request, caller),
-                        (done, auditUser) -> recordAudit(apiRequest, endpoint, done, auditUser))
+                        (response, auditUser) -> recordAudit(apiRequest, endpoint, response, auditUser))
                 : apiResponse;
     }
 
     private static ApiResponse responseOrError(
-            EndpointTable.Endpoint endpoint, String id, @Nullable ApiResponse done, @Nullable Throwable failure) {
+            EndpointTable.Endpoint endpoint,
+            String requestId,
+            @Nullable ApiResponse response,
+            @Nullable Throwable failure) {
         return failure == null
-                ? Objects.requireNonNull(done)
-                : endpoint.errors().of(endpoint, id, failure);
+                ? Objects.requireNonNull(response)
+                : endpoint.errorFormat().of(endpoint, requestId, failure);
     }
 
     private ApiResponse recordAudit(
@@ -160,7 +163,9 @@ public final class ApiHandler {
                 : apiResponse.message();
         String message = apiResponse.isOk() ? result : "failed: " + result;
         Optional<InstanceKey> subject = request.subject()
-                .or(() -> request.has("instance") ? InstanceKey.parse(request.path("instance")) : Optional.empty());
+                .or(() -> request.hasPathParameter("instance")
+                        ? InstanceKey.parse(request.path("instance"))
+                        : Optional.empty());
         audit.record(endpoint.auditType(), subject, auditUser, message);
         return apiResponse;
     }
@@ -171,10 +176,11 @@ public final class ApiHandler {
         return CompletableFuture.completedFuture(apiResponse);
     }
 
-    private boolean isForLeader(HttpRequest request, EndpointTable.Endpoint endpoint) {
+    private boolean shouldForwardToLeader(HttpRequest request, EndpointTable.Endpoint endpoint) {
         boolean needsLeader = endpoint.routing() == EndpointTable.Routing.LEADER
                 || (endpoint.routing() == EndpointTable.Routing.LEADER_IF_KNOWN && canForward(request))
-                || (!endpoint.changes() && requestsLeaderConsistency(request.getUri().rawQueryString()));
+                || (!endpoint.isChange()
+                        && requestsLeaderConsistency(request.getUri().rawQueryString()));
         return needsLeader && leaderProxy.isPresent() && !log.leadership().isLeader();
     }
 
@@ -191,12 +197,12 @@ public final class ApiHandler {
      */
     private CompletionStage<ApiResponse> forwardOrRunLocally(ApiRequest apiRequest, EndpointTable.Endpoint endpoint) {
         return forward(apiRequest.http(), endpoint, "")
-                .handle((apiResponse, noLeader) -> {
-                    if (noLeader == null
+                .handle((apiResponse, forwardingFailure) -> {
+                    if (forwardingFailure == null
                             && !ACCESS_DENIED.contains(apiResponse.response().status())) {
                         return CompletableFuture.completedStage(apiResponse);
                     }
-                    if (noLeader == null) {
+                    if (forwardingFailure == null) {
                         apiResponse.response().discardEntityBytes(system);
                     }
                     return run(apiRequest, endpoint);
@@ -214,14 +220,15 @@ public final class ApiHandler {
         return query.filter(text -> text.contains("consistency=leader")).isPresent();
     }
 
-    private CompletionStage<ApiResponse> forward(HttpRequest request, EndpointTable.Endpoint endpoint, String id) {
-        LeaderProxy leader = leaderProxy.orElseThrow();
+    private CompletionStage<ApiResponse> forward(
+            HttpRequest request, EndpointTable.Endpoint endpoint, String requestId) {
+        LeaderProxy proxy = leaderProxy.orElseThrow();
         // Forward the generated request ID, so that this node and the leader report the same ID.
-        HttpRequest withId =
-                endpoint.changes() && RequestIds.fromClient(request).isEmpty()
-                        ? request.addHeader(RawHeader.create(RequestIds.HEADER, id))
+        HttpRequest requestWithId =
+                endpoint.isChange() && RequestIds.fromClient(request).isEmpty()
+                        ? request.addHeader(RawHeader.create(RequestIds.HEADER, requestId))
                         : request;
-        return leader.forward(withId, endpoint.changes())
+        return proxy.forward(requestWithId, endpoint.isChange())
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
                         RequestBodies.discard(request, system);
@@ -232,7 +239,7 @@ public final class ApiHandler {
 
     private CompletionStage<ApiResponse> run(ApiRequest request, EndpointTable.Endpoint endpoint) {
         // API v1 endpoints and all reads take their input from the path and the query only.
-        if (endpoint.requiredMethod().isEmpty() || !endpoint.changes()) {
+        if (endpoint.requiredMethod().isEmpty() || !endpoint.isChange()) {
             RequestBodies.discard(request.http(), system);
         }
         try {

@@ -26,63 +26,71 @@ public final class CallerNames {
 
     private static final Pattern IP_ADDRESS =
             Pattern.compile("[0-9.]{7,15}|[0-9a-f]{0,4}:[0-9a-f:.]{1,40}(%[\\w.-]{1,16})?");
-    private static final long LOOKUP_SECONDS = 2;
+    private static final long LOOKUP_TIMEOUT_SECONDS = 2;
     private static final NameLookups LOOKUPS = new NameLookups();
 
     private final Optional<LocalMember> localMember;
-    private final Executor blocking;
+    private final Executor blockingExecutor;
 
-    CallerNames(Optional<LocalMember> localMember, Executor blocking) {
+    CallerNames(Optional<LocalMember> localMember, Executor blockingExecutor) {
         this.localMember = localMember;
-        this.blocking = blocking;
+        this.blockingExecutor = blockingExecutor;
     }
 
     /**
      * Describes the caller of a request that nodes never forward, as {@code user@address}, or as only the user or the
      * address if the other is unknown.
      */
-    public static String direct(HttpRequest request, Caller caller) {
-        return format(caller, remote(request).map(InetAddress::getHostAddress).orElse(""));
+    public static String ofDirectRequest(HttpRequest request, Caller caller) {
+        return format(
+                caller, remoteAddress(request).map(InetAddress::getHostAddress).orElse(""));
     }
 
     /**
-     * Like {@link #direct}, but describes a request that another node forwarded as {@code user@client via peer}. The
+     * Like {@link #ofDirectRequest}, but describes a request that another node forwarded as {@code user@client via peer}. The
      * forwarding headers are trusted only if the connection comes from an address of the member that they name.
      */
     CompletionStage<String> of(HttpRequest request, Caller caller) {
-        String direct = direct(request, caller);
+        String directName = ofDirectRequest(request, caller);
         Optional<MemberStatus> peer =
-                request.getHeader(LeaderProxy.FORWARDED_BY).flatMap(header -> peer(header.value()));
-        String chain = request.getHeader(LeaderProxy.FORWARDED_FOR)
+                request.getHeader(LeaderProxy.FORWARDED_BY).flatMap(header -> findPeer(header.value()));
+        String forwardedForChain = request.getHeader(LeaderProxy.FORWARDED_FOR)
                 .map(HttpHeader::value)
                 .orElse("");
-        String client = chain.substring(chain.lastIndexOf(',') + 1).strip();
-        Optional<InetAddress> remote =
-                remote(request).filter(address -> !address.getHostAddress().equals(client));
-        if (peer.isEmpty() || remote.isEmpty() || !IP_ADDRESS.matcher(client).matches()) {
-            return CompletableFuture.completedFuture(direct);
+        String clientAddress = forwardedForChain
+                .substring(forwardedForChain.lastIndexOf(',') + 1)
+                .strip();
+        Optional<InetAddress> remoteAddress = remoteAddress(request)
+                .filter(address -> !address.getHostAddress().equals(clientAddress));
+        if (peer.isEmpty()
+                || remoteAddress.isEmpty()
+                || !IP_ADDRESS.matcher(clientAddress).matches()) {
+            return CompletableFuture.completedFuture(directName);
         }
-        String forwarded = format(caller, client) + " via " + remote.get().getHostAddress();
-        return hasAddress(peer.get(), remote.get())
-                .thenApplyAsync(isPeer -> isPeer ? forwarded : direct, blocking)
-                .completeOnTimeout(direct, LOOKUP_SECONDS, TimeUnit.SECONDS);
+        String forwardedName =
+                format(caller, clientAddress) + " via " + remoteAddress.get().getHostAddress();
+        return hasAddress(peer.get(), remoteAddress.get())
+                .thenApplyAsync(isPeer -> isPeer ? forwardedName : directName, blockingExecutor)
+                .completeOnTimeout(directName, LOOKUP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    private Optional<MemberStatus> peer(String id) {
+    private Optional<MemberStatus> findPeer(String id) {
         return localMember
-                .map(local -> local.nodeCluster().status())
+                .map(member -> member.nodeCluster().status())
                 .filter(status -> !status.self().equals(id))
                 .flatMap(status -> Members.byId(status, id));
     }
 
-    private static CompletableFuture<Boolean> hasAddress(MemberStatus member, InetAddress remote) {
+    private static CompletableFuture<Boolean> hasAddress(MemberStatus member, InetAddress remoteAddress) {
         CompletableFuture<Boolean> isFound = CompletableFuture.completedFuture(false);
         for (String address : Stream.concat(Stream.of(member.address()), member.httpUri().stream())
                 .toList()) {
             String host = address.replaceAll("^https?://|(:\\d+)?/?$", "");
             isFound = isFound.thenCompose(isAlreadyFound -> isAlreadyFound
                     ? CompletableFuture.completedFuture(true)
-                    : LOOKUPS.addresses(host).handle((found, failure) -> failure == null && found.contains(remote)));
+                    : LOOKUPS.addresses(host)
+                            .handle((resolvedAddresses, failure) ->
+                                    failure == null && resolvedAddresses.contains(remoteAddress)));
         }
         return isFound;
     }
@@ -91,7 +99,7 @@ public final class CallerNames {
         return caller.user().isEmpty() || address.isEmpty() ? caller.user() + address : caller.user() + "@" + address;
     }
 
-    private static Optional<InetAddress> remote(HttpRequest request) {
+    private static Optional<InetAddress> remoteAddress(HttpRequest request) {
         return request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress);
     }
 }

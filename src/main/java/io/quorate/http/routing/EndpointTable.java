@@ -50,11 +50,11 @@ public final class EndpointTable {
 
     /** Whether an endpoint makes changes, and the access that it requires. */
     public enum Effect {
-        READS,
+        READ,
         /** A read that requires write access, for example because orchestrator requires it. */
-        READS_FOR_WRITERS,
+        PRIVILEGED_READ,
         /** Requires write access. */
-        CHANGES
+        CHANGE
     }
 
     /**
@@ -68,16 +68,16 @@ public final class EndpointTable {
             Effect effect,
             Routing routing,
             Optional<HttpMethod> requiredMethod,
-            ErrorFormat errors,
+            ErrorFormat errorFormat,
             boolean supportsDryRun,
             AsyncHandler handler) {
 
-        public boolean changes() {
-            return effect == Effect.CHANGES;
+        public boolean isChange() {
+            return effect == Effect.CHANGE;
         }
 
         boolean requiresWriteAccess() {
-            return effect != Effect.READS;
+            return effect != Effect.READ;
         }
 
         /**
@@ -86,11 +86,11 @@ public final class EndpointTable {
          */
         boolean accepts(HttpMethod method) {
             return requiredMethod
-                    .map(required -> required.equals(method)
-                            || (required.equals(HttpMethods.GET) && method.equals(HttpMethods.HEAD)))
+                    .map(acceptedMethod -> acceptedMethod.equals(method)
+                            || (acceptedMethod.equals(HttpMethods.GET) && method.equals(HttpMethods.HEAD)))
                     .orElseGet(() -> method.equals(HttpMethods.GET)
                             || method.equals(HttpMethods.POST)
-                            || (method.equals(HttpMethods.HEAD) && !changes()));
+                            || (method.equals(HttpMethods.HEAD) && !isChange()));
         }
 
         public boolean isV2() {
@@ -102,9 +102,9 @@ public final class EndpointTable {
          * path without its parameters.
          */
         String auditType() {
-            String words =
+            String literalPath =
                     pattern.stream().filter(element -> !element.startsWith(":")).collect(Collectors.joining("/"));
-            return isV2() ? requiredMethod.map(HttpMethod::value).orElse("") + " " + words : pattern.get(0);
+            return isV2() ? requiredMethod.map(HttpMethod::value).orElse("") + " " + literalPath : pattern.get(0);
         }
 
         Optional<Map<String, String>> match(List<String> path) {
@@ -113,10 +113,10 @@ public final class EndpointTable {
             }
             Map<String, String> parameters = new HashMap<>();
             for (int i = 0; i < path.size(); i++) {
-                String expected = pattern.get(i);
-                if (expected.startsWith(":") && !path.get(i).isEmpty()) {
-                    parameters.put(expected.substring(1), path.get(i));
-                } else if (!expected.equals(path.get(i))) {
+                String patternElement = pattern.get(i);
+                if (patternElement.startsWith(":") && !path.get(i).isEmpty()) {
+                    parameters.put(patternElement.substring(1), path.get(i));
+                } else if (!patternElement.equals(path.get(i))) {
                     return Optional.empty();
                 }
             }
@@ -127,7 +127,7 @@ public final class EndpointTable {
     /** A matching endpoint and the values of its path parameters. */
     record Match(Endpoint endpoint, Map<String, String> parameters) {}
 
-    private final Map<String, List<Endpoint>> byFirstElement = new HashMap<>();
+    private final Map<String, List<Endpoint>> endpointsByFirstElement = new HashMap<>();
 
     /** Registers a read that is served from memory. */
     public void read(String pattern, SyncHandler handler) {
@@ -136,14 +136,14 @@ public final class EndpointTable {
 
     /** Registers a read that has to wait for its result. */
     public void readAsync(String pattern, AsyncHandler handler) {
-        add(pattern, Effect.READS, Routing.LOCAL_AFTER_STARTUP, Optional.empty(), ErrorFormat.ENVELOPE, handler);
+        add(pattern, Effect.READ, Routing.LOCAL_AFTER_STARTUP, Optional.empty(), ErrorFormat.ENVELOPE, handler);
     }
 
     /** Registers a read of this node's own state, which is not forwarded during start-up. */
     public void readLocal(String pattern, SyncHandler handler) {
         add(
                 pattern,
-                Effect.READS,
+                Effect.READ,
                 Routing.LOCAL,
                 Optional.empty(),
                 ErrorFormat.ENVELOPE,
@@ -151,15 +151,15 @@ public final class EndpointTable {
     }
 
     /** Like {@link #read}, but requires write access. */
-    public void readForWriters(String pattern, SyncHandler handler) {
-        readAsyncForWriters(pattern, request -> CompletableFuture.completedFuture(handler.handle(request)));
+    public void privilegedRead(String pattern, SyncHandler handler) {
+        privilegedReadAsync(pattern, request -> CompletableFuture.completedFuture(handler.handle(request)));
     }
 
     /** Like {@link #readAsync}, but requires write access. */
-    public void readAsyncForWriters(String pattern, AsyncHandler handler) {
+    public void privilegedReadAsync(String pattern, AsyncHandler handler) {
         add(
                 pattern,
-                Effect.READS_FOR_WRITERS,
+                Effect.PRIVILEGED_READ,
                 Routing.LOCAL_AFTER_STARTUP,
                 Optional.empty(),
                 ErrorFormat.ENVELOPE,
@@ -167,15 +167,15 @@ public final class EndpointTable {
     }
 
     /** Registers a read that the leader serves and that requires write access. */
-    public void readOnLeaderForWriters(String pattern, AsyncHandler handler) {
-        add(pattern, Effect.READS_FOR_WRITERS, Routing.LEADER, Optional.empty(), ErrorFormat.ENVELOPE, handler);
+    public void privilegedReadOnLeader(String pattern, AsyncHandler handler) {
+        add(pattern, Effect.PRIVILEGED_READ, Routing.LEADER, Optional.empty(), ErrorFormat.ENVELOPE, handler);
     }
 
     /** Registers a read that the leader serves, or this node if no leader is known. */
     public void readOnLeader(String pattern, SyncHandler handler) {
         add(
                 pattern,
-                Effect.READS,
+                Effect.READ,
                 Routing.LEADER_IF_KNOWN,
                 Optional.empty(),
                 ErrorFormat.ENVELOPE,
@@ -184,17 +184,17 @@ public final class EndpointTable {
 
     /** Registers a change that the leader makes. */
     public void change(String pattern, AsyncHandler handler) {
-        add(pattern, Effect.CHANGES, Routing.LEADER, Optional.empty(), ErrorFormat.ENVELOPE, handler);
+        add(pattern, Effect.CHANGE, Routing.LEADER, Optional.empty(), ErrorFormat.ENVELOPE, handler);
     }
 
     /** Like {@link #change}, for a handler that supports {@code dryRun=true}. */
     public void changeWithDryRun(String pattern, AsyncHandler handler) {
-        add(pattern, Effect.CHANGES, Routing.LEADER, Optional.empty(), ErrorFormat.ENVELOPE, true, handler);
+        add(pattern, Effect.CHANGE, Routing.LEADER, Optional.empty(), ErrorFormat.ENVELOPE, true, handler);
     }
 
     /** Registers a change that is not forwarded, because it affects only this node or any node can make it. */
     public void changeLocal(String pattern, AsyncHandler handler) {
-        add(pattern, Effect.CHANGES, Routing.LOCAL, Optional.empty(), ErrorFormat.ENVELOPE, handler);
+        add(pattern, Effect.CHANGE, Routing.LOCAL, Optional.empty(), ErrorFormat.ENVELOPE, handler);
     }
 
     /** Registers a response that is computed once and is the same for all callers. */
@@ -212,9 +212,9 @@ public final class EndpointTable {
             Effect effect,
             Routing routing,
             Optional<HttpMethod> requiredMethod,
-            ErrorFormat errors,
+            ErrorFormat errorFormat,
             AsyncHandler handler) {
-        add(pattern, effect, routing, requiredMethod, errors, false, handler);
+        add(pattern, effect, routing, requiredMethod, errorFormat, false, handler);
     }
 
     private void add(
@@ -222,13 +222,13 @@ public final class EndpointTable {
             Effect effect,
             Routing routing,
             Optional<HttpMethod> requiredMethod,
-            ErrorFormat errors,
+            ErrorFormat errorFormat,
             boolean supportsDryRun,
             AsyncHandler handler) {
         List<String> elements = List.of(pattern.split("/"));
-        byFirstElement
+        endpointsByFirstElement
                 .computeIfAbsent(indexKey(elements), k -> new ArrayList<>())
-                .add(new Endpoint(elements, effect, routing, requiredMethod, errors, supportsDryRun, handler));
+                .add(new Endpoint(elements, effect, routing, requiredMethod, errorFormat, supportsDryRun, handler));
     }
 
     /** All API v2 paths start with {@code v2}, so they are indexed by their first two elements. */
@@ -237,7 +237,9 @@ public final class EndpointTable {
     }
 
     private Stream<Endpoint> candidates(List<String> path) {
-        return path.isEmpty() ? Stream.empty() : byFirstElement.getOrDefault(indexKey(path), List.of()).stream();
+        return path.isEmpty()
+                ? Stream.empty()
+                : endpointsByFirstElement.getOrDefault(indexKey(path), List.of()).stream();
     }
 
     /**
@@ -248,7 +250,7 @@ public final class EndpointTable {
     public Optional<Match> find(List<String> path, HttpMethod method) {
         return candidates(path)
                 .filter(endpoint -> endpoint.accepts(method))
-                .flatMap(endpoint -> endpoint.match(path).map(found -> new Match(endpoint, found)).stream())
+                .flatMap(endpoint -> endpoint.match(path).map(parameters -> new Match(endpoint, parameters)).stream())
                 .findFirst();
     }
 
@@ -264,12 +266,12 @@ public final class EndpointTable {
 
     /** All endpoints, for tests and documentation. */
     public List<Endpoint> endpoints() {
-        return byFirstElement.values().stream().flatMap(List::stream).toList();
+        return endpointsByFirstElement.values().stream().flatMap(List::stream).toList();
     }
 
     /** All patterns, for tests and documentation. */
     public List<String> patterns() {
-        return byFirstElement.values().stream()
+        return endpointsByFirstElement.values().stream()
                 .flatMap(List::stream)
                 .map(endpoint -> String.join("/", endpoint.pattern()))
                 .sorted()

@@ -30,14 +30,14 @@ public interface ErrorFormat {
     ApiResponse unauthorized();
 
     /** The response to a change that a page on another site requested. */
-    ApiResponse crossSite();
+    ApiResponse crossSiteRefusal();
 
     /**
      * The response to any other failure.
      *
-     * @param id the request ID of a change; empty for a read
+     * @param requestId the request ID of a change; empty for a read
      */
-    ApiResponse of(EndpointTable.Endpoint endpoint, String id, Throwable failure);
+    ApiResponse of(EndpointTable.Endpoint endpoint, String requestId, Throwable failure);
 
     /** The response if no endpoint matches the path and method. */
     static ApiResponse notFound(HttpRequest request, List<String> path, List<String> methods) {
@@ -58,46 +58,47 @@ public interface ErrorFormat {
         }
 
         @Override
-        public ApiResponse crossSite() {
-            return ApiResponse.withStatus(403, Envelope.error(CrossSiteCheck.REFUSAL));
+        public ApiResponse crossSiteRefusal() {
+            return ApiResponse.withStatus(403, Envelope.error(CrossSiteCheck.REFUSAL_MESSAGE));
         }
 
         @Override
-        public ApiResponse of(EndpointTable.Endpoint matched, String id, Throwable thrown) {
+        public ApiResponse of(EndpointTable.Endpoint matchedEndpoint, String requestId, Throwable thrown) {
             Throwable failure = Failures.cause(thrown);
-            if (failure instanceof BadRequest bad) {
-                return ApiResponse.error(bad.explanation(), bad.details());
+            if (failure instanceof BadRequest badRequest) {
+                return ApiResponse.error(badRequest.explanation(), badRequest.details());
             }
-            if (failure instanceof Rejected rejected) {
+            if (failure instanceof Rejected rejection) {
                 return ApiResponse.error(
-                        OrchestratorPhrases.message(rejected.causes(), "", Failures.messageOf(failure)));
+                        OrchestratorPhrases.message(rejection.causes(), "", Failures.messageOf(failure)));
             }
             if (failure instanceof ChangeRejected rejected) {
                 return ApiResponse.withStatus(
                         Failures.code(rejected).status(), Envelope.error(Failures.messageOf(rejected)));
             }
             if (failure instanceof LogUnavailable) {
-                String prefix = matched.changes() ? "Nothing was changed: " : "";
+                String prefix = matchedEndpoint.isChange() ? "Nothing was changed: " : "";
                 return ApiResponse.unavailable(prefix + failure.getMessage());
             }
-            if (failure instanceof OutcomeUnknown unknown) {
-                return outcomeUnknown(matched, id, unknown);
+            if (failure instanceof OutcomeUnknown outcomeUnknown) {
+                return outcomeUnknown(matchedEndpoint, requestId, outcomeUnknown);
             }
-            String endpoint = String.join("/", matched.pattern());
+            String endpoint = String.join("/", matchedEndpoint.pattern());
             LOG.error("endpoint failed [endpoint={}]", endpoint, failure);
             return ApiResponse.error("Internal error in " + endpoint + "; the log of this node has the details");
         }
 
-        private static ApiResponse outcomeUnknown(EndpointTable.Endpoint endpoint, String id, OutcomeUnknown failure) {
+        private static ApiResponse outcomeUnknown(
+                EndpointTable.Endpoint endpoint, String requestId, OutcomeUnknown failure) {
             String message = "It is not known whether this took effect: " + failure.getMessage();
-            if (id.isEmpty() || failure.isPermanent()) {
+            if (requestId.isEmpty() || failure.isPermanent()) {
                 return ApiResponse.error(message);
             }
             return ApiResponse.withStatus(
                             endpoint.isV2() ? 504 : 500,
-                            Envelope.error(message + "; it is safe to repeat the request with the header " + RequestIds.HEADER
-                                    + ": " + id))
-                    .withHeader(RawHeader.create(RequestIds.HEADER, id));
+                            Envelope.error(message + "; it is safe to repeat the request with the header "
+                                    + RequestIds.HEADER + ": " + requestId))
+                    .withHeader(RawHeader.create(RequestIds.HEADER, requestId));
         }
     }
 }

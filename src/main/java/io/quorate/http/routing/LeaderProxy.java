@@ -85,14 +85,14 @@ public final class LeaderProxy {
     private final AtomicReference<Optional<PoolKey>> poolKey = new AtomicReference<>(Optional.empty());
     private final ActorSystem<?> system;
     private final LocalMember localMember;
-    private final LeaderWatch watch;
+    private final LeaderWatch leaderWatch;
     private final ConnectionPoolSettings pool;
     private final HttpsConnectionContext tls;
 
     public LeaderProxy(ActorSystem<?> system, LocalMember localMember) {
         this.system = system;
         this.localMember = localMember;
-        this.watch = new LeaderWatch(system, localMember.nodeCluster());
+        this.leaderWatch = new LeaderWatch(system, localMember.nodeCluster());
         this.pool = poolSettings(system);
         this.tls = localMember
                 .tls()
@@ -132,8 +132,8 @@ public final class LeaderProxy {
         if (wasForwarded(request)) {
             return unavailable("the request was forwarded to this node, which is not the leader");
         }
-        if (status.removed().isPresent()) {
-            return unavailable(status.removed().get());
+        if (status.removalMessage().isPresent()) {
+            return unavailable(status.removalMessage().get());
         }
         if (status.leader().isEmpty()) {
             poolKey.set(Optional.empty());
@@ -142,7 +142,7 @@ public final class LeaderProxy {
         }
         if (!localMember.isRaft()
                 && status.role().equals("Leader")
-                && !localMember.nodeCluster().leadsNow()) {
+                && !localMember.nodeCluster().holdsLeaderLease()) {
             return unavailable(
                     "this node could not renew its lease in the backend database; see /api/health, or use another node");
         }
@@ -150,9 +150,13 @@ public final class LeaderProxy {
         if (uri.isEmpty()) {
             return unavailable("the leader is " + status.leader().get() + ", but its HTTP address is not known yet");
         }
-        return watch.whileAlive(
+        return leaderWatch.awaitWhileAlive(
                 status.leader().get(),
-                send(rewritten(request, uri.get(), status.self()), uri.get(), poolLoggerFor(status.term()), isChange));
+                send(
+                        forwardedRequest(request, uri.get(), status.self()),
+                        uri.get(),
+                        poolLoggerFor(status.term()),
+                        isChange));
     }
 
     /**
@@ -161,7 +165,8 @@ public final class LeaderProxy {
      * longer has. They may also still be occupied by unanswered requests, which TCP retransmits for minutes.
      */
     private LoggingAdapter poolLoggerFor(long term) {
-        return poolKey.updateAndGet(current -> current.filter(key -> key.term() == term)
+        return poolKey.updateAndGet(currentKey -> currentKey
+                        .filter(key -> key.term() == term)
                         .or(() -> Optional.of(
                                 new PoolKey(term, Logging.getLogger(system.classicSystem(), system.classicSystem())))))
                 .orElseThrow()
@@ -173,26 +178,26 @@ public final class LeaderProxy {
     }
 
     private CompletionStage<HttpResponse> send(
-            HttpRequest forwarded, String leaderUri, LoggingAdapter poolLog, boolean isChange) {
+            HttpRequest outgoingRequest, String leaderUri, LoggingAdapter poolLog, boolean isChange) {
         return Http.get(system)
-                .singleRequest(forwarded, tls, pool, poolLog)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(failure, leaderUri)))
+                .singleRequest(outgoingRequest, tls, pool, poolLog)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translateFailure(failure, leaderUri)))
                 .thenCompose(response -> isChange && response.status().isSuccess()
-                        ? caughtUp().thenApply(done -> response)
+                        ? awaitCatchUp().thenApply(done -> response)
                         : CompletableFuture.completedFuture(response));
     }
 
-    private CompletionStage<Void> caughtUp() {
+    private CompletionStage<Void> awaitCatchUp() {
         return localMember
                 .nodeCluster()
                 .readBarrier()
                 .toCompletableFuture()
                 .copy()
                 .completeOnTimeout(null, CATCH_UP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .exceptionally(behind -> null);
+                .exceptionally(barrierFailure -> null);
     }
 
-    private static RuntimeException translate(Throwable thrown, String leaderUri) {
+    private static RuntimeException translateFailure(Throwable thrown, String leaderUri) {
         Throwable failure = Failures.cause(thrown);
         if (failure instanceof StreamTcpException && isConnectFailure(failure)) {
             return new LogUnavailable("the leader's HTTP server at " + leaderUri + " cannot be reached");
@@ -211,9 +216,9 @@ public final class LeaderProxy {
         return message.contains("Connect") || failure.getCause() instanceof java.net.ConnectException;
     }
 
-    private static HttpRequest rewritten(HttpRequest request, String leaderUri, String self) {
+    private static HttpRequest forwardedRequest(HttpRequest request, String leaderUri, String localNodeId) {
         String query = request.getUri().rawQueryString().map(text -> "?" + text).orElse("");
-        HttpRequest forwarded = HttpRequest.create()
+        HttpRequest outgoingRequest = HttpRequest.create()
                 .withMethod(request.method())
                 .withUri(Uri.create(
                         leaderUri + request.getUri().getPathString() + query, StandardCharsets.UTF_8, Uri.RELAXED))
@@ -222,21 +227,26 @@ public final class LeaderProxy {
                 .withEntity((RequestEntity) request.entity().withoutSizeLimit());
         for (HttpHeader header : request.getHeaders()) {
             if (header.renderInRequests() && !UNFORWARDED_HEADERS.contains(header.lowercaseName())) {
-                forwarded = forwarded.addHeader(header);
+                outgoingRequest = outgoingRequest.addHeader(header);
             }
         }
         String forwardedFor = forwardedFor(request);
-        return (forwardedFor.isEmpty() ? forwarded : forwarded.addHeader(RawHeader.create(FORWARDED_FOR, forwardedFor)))
-                .addHeader(RawHeader.create(FORWARDED_BY, self));
+        return (forwardedFor.isEmpty()
+                        ? outgoingRequest
+                        : outgoingRequest.addHeader(RawHeader.create(FORWARDED_FOR, forwardedFor)))
+                .addHeader(RawHeader.create(FORWARDED_BY, localNodeId));
     }
 
     /** Appends the remote address to {@code X-Forwarded-For}. */
     private static String forwardedFor(HttpRequest request) {
-        String before = request.getHeader(FORWARDED_FOR).map(HttpHeader::value).orElse("");
-        String last = request.getAttribute(AttributeKeys.remoteAddress)
+        String existingChain =
+                request.getHeader(FORWARDED_FOR).map(HttpHeader::value).orElse("");
+        String remoteAddress = request.getAttribute(AttributeKeys.remoteAddress)
                 .flatMap(RemoteAddress::getAddress)
                 .map(InetAddress::getHostAddress)
                 .orElse("");
-        return before.isEmpty() || last.isEmpty() ? before + last : before + ", " + last;
+        return existingChain.isEmpty() || remoteAddress.isEmpty()
+                ? existingChain + remoteAddress
+                : existingChain + ", " + remoteAddress;
     }
 }

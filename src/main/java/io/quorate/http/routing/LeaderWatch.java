@@ -21,13 +21,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class LeaderWatch {
 
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * How many checks in a row must fail before the leader counts as unreachable. These checks take longer than an
      * election, which gives a former leader that is still alive time to be listed as an active member again.
      */
-    private static final int CHECKS_UNTIL_LOST = 5;
+    private static final int MAX_FAILED_CHECKS = 5;
 
     private final ActorSystem<?> system;
     private final NodeCluster nodeCluster;
@@ -41,28 +41,28 @@ final class LeaderWatch {
      * Returns the response. Fails with {@link OutcomeUnknown} if the given node stops being either the leader or an
      * active member while the response is outstanding.
      */
-    CompletionStage<HttpResponse> whileAlive(String node, CompletionStage<HttpResponse> response) {
+    CompletionStage<HttpResponse> awaitWhileAlive(String node, CompletionStage<HttpResponse> response) {
         CompletableFuture<HttpResponse> result = new CompletableFuture<>();
-        AtomicInteger missed = new AtomicInteger();
+        AtomicInteger failedChecks = new AtomicInteger();
         Runnable check = () -> {
             if (isAlive(nodeCluster.status(), node)) {
-                missed.set(0);
-            } else if (missed.incrementAndGet() >= CHECKS_UNTIL_LOST) {
+                failedChecks.set(0);
+            } else if (failedChecks.incrementAndGet() >= MAX_FAILED_CHECKS) {
                 result.completeExceptionally(new OutcomeUnknown(
                         "the request was forwarded to the leader " + node + ", which then stopped responding",
                         new TimeoutException()));
             }
         };
-        Cancellable checks =
-                system.scheduler().scheduleWithFixedDelay(INTERVAL, INTERVAL, check, system.executionContext());
-        var unused = response.whenComplete((answer, failure) -> {
+        Cancellable scheduledChecks = system.scheduler()
+                .scheduleWithFixedDelay(CHECK_INTERVAL, CHECK_INTERVAL, check, system.executionContext());
+        var unused = response.whenComplete((httpResponse, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
-            } else if (!result.complete(answer)) {
-                answer.discardEntityBytes(system);
+            } else if (!result.complete(httpResponse)) {
+                httpResponse.discardEntityBytes(system);
             }
         });
-        return result.whenComplete((answer, failure) -> checks.cancel());
+        return result.whenComplete((httpResponse, failure) -> scheduledChecks.cancel());
     }
 
     private static boolean isAlive(NodeClusterStatus status, String node) {

@@ -20,9 +20,9 @@ final class NodePrefix {
     private final byte[] prefix;
 
     NodePrefix(String identity) {
-        String quoted =
+        String jsonString =
                 new String(Json.bytes(json -> json.writeString(prefix(identity))), StandardCharsets.UTF_8).strip();
-        this.prefix = quoted.substring(1, quoted.length() - 1).getBytes(StandardCharsets.UTF_8);
+        this.prefix = jsonString.substring(1, jsonString.length() - 1).getBytes(StandardCharsets.UTF_8);
     }
 
     private static String prefix(String identity) {
@@ -30,10 +30,11 @@ final class NodePrefix {
     }
 
     ApiResponse prependTo(ApiResponse apiResponse) {
-        if (apiResponse.message().isEmpty() || !(apiResponse.response().entity() instanceof HttpEntity.Strict strict)) {
+        if (apiResponse.message().isEmpty()
+                || !(apiResponse.response().entity() instanceof HttpEntity.Strict strictEntity)) {
             return apiResponse;
         }
-        byte[] body = strict.getData().toArray();
+        byte[] body = strictEntity.getData().toArray();
         return ENVELOPE_STARTS.stream()
                 .map(text -> text.getBytes(StandardCharsets.UTF_8).length)
                 .filter(length -> body.length > length
@@ -43,11 +44,11 @@ final class NodePrefix {
                 .orElse(apiResponse);
     }
 
-    private byte[] insertPrefix(byte[] body, int at) {
-        ByteArrayOutputStream all = new ByteArrayOutputStream(body.length + prefix.length);
-        all.write(body, 0, at);
-        all.write(prefix, 0, prefix.length);
-        all.write(body, at, body.length - at);
-        return all.toByteArray();
+    private byte[] insertPrefix(byte[] body, int offset) {
+        ByteArrayOutputStream prefixedBody = new ByteArrayOutputStream(body.length + prefix.length);
+        prefixedBody.write(body, 0, offset);
+        prefixedBody.write(prefix, 0, prefix.length);
+        prefixedBody.write(body, offset, body.length - offset);
+        return prefixedBody.toByteArray();
     }
 }

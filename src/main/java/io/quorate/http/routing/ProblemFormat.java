@@ -30,17 +30,17 @@ import org.slf4j.LoggerFactory;
 public final class ProblemFormat implements ErrorFormat {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProblemFormat.class);
-    private static final ContentType TYPE = ContentTypes.parse("application/problem+json");
+    private static final ContentType PROBLEM_JSON = ContentTypes.parse("application/problem+json");
 
-    static ApiResponse answer(Problem problem) {
+    static ApiResponse problemResponse(Problem problem) {
         return ApiResponse.raw(HttpResponse.create()
                         .withStatus(problem.status())
-                        .withEntity(HttpEntities.create(TYPE, DocumentCodec.toBytes(problem))))
+                        .withEntity(HttpEntities.create(PROBLEM_JSON, DocumentCodec.toBytes(problem))))
                 .withMessage(problem.detail());
     }
 
-    private static ApiResponse answer(ProblemCode code, String detail, Optional<String> id) {
-        ApiResponse apiResponse = answer(Problem.of(code, detail, id));
+    private static ApiResponse problemResponse(ProblemCode code, String detail, Optional<String> id) {
+        ApiResponse apiResponse = problemResponse(Problem.of(code, detail, id));
         return id.map(text -> apiResponse.withHeader(RawHeader.create(RequestIds.HEADER, text)))
                 .orElse(apiResponse);
     }
@@ -64,67 +64,70 @@ public final class ProblemFormat implements ErrorFormat {
             json.writeNullField("requestId");
             json.writeEndObject();
         };
-        return ApiResponse.raw(
-                HttpResponse.create().withStatus(status).withEntity(HttpEntities.create(TYPE, Json.bytes(body))));
+        return ApiResponse.raw(HttpResponse.create()
+                .withStatus(status)
+                .withEntity(HttpEntities.create(PROBLEM_JSON, Json.bytes(body))));
     }
 
     /** Replaces the body of the authenticator's 401 response with problem details. */
-    public static HttpResponse denied(HttpResponse denied) {
+    public static HttpResponse withProblemBody(HttpResponse unauthorizedResponse) {
         Problem problem =
                 Problem.of(ProblemCode.NOT_AUTHENTICATED, "the credentials are missing or wrong", Optional.empty());
-        return denied.withEntity(HttpEntities.create(TYPE, DocumentCodec.toBytes(problem)));
+        return unauthorizedResponse.withEntity(HttpEntities.create(PROBLEM_JSON, DocumentCodec.toBytes(problem)));
     }
 
     static ApiResponse notFound(HttpRequest request, List<String> path, List<String> methods) {
-        String given = "/api/" + String.join("/", path);
+        String requestPath = "/api/" + String.join("/", path);
         if (methods.isEmpty()) {
-            return answer(ProblemCode.UNKNOWN_PATH, "no endpoint exists at " + given, Optional.empty());
+            return problemResponse(ProblemCode.UNKNOWN_PATH, "no endpoint exists at " + requestPath, Optional.empty());
         }
-        String allowed = String.join(", ", methods) + (methods.contains(HttpMethods.GET.value()) ? ", HEAD" : "");
-        return answer(
+        String allowedMethods =
+                String.join(", ", methods) + (methods.contains(HttpMethods.GET.value()) ? ", HEAD" : "");
+        return problemResponse(
                         ProblemCode.METHOD_NOT_ALLOWED,
-                        given + " does not support " + request.method().value() + "; the allowed methods are " + allowed,
+                        requestPath + " does not support " + request.method().value() + "; the allowed methods are "
+                                + allowedMethods,
                         Optional.empty())
-                .withHeader(RawHeader.create("Allow", allowed));
+                .withHeader(RawHeader.create("Allow", allowedMethods));
     }
 
     @Override
-    public ApiResponse crossSite() {
-        return answer(ProblemCode.CROSS_SITE_REQUEST, CrossSiteCheck.REFUSAL, Optional.empty());
+    public ApiResponse crossSiteRefusal() {
+        return problemResponse(ProblemCode.CROSS_SITE_REQUEST, CrossSiteCheck.REFUSAL_MESSAGE, Optional.empty());
     }
 
     @Override
     public ApiResponse unauthorized() {
-        return answer(ProblemCode.NOT_PERMITTED, "this account has read-only access", Optional.empty());
+        return problemResponse(ProblemCode.NOT_PERMITTED, "this account has read-only access", Optional.empty());
     }
 
     @Override
     public ApiResponse of(EndpointTable.Endpoint endpoint, String id, Throwable thrown) {
         Optional<String> requestId = Optional.of(id).filter(text -> !text.isEmpty());
         Throwable failure = Failures.cause(thrown);
-        if (failure instanceof Rejected rejected) {
-            return answer(rejected.problem(requestId));
+        if (failure instanceof Rejected rejection) {
+            return problemResponse(rejection.problem(requestId));
         }
-        if (failure instanceof BadRequest bad) {
-            return answer(ProblemCode.INVALID_REQUEST, bad.explanation(), requestId);
+        if (failure instanceof BadRequest badRequest) {
+            return problemResponse(ProblemCode.INVALID_REQUEST, badRequest.explanation(), requestId);
         }
         if (failure instanceof RequestBodies.TooLong) {
-            return answer(ProblemCode.BODY_TOO_LONG, Failures.messageOf(failure), requestId);
+            return problemResponse(ProblemCode.BODY_TOO_LONG, Failures.messageOf(failure), requestId);
         }
         if (failure instanceof ChangeRejected rejected) {
-            return answer(Failures.code(rejected), Failures.messageOf(rejected), requestId);
+            return problemResponse(Failures.code(rejected), Failures.messageOf(rejected), requestId);
         }
         if (failure instanceof LogUnavailable) {
-            String prefix = endpoint.changes() ? "nothing was changed: " : "";
-            return answer(ProblemCode.NO_LEADER, prefix + failure.getMessage(), requestId)
+            String prefix = endpoint.isChange() ? "nothing was changed: " : "";
+            return problemResponse(ProblemCode.NO_LEADER, prefix + failure.getMessage(), requestId)
                     .withHeader(ApiResponse.RETRY_SOON);
         }
         if (failure instanceof OutcomeUnknown) {
-            return answer(ProblemCode.OUTCOME_UNKNOWN, Failures.messageOf(failure), requestId);
+            return problemResponse(ProblemCode.OUTCOME_UNKNOWN, Failures.messageOf(failure), requestId);
         }
         String path = String.join("/", endpoint.pattern());
         LOG.error("endpoint failed [endpoint={}]", path, failure);
-        return answer(
+        return problemResponse(
                 ProblemCode.INTERNAL_ERROR,
                 "internal error in " + path + "; the log of this node has the details",
                 requestId);

@@ -34,9 +34,9 @@ final class StartupGrace {
 
     /** Returns false if no server is known, because the node may simply not have caught up with the log yet. */
     private static boolean hasProbedAll(FleetView view) {
-        Set<InstanceKey> known = view.state().fleet().known();
-        return !known.isEmpty()
-                && known.stream()
+        Set<InstanceKey> knownServers = view.state().fleet().known();
+        return !knownServers.isEmpty()
+                && knownServers.stream()
                         .allMatch(key -> view.member(key)
                                 .map(Member::observation)
                                 .filter(observation -> observation.lastChecked().isPresent())

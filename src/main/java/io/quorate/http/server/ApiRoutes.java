@@ -48,8 +48,8 @@ public final class ApiRoutes {
     private ApiRoutes() {}
 
     public static EndpointTable table(
-            ActorSystem<?> system, Ports ports, HttpSettings settings, SharedResources shared) {
-        Services services = new Services(ports, settings.forServices());
+            ActorSystem<?> system, Ports ports, HttpSettings settings, SharedResources sharedResources) {
+        Services services = new Services(ports, settings.serviceOptions());
         PathLookup lookup = new PathLookup(services.fleet());
         TopologyRenderer topologyRenderer = new TopologyRenderer(settings, ports.clock());
         EndpointTable table = new EndpointTable();
@@ -81,13 +81,15 @@ public final class ApiRoutes {
         new RaftRoutes(ports.localMember(), ports.readModel()).addTo(table);
         ports.localMember()
                 .filter(LocalMember::isRaft)
-                .flatMap(localMember -> shared.leaderSince()
-                        .map(since -> new MembershipRoutes(localMember, ports.readModel(), since, system)))
+                .flatMap(localMember -> sharedResources
+                        .leaderChangeTracker()
+                        .map(leaderChangeTracker ->
+                                new MembershipRoutes(localMember, ports.readModel(), leaderChangeTracker, system)))
                 .ifPresent(routes -> routes.addTo(table));
         new MetricsRoutes(ports, lookup).addTo(table);
         new FleetRoutes(ports, lookup, topologyRenderer, settings).addTo(table);
         new BackupRoutes(system, ports, settings).addTo(table);
-        shared.events().addTo(table);
+        sharedResources.events().addTo(table);
         new EndpointAdapter(system).addTo(table, Resources.endpoints(ports, settings));
         return table;
     }

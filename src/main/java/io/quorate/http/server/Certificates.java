@@ -27,26 +27,26 @@ public final class Certificates {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
-    private record Loaded(SSLContext context, List<FileTime> modifiedTimes) {}
+    private record LoadedContext(SSLContext context, List<FileTime> modifiedTimes) {}
 
-    private final HttpsSettings files;
+    private final HttpsSettings settings;
 
     /** Guarded by this. */
-    private Loaded loaded;
+    private LoadedContext loadedContext;
 
     /** @throws IllegalArgumentException if the files cannot be used */
-    private Certificates(HttpsSettings files) {
-        this.files = files;
+    private Certificates(HttpsSettings settings) {
+        this.settings = settings;
 
         try {
-            this.loaded = load(PassphrasePrompt::ask);
+            this.loadedContext = load(PassphrasePrompt::ask);
         } catch (IOException e) {
             throw new IllegalArgumentException("HTTPS: " + Failures.messageOf(e), e);
         }
     }
 
-    public static Certificates of(HttpsSettings files) {
-        return new Certificates(files);
+    public static Certificates of(HttpsSettings settings) {
+        return new Certificates(settings);
     }
 
     /** Creates the engine for one incoming connection. */
@@ -54,38 +54,39 @@ public final class Certificates {
         SSLEngine engine = context().createSSLEngine();
         engine.setUseClientMode(false);
         engine.setEnabledProtocols(PROTOCOLS);
-        engine.setWantClientAuth(files.units().isPresent());
+        engine.setWantClientAuth(settings.organizationalUnits().isPresent());
         return engine;
     }
 
     public synchronized SSLContext context() {
         try {
-            if (!loaded.modifiedTimes().equals(modifiedTimes())) {
-                loaded = load(PassphrasePrompt::entered);
-                LOG.info("HTTPS: reloaded the certificates [file={}]", files.certificate());
+            if (!loadedContext.modifiedTimes().equals(modifiedTimes())) {
+                loadedContext = load(PassphrasePrompt::cachedPassphrase);
+                LOG.info("HTTPS: reloaded the certificates [file={}]", settings.certificate());
             }
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("Certificate reload failed; HTTPS keeps the previous certificates: {}", Failures.messageOf(e));
         }
-        return loaded.context();
+        return loadedContext.context();
     }
 
     private List<FileTime> modifiedTimes() throws IOException {
         List<FileTime> modifiedTimes = new ArrayList<>();
-        for (Path file : List.of(files.certificate(), files.privateKey())) {
+        for (Path file : List.of(settings.certificate(), settings.privateKey())) {
             modifiedTimes.add(Files.getLastModifiedTime(file));
         }
-        if (files.caFile().isPresent()) {
-            modifiedTimes.add(Files.getLastModifiedTime(files.caFile().get()));
+        if (settings.caFile().isPresent()) {
+            modifiedTimes.add(Files.getLastModifiedTime(settings.caFile().get()));
         }
         return modifiedTimes;
     }
 
-    private Loaded load(Passphrases passphrases) throws IOException {
+    private LoadedContext load(Passphrases passphrases) throws IOException {
         List<FileTime> modifiedTimes = modifiedTimes();
-        KeyManager keyManager = TlsContexts.identity(files.certificate(), files.privateKey(), passphrases);
-        return new Loaded(
-                TlsContexts.of(Optional.of(keyManager), TlsContexts.trust(files.caFile(), false)), modifiedTimes);
+        KeyManager keyManager = TlsContexts.keyManager(settings.certificate(), settings.privateKey(), passphrases);
+        return new LoadedContext(
+                TlsContexts.of(Optional.of(keyManager), TlsContexts.trustManager(settings.caFile(), false)),
+                modifiedTimes);
     }
 
     /**
@@ -94,11 +95,11 @@ public final class Certificates {
      *
      * @throws IllegalArgumentException if the files cannot be used
      */
-    public static SSLContext forOtherNodes(HttpsSettings files) {
+    public static SSLContext clientContext(HttpsSettings settings) {
         return TlsContexts.of(
-                files.units()
-                        .map(units ->
-                                TlsContexts.identity(files.certificate(), files.privateKey(), PassphrasePrompt::ask)),
-                TlsContexts.trust(files.caFile(), files.skipsVerification()));
+                settings.organizationalUnits()
+                        .map(units -> TlsContexts.keyManager(
+                                settings.certificate(), settings.privateKey(), PassphrasePrompt::ask)),
+                TlsContexts.trustManager(settings.caFile(), settings.skipsVerification()));
     }
 }

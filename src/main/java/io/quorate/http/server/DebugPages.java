@@ -28,7 +28,7 @@ final class DebugPages {
     private static ApiResponse variables() {
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
-        return ApiResponse.bare(json -> {
+        return ApiResponse.withoutEnvelope(json -> {
             json.writeStartObject();
             json.writeArrayFieldStart("cmdline");
             json.writeString("quorate");

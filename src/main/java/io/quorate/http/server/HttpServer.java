@@ -89,22 +89,23 @@ public final class HttpServer {
     private static CompletionStage<HttpServer> bindTcp(
             ActorSystem<?> system, HttpSettings settings, ReloadableHandler handler) {
         String host = settings.listenHost().isEmpty() ? "0.0.0.0" : settings.listenHost();
-        ServerBuilder plain = Http.get(system)
+        ServerBuilder plainHttpBuilder = Http.get(system)
                 .newServerAt(host, settings.listenPort())
                 .withSettings(akkaSettings(system))
                 .withMaterializer(HttpThreads.materializer(system));
         ServerBuilder builder = settings.transport()
                 .httpsSettings()
                 .map(Certificates::of)
-                .map(certificates -> plain.enableHttps(ConnectionContext.httpsServer(certificates::serverEngine)))
-                .orElse(plain);
+                .map(certificates ->
+                        plainHttpBuilder.enableHttps(ConnectionContext.httpsServer(certificates::serverEngine)))
+                .orElse(plainHttpBuilder);
         return builder.bind(handler::handle)
-                .thenApply(binding ->
-                        new HttpServer(binding.localAddress(), drain -> terminated(binding, drain), handler));
+                .thenApply(binding -> new HttpServer(
+                        binding.localAddress(), drainTimeout -> terminate(binding, drainTimeout), handler));
     }
 
-    private static CompletionStage<Void> terminated(ServerBinding binding, Duration drain) {
-        return binding.terminate(drain).thenAccept(terminated -> {});
+    private static CompletionStage<Void> terminate(ServerBinding binding, Duration drainTimeout) {
+        return binding.terminate(drainTimeout).thenAccept(terminated -> {});
     }
 
     private static HttpServer bindUnixSocket(Path path, ActorSystem<?> system, ReloadableHandler handler)
@@ -118,10 +119,10 @@ public final class HttpServer {
                 handler::handle);
         return new HttpServer(
                 socket.address(),
-                drain -> {
+                drainTimeout -> {
                     socket.stopAccepting();
                     return new CompletableFuture<Void>()
-                            .completeOnTimeout(null, drain.toMillis(), TimeUnit.MILLISECONDS)
+                            .completeOnTimeout(null, drainTimeout.toMillis(), TimeUnit.MILLISECONDS)
                             .thenRun(socket::close);
                 },
                 handler);
@@ -162,20 +163,20 @@ public final class HttpServer {
 
     /** @throws IllegalStateException if the server listens on a Unix socket */
     public InetSocketAddress address() {
-        if (address instanceof InetSocketAddress tcp) {
-            return tcp;
+        if (address instanceof InetSocketAddress tcpAddress) {
+            return tcpAddress;
         }
         throw new IllegalStateException("the server listens on the Unix socket " + address + ", not on a TCP port");
     }
 
     /** Applies the settings to new requests. The listener's address and encryption do not change. */
-    public synchronized void updateSettings(HttpSettings changed) {
-        handler.current = handler.current.withSettings(changed);
+    public synchronized void updateSettings(HttpSettings newSettings) {
+        handler.current = handler.current.withSettings(newSettings);
     }
 
     /** Stops accepting connections, and aborts the requests that are still running after {@code drain}. */
-    public CompletionStage<Void> stop(Duration drain) {
+    public CompletionStage<Void> stop(Duration drainTimeout) {
         subscription.close();
-        return terminator.apply(drain);
+        return terminator.apply(drainTimeout);
     }
 }

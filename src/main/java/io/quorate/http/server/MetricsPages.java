@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Serves {@code /metrics} and {@code /debug/metrics}, and times requests. */
-record MetricsPages(Telemetry telemetry, String prefix) {
+record MetricsPages(Telemetry telemetry, String urlPrefix) {
 
     private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -22,19 +22,19 @@ record MetricsPages(Telemetry telemetry, String prefix) {
         if (!request.method().equals(HttpMethods.GET) && !request.method().equals(HttpMethods.HEAD)) {
             return Optional.empty();
         }
-        if (path.equals(prefix + "/metrics")) {
+        if (path.equals(urlPrefix + "/metrics")) {
             return telemetry
                     .scrape()
                     .map(scrape -> scrape.thenApply(text -> ApiResponse.raw(
                             HttpResponse.create().withEntity(ContentTypes.parse(PROMETHEUS_TEXT), text))));
         }
-        return path.equals(prefix + "/debug/metrics")
-                ? Optional.of(telemetry.legacyValues().thenApply(MetricsPages::flat))
+        return path.equals(urlPrefix + "/debug/metrics")
+                ? Optional.of(telemetry.legacyValues().thenApply(MetricsPages::flatJsonResponse))
                 : Optional.empty();
     }
 
-    private static ApiResponse flat(Map<String, Long> values) {
-        return ApiResponse.bare(json -> {
+    private static ApiResponse flatJsonResponse(Map<String, Long> values) {
+        return ApiResponse.withoutEnvelope(json -> {
             json.writeStartObject();
             for (Map.Entry<String, Long> value : values.entrySet()) {
                 json.writeNumberField(value.getKey(), value.getValue());
@@ -43,21 +43,23 @@ record MetricsPages(Telemetry telemetry, String prefix) {
         });
     }
 
-    CompletionStage<HttpResponse> timed(
+    CompletionStage<HttpResponse> handleAndTime(
             HttpRequest request, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
         long startNanos = System.nanoTime();
-        String api = api(request.getUri().getPathString());
+        String apiLabel = apiLabel(request.getUri().getPathString());
         return handler.apply(request)
                 .whenComplete((response, failure) -> telemetry.recordRequest(
-                        api, failure == null ? response.status().intValue() : 500, System.nanoTime() - startNanos));
+                        apiLabel,
+                        failure == null ? response.status().intValue() : 500,
+                        System.nanoTime() - startNanos));
     }
 
-    private String api(String path) {
+    private String apiLabel(String path) {
         if (path.startsWith(HraftdHandler.PREFIX)) {
             return "hraftd";
         }
-        if (path.startsWith("/api/", prefix.length())) {
-            return path.startsWith("/api/v2/", prefix.length()) ? "v2" : "v1";
+        if (path.startsWith("/api/", urlPrefix.length())) {
+            return path.startsWith("/api/v2/", urlPrefix.length()) ? "v2" : "v1";
         }
         return path.endsWith("/metrics") ? "metrics" : "other";
     }

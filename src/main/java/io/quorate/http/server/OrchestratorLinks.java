@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  */
 final class OrchestratorLinks {
 
-    private static final Pattern SEARCH = Pattern.compile("(?:^|&)s=([\\w%+.:*~-]*)");
+    private static final Pattern SEARCH_PARAMETER = Pattern.compile("(?:^|&)s=([\\w%+.:*~-]*)");
 
     /**
      * One mapping. In the path, {@code *} matches one path element, which the route refers to as {@code $1} or
@@ -55,17 +55,17 @@ final class OrchestratorLinks {
      * @param path the decoded elements after {@code /web/}
      */
     static Optional<String> route(List<String> path, String rawQuery) {
-        String encoded = path.stream()
+        String encodedPath = path.stream()
                 .map(element ->
                         URLEncoder.encode(element, StandardCharsets.UTF_8).replace("+", "%20"))
                 .collect(Collectors.joining("/"));
-        Matcher search = SEARCH.matcher(rawQuery);
-        if (encoded.matches("search/?") && search.find()) {
+        Matcher search = SEARCH_PARAMETER.matcher(rawQuery);
+        if (encodedPath.matches("search/?") && search.find()) {
             return Optional.of("servers?q=" + search.group(1));
         }
         return LINKS.stream()
-                .filter(link -> link.path().matcher(encoded).matches())
+                .filter(link -> link.path().matcher(encodedPath).matches())
                 .findFirst()
-                .map(link -> link.path().matcher(encoded).replaceFirst(link.route()));
+                .map(link -> link.path().matcher(encodedPath).replaceFirst(link.route()));
     }
 }

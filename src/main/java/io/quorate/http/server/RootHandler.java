@@ -42,15 +42,15 @@ public final class RootHandler {
     private final ActorSystem<?> system;
     private final HttpSettings settings;
     private final Ports ports;
-    private final SharedResources shared;
+    private final SharedResources sharedResources;
     private final Authenticator authenticator;
     private final CrossSiteCheck crossSiteCheck;
-    private final Executor threads;
+    private final Executor requestExecutor;
     private final AccessTokens tokens;
-    private final OrganizationalUnitCheck units;
-    private final ApiHandler api;
-    private final StaticFiles files;
-    private final HealthRoutes health;
+    private final OrganizationalUnitCheck organizationalUnitCheck;
+    private final ApiHandler apiHandler;
+    private final StaticFiles staticFiles;
+    private final HealthRoutes healthRoutes;
     private final MetricsPages metrics;
 
     public RootHandler(ActorSystem<?> system, HttpSettings settings, Ports ports) {
@@ -62,36 +62,45 @@ public final class RootHandler {
     }
 
     private RootHandler(
-            ActorSystem<?> system, HttpSettings settings, Ports ports, SharedResources shared, Telemetry telemetry) {
+            ActorSystem<?> system,
+            HttpSettings settings,
+            Ports ports,
+            SharedResources sharedResources,
+            Telemetry telemetry) {
         this.system = system;
         this.settings = settings;
         this.ports = ports;
-        this.shared = shared;
+        this.sharedResources = sharedResources;
         this.crossSiteCheck = new CrossSiteCheck(settings.transport().allowedOrigins());
-        this.threads = HttpThreads.requests(system);
+        this.requestExecutor = HttpThreads.requestExecutor(system);
         this.tokens = new AccessTokens(ports, settings);
         this.authenticator = new Authenticator(settings.authentication(), new UnixGroups(Path.of("/etc")), tokens);
-        this.units = new OrganizationalUnitCheck(
-                settings.transport().encryptionOfListener().flatMap(HttpsSettings::units), settings.statusPath());
-        this.api = new ApiHandler(
-                ApiRoutes.table(system, ports, settings, shared), system, ports, settings, shared.leaderProxy());
-        this.files = new StaticFiles(settings.urlPrefix());
-        this.health = new HealthRoutes(ports);
+        this.organizationalUnitCheck = new OrganizationalUnitCheck(
+                settings.transport().listenerHttpsSettings().flatMap(HttpsSettings::organizationalUnits),
+                settings.statusPath());
+        this.apiHandler = new ApiHandler(
+                ApiRoutes.table(system, ports, settings, sharedResources),
+                system,
+                ports,
+                settings,
+                sharedResources.leaderProxy());
+        this.staticFiles = new StaticFiles(settings.urlPrefix());
+        this.healthRoutes = new HealthRoutes(ports);
         this.metrics = new MetricsPages(telemetry, settings.urlPrefix());
     }
 
     public EventStream events() {
-        return shared.events();
+        return sharedResources.events();
     }
 
     /** Returns a handler with the new settings that keeps this handler's shared resources. */
-    RootHandler withSettings(HttpSettings changed) {
-        shared.events().updateSettings(changed);
-        return new RootHandler(system, changed, ports, shared, metrics.telemetry());
+    RootHandler withSettings(HttpSettings newSettings) {
+        sharedResources.events().updateSettings(newSettings);
+        return new RootHandler(system, newSettings, ports, sharedResources, metrics.telemetry());
     }
 
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return metrics.timed(
+        return metrics.handleAndTime(
                 ports.discovery().monitorsServers() ? request : HraftdHandler.withPrefix(request), this::respond);
     }
 
@@ -102,30 +111,33 @@ public final class RootHandler {
             RequestBodies.discard(request, system);
             boolean isV2 = path.startsWith(settings.urlPrefix() + "/api/v2/");
             return CompletableFuture.completedFuture(
-                    isV2 ? ProblemFormat.denied(authenticator.denied()) : authenticator.denied());
+                    isV2
+                            ? ProblemFormat.withProblemBody(authenticator.unauthorizedResponse())
+                            : authenticator.unauthorizedResponse());
         }
-        Optional<HttpResponse> refusal = isStaticFile(path) ? Optional.empty() : units.refusal(request, path);
+        Optional<HttpResponse> refusal =
+                isStaticFile(path) ? Optional.empty() : organizationalUnitCheck.refusalResponse(request, path);
         if (refusal.isPresent()) {
             RequestBodies.discard(request, system);
             return CompletableFuture.completedFuture(refusal.get());
         }
         if (path.startsWith(HraftdHandler.PREFIX)) {
-            return shared.hraftdHandler().handle(request, path, caller.get(), crossSiteCheck);
+            return sharedResources.hraftdHandler().handle(request, path, caller.get(), crossSiteCheck);
         }
-        boolean gzip = request.getHeader("Accept-Encoding")
+        boolean acceptsGzip = request.getHeader("Accept-Encoding")
                 .map(HttpHeader::value)
-                .filter(accepted -> accepted.contains("gzip"))
+                .filter(acceptedEncodings -> acceptedEncodings.contains("gzip"))
                 .isPresent();
         CompletableFuture<ApiResponse> apiResponse =
                 route(request, path, caller.get()).toCompletableFuture();
-        if (!gzip) {
+        if (!acceptsGzip) {
             return apiResponse.thenApply(ApiResponse::response);
         }
         // A response that is not ready yet may be completed by a Raft thread. Compress it on an HTTP thread, so that
         // Raft is not delayed.
         return apiResponse.isDone()
                 ? apiResponse.thenApply(ApiResponse::compressed)
-                : apiResponse.thenApplyAsync(ApiResponse::compressed, threads);
+                : apiResponse.thenApplyAsync(ApiResponse::compressed, requestExecutor);
     }
 
     /**
@@ -142,14 +154,15 @@ public final class RootHandler {
         if (!isCustomStatusPath(path) && path.startsWith(settings.urlPrefix() + "/")) {
             List<String> elements = elements(path);
             if (!elements.isEmpty() && elements.get(0).equals("api")) {
-                CompletionStage<ApiResponse> apiResponse = api.handle(
+                CompletionStage<ApiResponse> apiResponse = apiHandler.handle(
                         request, Ham4dbDialect.withoutDatabaseType(elements.subList(1, elements.size())), caller);
                 return settings.transport().isHam4db() && elements.indexOf("v2") != 1
-                        ? apiResponse.thenApply(Ham4dbDialect::forBothClients)
+                        ? apiResponse.thenApply(Ham4dbDialect::forHam4dbAndQuorateClients)
                         : apiResponse;
             }
             if (Ham4dbDialect.matches(elements)) {
-                return api.handle(request, Ham4dbDialect.apiPath(elements), caller)
+                return apiHandler
+                        .handle(request, Ham4dbDialect.apiPath(elements), caller)
                         .thenApply(Ham4dbDialect::forHam4dbClient);
             }
         }
@@ -158,33 +171,34 @@ public final class RootHandler {
                         && request.method().equals(HttpMethods.GET)
                 ? signIn(request, caller)
                 : metrics.serve(request, path)
-                        .filter(found -> !isCustomStatusPath(path))
-                        .orElseGet(() -> CompletableFuture.completedFuture(page(request, path)));
+                        .filter(metricsResponse -> !isCustomStatusPath(path))
+                        .orElseGet(() -> CompletableFuture.completedFuture(servePage(request, path)));
     }
 
     private CompletionStage<ApiResponse> signIn(HttpRequest request, Caller caller) {
         return crossSiteCheck.forbidsSignIn(request)
-                ? CompletableFuture.completedFuture(ErrorFormat.ENVELOPE.crossSite())
+                ? CompletableFuture.completedFuture(ErrorFormat.ENVELOPE.crossSiteRefusal())
                 : tokens.acquire(request, caller);
     }
 
-    private ApiResponse page(HttpRequest request, String path) {
+    private ApiResponse servePage(HttpRequest request, String path) {
         if (isCustomStatusPath(path)) {
-            return health.health();
+            return healthRoutes.health();
         }
         if (path.equals(settings.urlPrefix())) {
-            return files.redirectToIndex();
+            return staticFiles.redirectToIndex();
         }
         if (path.startsWith(settings.urlPrefix() + "/debug/")) {
             return DebugPages.serve(request, path.substring(settings.urlPrefix().length()));
         }
         return path.startsWith(settings.urlPrefix() + "/")
-                ? files.serve(request, elements(path))
+                ? staticFiles.serve(request, elements(path))
                 : ApiHandler.notFound();
     }
 
     private boolean isCustomStatusPath(String path) {
-        return !settings.statusEndpoint().equals(HttpSettings.STATUS) && path.equals(settings.statusEndpoint());
+        return !settings.statusEndpoint().equals(HttpSettings.DEFAULT_STATUS_PATH)
+                && path.equals(settings.statusEndpoint());
     }
 
     /** The decoded path elements after the URL prefix. */

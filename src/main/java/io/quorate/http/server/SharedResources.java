@@ -13,20 +13,20 @@ import java.util.Optional;
 /**
  * The components that outlive a configuration reload, because they have connected clients or keep state.
  *
- * @param leaderSince empty on a single node
+ * @param leaderChangeTracker empty on a single node
  * @param leaderProxy empty on a single node
  */
 public record SharedResources(
         EventStream events,
         HraftdHandler hraftdHandler,
-        Optional<LeaderChangeTracker> leaderSince,
+        Optional<LeaderChangeTracker> leaderChangeTracker,
         Optional<LeaderProxy> leaderProxy) {
 
     public static SharedResources of(ActorSystem<?> system, HttpSettings settings, Ports ports) {
         Optional<LeaderProxy> leaderProxy =
                 ports.localMember().map(localMember -> new LeaderProxy(system, localMember));
         return new SharedResources(
-                new EventStream(settings, ports, HttpThreads.requests(system)),
+                new EventStream(settings, ports, HttpThreads.requestExecutor(system)),
                 new HraftdHandler(system, settings, ports, leaderProxy),
                 ports.localMember().map(localMember -> new LeaderChangeTracker(ports.log(), ports.clock())),
                 leaderProxy);

@@ -18,14 +18,14 @@ final class SocketChannelStreams {
         return new InputStream() {
             @Override
             public int read() throws IOException {
-                byte[] one = new byte[1];
-                int count = read(one, 0, 1);
-                return count < 0 ? -1 : one[0] & 0xff;
+                byte[] singleByte = new byte[1];
+                int count = read(singleByte, 0, 1);
+                return count < 0 ? -1 : singleByte[0] & 0xff;
             }
 
             @Override
-            public int read(byte[] bytes, int from, int length) throws IOException {
-                return channel.read(ByteBuffer.wrap(bytes, from, length));
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                return channel.read(ByteBuffer.wrap(bytes, offset, length));
             }
 
             /** Also unblocks a waiting reader. */
@@ -39,13 +39,13 @@ final class SocketChannelStreams {
     static OutputStream output(SocketChannel channel) {
         return new OutputStream() {
             @Override
-            public void write(int single) throws IOException {
-                write(new byte[] {(byte) single}, 0, 1);
+            public void write(int value) throws IOException {
+                write(new byte[] {(byte) value}, 0, 1);
             }
 
             @Override
-            public void write(byte[] bytes, int from, int length) throws IOException {
-                ByteBuffer remaining = ByteBuffer.wrap(bytes, from, length);
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                ByteBuffer remaining = ByteBuffer.wrap(bytes, offset, length);
                 while (remaining.hasRemaining()) {
                     channel.write(remaining);
                 }

@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class StaticFiles {
 
-    private static final Map<String, ContentType> TYPES = Map.ofEntries(
+    private static final Map<String, ContentType> CONTENT_TYPES = Map.ofEntries(
             Map.entry("html", ContentTypes.TEXT_HTML_UTF8),
             Map.entry("css", MediaTypes.TEXT_CSS.toContentType(HttpCharsets.UTF_8)),
             Map.entry("js", MediaTypes.APPLICATION_JAVASCRIPT.toContentType(HttpCharsets.UTF_8)),
@@ -43,7 +43,7 @@ final class StaticFiles {
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
                     + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    private record StaticFile(ApiResponse apiResponse, String tag) {}
+    private record StaticFile(ApiResponse apiResponse, String etag) {}
 
     private final Map<String, Optional<StaticFile>> files = new ConcurrentHashMap<>();
     private final String urlPrefix;
@@ -60,7 +60,7 @@ final class StaticFiles {
             return ApiHandler.notFound();
         }
         if (path.isEmpty()) {
-            return file(request, "index.html");
+            return serveFile(request, "index.html");
         }
         if (!path.get(0).equals("web")) {
             return ApiHandler.notFound();
@@ -71,14 +71,14 @@ final class StaticFiles {
             return redirect("/#/" + page.get());
         }
         String name = String.join("/", path.subList(1, path.size()));
-        return isBookmark(name) ? redirectToIndex() : file(request, name);
+        return isOrchestratorPage(name) ? redirectToIndex() : serveFile(request, name);
     }
 
     /**
      * Whether the name looks like a page of orchestrator's web interface rather than a file. Those pages have no file
      * name extension.
      */
-    private static boolean isBookmark(String name) {
+    private static boolean isOrchestratorPage(String name) {
         return name.indexOf('.', name.lastIndexOf('/') + 1) < 0;
     }
 
@@ -91,50 +91,50 @@ final class StaticFiles {
                 HttpResponse.create().withStatus(302).addHeader(RawHeader.create("Location", urlPrefix + path)));
     }
 
-    private ApiResponse file(HttpRequest request, String name) {
-        Optional<StaticFile> file = cached(name);
+    private ApiResponse serveFile(HttpRequest request, String name) {
+        Optional<StaticFile> file = readCached(name);
         if (file.isEmpty()) {
             return ApiHandler.notFound();
         }
         String ifNoneMatch =
                 request.getHeader("If-None-Match").map(HttpHeader::value).orElse("");
-        return ifNoneMatch.contains(file.get().tag())
-                ? notModified(file.get().tag())
+        return ifNoneMatch.contains(file.get().etag())
+                ? notModified(file.get().etag())
                 : file.get().apiResponse();
     }
 
-    private static ApiResponse notModified(String tag) {
-        return ApiResponse.raw(HttpResponse.create().withStatus(304).addHeader(RawHeader.create("ETag", tag)));
+    private static ApiResponse notModified(String etag) {
+        return ApiResponse.raw(HttpResponse.create().withStatus(304).addHeader(RawHeader.create("ETag", etag)));
     }
 
     /**
      * Returns the file from the cache, or reads it. Missing files are not cached, because clients can request any
      * number of names that do not exist.
      */
-    private Optional<StaticFile> cached(String name) {
-        Optional<StaticFile> present = files.get(name);
-        if (present != null) {
-            return present;
+    private Optional<StaticFile> readCached(String name) {
+        Optional<StaticFile> cachedFile = files.get(name);
+        if (cachedFile != null) {
+            return cachedFile;
         }
-        Optional<StaticFile> read = read(name);
-        if (read.isPresent()) {
-            files.put(name, read);
+        Optional<StaticFile> loadedFile = read(name);
+        if (loadedFile.isPresent()) {
+            files.put(name, loadedFile);
         }
-        return read;
+        return loadedFile;
     }
 
     private static Optional<StaticFile> read(String name) {
-        ContentType type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
+        ContentType type = CONTENT_TYPES.get(name.substring(name.lastIndexOf('.') + 1));
         if (type == null || name.contains("..") || name.contains("\\") || name.contains("//")) {
             return Optional.empty();
         }
-        try (InputStream in = StaticFiles.class.getResourceAsStream(resource(name))) {
+        try (InputStream in = StaticFiles.class.getResourceAsStream(resourcePath(name))) {
             if (in == null) {
                 return Optional.empty();
             }
             byte[] content = in.readAllBytes();
-            String tag = '"' + digest(content) + '"';
-            return Optional.of(new StaticFile(ApiResponse.raw(response(type, content, tag)), tag));
+            String etag = '"' + digest(content) + '"';
+            return Optional.of(new StaticFile(ApiResponse.raw(response(type, content, etag)), etag));
         } catch (IOException e) {
             throw new UncheckedIOException("failed to read /web/" + name + " from the class path", e);
         }
@@ -144,7 +144,7 @@ final class StaticFiles {
      * Returns the file's location on the class path. The tree layout library d3-hierarchy comes from its WebJar, whose
      * paths contain the library's version.
      */
-    private static String resource(String name) throws IOException {
+    private static String resourcePath(String name) throws IOException {
         if (!name.equals("lib/d3-hierarchy.js")) {
             return "/web/" + name;
         }
@@ -160,9 +160,9 @@ final class StaticFiles {
                 + "/dist/d3-hierarchy.min.js";
     }
 
-    private static HttpResponse response(ContentType type, byte[] content, String tag) {
+    private static HttpResponse response(ContentType type, byte[] content, String etag) {
         return HttpResponse.create()
-                .addHeader(RawHeader.create("ETag", tag))
+                .addHeader(RawHeader.create("ETag", etag))
                 .addHeader(RawHeader.create("Cache-Control", "no-cache"))
                 .addHeader(RawHeader.create("X-Content-Type-Options", "nosniff"))
                 .addHeader(RawHeader.create("Content-Security-Policy", CONTENT_SECURITY_POLICY))
@@ -171,8 +171,8 @@ final class StaticFiles {
 
     private static String digest(byte[] content) {
         try {
-            byte[] sum = MessageDigest.getInstance("SHA-256").digest(content);
-            return HexFormat.of().formatHex(sum, 0, 12);
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(content);
+            return HexFormat.of().formatHex(hash, 0, 12);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is unavailable, although every JVM must provide it", e);
         }

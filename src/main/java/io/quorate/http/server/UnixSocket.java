@@ -51,19 +51,19 @@ final class UnixSocket implements AutoCloseable {
     private final Path path;
     private final ServerSocketChannel server;
     private final Semaphore freeSlots = new Semaphore(MAX_CONNECTIONS);
-    private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
+    private final Set<SocketChannel> openChannels = ConcurrentHashMap.newKeySet();
     private final Materializer materializer;
-    private final Function<SocketChannel, Flow<ByteString, ByteString, NotUsed>> http;
+    private final Function<SocketChannel, Flow<ByteString, ByteString, NotUsed>> httpFlowFactory;
 
     private UnixSocket(
             Path path,
             ServerSocketChannel server,
             Materializer materializer,
-            Function<SocketChannel, Flow<ByteString, ByteString, NotUsed>> http) {
+            Function<SocketChannel, Flow<ByteString, ByteString, NotUsed>> httpFlowFactory) {
         this.path = path;
         this.server = server;
         this.materializer = materializer;
-        this.http = http;
+        this.httpFlowFactory = httpFlowFactory;
     }
 
     /**
@@ -88,15 +88,15 @@ final class UnixSocket implements AutoCloseable {
             server.close();
             throw new IOException("cannot create the socket " + path + ": " + e.getMessage(), e);
         }
-        UnixSocket bound =
-                new UnixSocket(path, server, materializer, channel -> flow(system, settings, idleTimeout, handler));
-        Thread thread = new Thread(bound::accept, "unix-socket");
+        UnixSocket boundSocket =
+                new UnixSocket(path, server, materializer, channel -> httpFlow(system, settings, idleTimeout, handler));
+        Thread thread = new Thread(boundSocket::acceptConnections, "unix-socket");
         thread.setDaemon(true);
         thread.start();
-        return bound;
+        return boundSocket;
     }
 
-    private static Flow<ByteString, ByteString, NotUsed> flow(
+    private static Flow<ByteString, ByteString, NotUsed> httpFlow(
             ActorSystem system,
             ServerSettings settings,
             Duration idleTimeout,
@@ -131,7 +131,7 @@ final class UnixSocket implements AutoCloseable {
                 "another process is listening on the socket " + path + "; stop that process or change ListenSocket");
     }
 
-    private void accept() {
+    private void acceptConnections() {
         try {
             while (server.isOpen()) {
                 freeSlots.acquire();
@@ -147,23 +147,25 @@ final class UnixSocket implements AutoCloseable {
     }
 
     private void serve(SocketChannel channel) {
-        open.add(channel);
-        Attributes blocking = ActorAttributes.dispatcher(DISPATCHER);
+        openChannels.add(channel);
+        Attributes blockingDispatcher = ActorAttributes.dispatcher(DISPATCHER);
         Source<ByteString, ?> in = StreamConverters.fromInputStream(() -> SocketChannelStreams.input(channel))
-                .withAttributes(blocking);
+                .withAttributes(blockingDispatcher);
         Sink<ByteString, CompletionStage<akka.stream.IOResult>> out = StreamConverters.fromOutputStream(
                         () -> SocketChannelStreams.output(channel), true)
-                .withAttributes(blocking);
-        in.via(http.apply(channel)).runWith(out, materializer).whenComplete((written, failure) -> closed(channel));
+                .withAttributes(blockingDispatcher);
+        in.via(httpFlowFactory.apply(channel))
+                .runWith(out, materializer)
+                .whenComplete((ioResult, failure) -> closeConnection(channel));
     }
 
-    private void closed(SocketChannel channel) {
+    private void closeConnection(SocketChannel channel) {
         try {
             channel.close();
         } catch (IOException e) {
             LOG.debug("failed to close a connection [path={}]: {}", path, e.getMessage());
         }
-        if (open.remove(channel)) {
+        if (openChannels.remove(channel)) {
             freeSlots.release();
         }
     }
@@ -182,7 +184,7 @@ final class UnixSocket implements AutoCloseable {
     @Override
     public void close() {
         stopAccepting();
-        open.forEach(this::closed);
+        openChannels.forEach(this::closeConnection);
     }
 
     UnixDomainSocketAddress address() {

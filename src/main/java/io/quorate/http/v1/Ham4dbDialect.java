@@ -41,17 +41,17 @@ public final class Ham4dbDialect {
      * Adds ham4db's fields to the envelope and also keeps {@code Details}. Used under {@code /api/}, where Quorate's
      * own clients read that field.
      */
-    public static ApiResponse forBothClients(ApiResponse apiResponse) {
+    public static ApiResponse forHam4dbAndQuorateClients(ApiResponse apiResponse) {
         return convert(apiResponse, true);
     }
 
     private static ApiResponse convert(ApiResponse apiResponse, boolean keepsDetails) {
-        if (!(apiResponse.response().entity() instanceof HttpEntity.Strict strict)) {
+        if (!(apiResponse.response().entity() instanceof HttpEntity.Strict strictEntity)) {
             return apiResponse;
         }
-        String body = strict.getData().decodeString(StandardCharsets.UTF_8);
+        String body = strictEntity.getData().decodeString(StandardCharsets.UTF_8);
         return Envelope.toHam4db(body, apiResponse.response().status().intValue(), keepsDetails)
-                .map(changed -> apiResponse.withBody(changed.getBytes(StandardCharsets.UTF_8)))
+                .map(convertedBody -> apiResponse.withBody(convertedBody.getBytes(StandardCharsets.UTF_8)))
                 .orElse(apiResponse);
     }
 }

@@ -37,8 +37,8 @@ public record PathLookup(FleetLookup fleet) {
         });
     }
 
-    public CompletionStage<InstanceKey> key(ApiRequest request, String hostName, String portName) {
-        return fleet.resolve(literalKey(request, hostName, portName), true);
+    public CompletionStage<InstanceKey> key(ApiRequest request, String hostParameter, String portParameter) {
+        return fleet.resolve(literalKey(request, hostParameter, portParameter), true);
     }
 
     /**
@@ -47,11 +47,11 @@ public record PathLookup(FleetLookup fleet) {
      * @param fuzzy whether part of a host name is enough when it matches exactly one known server
      */
     public CompletionStage<InstanceKey> parseAndResolve(String text, boolean fuzzy) {
-        InstanceKey given = InstanceKey.parse(text, fleet.defaultPort())
+        InstanceKey parsedKey = InstanceKey.parse(text, fleet.defaultPort())
                 .filter(key -> key.port() <= 65_535)
                 .orElseThrow(() -> new BadRequest("Cannot parse address: '" + text + "'; expected host or host:port"));
-        requireValidLength(given.host());
-        return fleet.resolve(given, fuzzy);
+        requireValidLength(parsedKey.host());
+        return fleet.resolve(parsedKey, fuzzy);
     }
 
     /**
@@ -59,25 +59,27 @@ public record PathLookup(FleetLookup fleet) {
      * can be forgotten even under an outdated name.
      */
     public InstanceKey unresolvedKey(ApiRequest request) {
-        InstanceKey given = literalKey(request, "host", "port");
-        InstanceKey key = fleet.state().fleet().known().contains(given) ? given : NameLookup.instance(view(), given);
+        InstanceKey parsedKey = literalKey(request, "host", "port");
+        InstanceKey key = fleet.state().fleet().known().contains(parsedKey)
+                ? parsedKey
+                : NameLookup.resolveInstance(view(), parsedKey);
         request.setSubject(key);
         return key;
     }
 
     /** The server as written, without the brackets of an IPv6 address. */
-    public InstanceKey literalKey(ApiRequest request, String hostName, String portName) {
-        String host = withoutBrackets(request.path(hostName).strip());
-        String port = request.path(portName).strip();
-        Optional<Long> number = request.asInteger(port).filter(n -> n >= 0 && n <= 65_535);
-        if (number.isEmpty()) {
+    public InstanceKey literalKey(ApiRequest request, String hostParameter, String portParameter) {
+        String host = withoutBrackets(request.path(hostParameter).strip());
+        String port = request.path(portParameter).strip();
+        Optional<Long> portNumber = request.asInteger(port).filter(n -> n >= 0 && n <= 65_535);
+        if (portNumber.isEmpty()) {
             throw new BadRequest("Invalid port: " + port + " is not a number between 0 and 65535");
         }
         if (host.isEmpty()) {
             throw new BadRequest("Empty hostname: expected host/port");
         }
         requireValidLength(host);
-        InstanceKey key = new InstanceKey(host, number.get().intValue());
+        InstanceKey key = new InstanceKey(host, portNumber.get().intValue());
         if (request.subject().isEmpty()) {
             request.setSubject(key);
         }
@@ -98,17 +100,17 @@ public record PathLookup(FleetLookup fleet) {
 
     /** Finds the cluster from {@code :clusterHint}, {@code :clusterName}, or {@code :host} and {@code :port}. */
     public ClusterView cluster(ApiRequest request) {
-        return fleet.cluster(hint(request));
+        return fleet.cluster(clusterHint(request));
     }
 
-    public Optional<ClusterView> find(String hint) {
-        return fleet.find(hint);
+    public Optional<ClusterView> findCluster(String hint) {
+        return fleet.findCluster(hint);
     }
 
     /** The cluster name, alias or server in the path. */
-    public String hint(ApiRequest request) {
+    public String clusterHint(ApiRequest request) {
         for (String name : new String[] {"clusterHint", "clusterName"}) {
-            if (request.has(name)) {
+            if (request.hasPathParameter(name)) {
                 return request.path(name).strip();
             }
         }
@@ -124,7 +126,7 @@ public record PathLookup(FleetLookup fleet) {
     }
 
     /** Applies the change to the server in the path, and answers with a message and the server's key. */
-    public CompletionStage<ApiResponse> change(
+    public CompletionStage<ApiResponse> applyChange(
             ApiRequest request,
             Function<InstanceKey, CompletionStage<?>> action,
             Function<InstanceKey, String> message) {
@@ -134,15 +136,15 @@ public record PathLookup(FleetLookup fleet) {
     }
 
     /** The instance in a path, and the target if the path has one. */
-    public record Keys(InstanceKey instance, Optional<InstanceKey> optionalTarget) {
+    public record InstanceAndTarget(InstanceKey instance, Optional<InstanceKey> optionalTarget) {
         public InstanceKey target() {
             return optionalTarget.orElseThrow();
         }
     }
 
-    public CompletionStage<Keys> keys(ApiRequest request) {
-        String role = request.has("siblingHost") ? "sibling" : "below";
-        return key(request).thenCombine(optionalKey(request, role), Keys::new);
+    public CompletionStage<InstanceAndTarget> keys(ApiRequest request) {
+        String role = request.hasPathParameter("siblingHost") ? "sibling" : "below";
+        return key(request).thenCombine(optionalKey(request, role), InstanceAndTarget::new);
     }
 
     /**
@@ -150,7 +152,7 @@ public record PathLookup(FleetLookup fleet) {
      * the parameters {@code belowHost} and {@code belowPort}.
      */
     public CompletionStage<Optional<InstanceKey>> optionalKey(ApiRequest request, String role) {
-        return request.has(role + "Host")
+        return request.hasPathParameter(role + "Host")
                 ? key(request, role + "Host", role + "Port").thenApply(Optional::of)
                 : CompletableFuture.completedFuture(Optional.empty());
     }

@@ -8,12 +8,12 @@ import java.util.regex.Pattern;
 /** Parses a duration written as a number and a unit: {@code 90s}, {@code 10m}, {@code 2h}, {@code 7d}, {@code 4w}. */
 public final class ShortDuration {
 
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})([smhdw])");
+    private static final Pattern FORMAT = Pattern.compile("(\\d{1,9})([smhdw])");
 
     private ShortDuration() {}
 
     public static Duration parse(String text) {
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = FORMAT.matcher(text);
         if (!matcher.matches()) {
             throw new BadRequest(
                     "Cannot parse simple time: '" + text + "'; expected a number followed by one of s, m, h, d, w");

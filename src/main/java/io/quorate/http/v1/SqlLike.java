@@ -8,34 +8,35 @@ public final class SqlLike {
     private SqlLike() {}
 
     public static Predicate<String> matcher(String pattern) {
-        int[] folded = folded(pattern.replaceAll("%+", "%"));
-        return text -> matches(folded, folded(text));
+        int[] lowerCasePattern = lowerCaseCodePoints(pattern.replaceAll("%+", "%"));
+        return text -> matches(lowerCasePattern, lowerCaseCodePoints(text));
     }
 
-    private static int[] folded(String text) {
+    private static int[] lowerCaseCodePoints(String text) {
         return text.codePoints().map(Character::toLowerCase).toArray();
     }
 
     /** Backtracks to the latest {@code %} only, so the time is at most quadratic in the length of the text. */
     private static boolean matches(int[] pattern, int[] text) {
-        int p = 0;
-        int t = 0;
-        int afterWildcard = 0;
-        int consumed = 0;
-        while (t < text.length) {
-            if (p < pattern.length && pattern[p] == '%') {
-                afterWildcard = ++p;
-                consumed = t;
-            } else if (p < pattern.length && (pattern[p] == '_' || pattern[p] == text[t])) {
-                p++;
-                t++;
-            } else if (afterWildcard > 0) {
-                p = afterWildcard;
-                t = ++consumed;
+        int patternIndex = 0;
+        int textIndex = 0;
+        int indexAfterWildcard = 0;
+        int wildcardMatchEnd = 0;
+        while (textIndex < text.length) {
+            if (patternIndex < pattern.length && pattern[patternIndex] == '%') {
+                indexAfterWildcard = ++patternIndex;
+                wildcardMatchEnd = textIndex;
+            } else if (patternIndex < pattern.length
+                    && (pattern[patternIndex] == '_' || pattern[patternIndex] == text[textIndex])) {
+                patternIndex++;
+                textIndex++;
+            } else if (indexAfterWildcard > 0) {
+                patternIndex = indexAfterWildcard;
+                textIndex = ++wildcardMatchEnd;
             } else {
                 return false;
             }
         }
-        return p == pattern.length || (p == pattern.length - 1 && pattern[p] == '%');
+        return patternIndex == pattern.length || (patternIndex == pattern.length - 1 && pattern[patternIndex] == '%');
     }
 }

@@ -34,16 +34,18 @@ public final class TopologyRenderer {
     public record ListedServer(ClusterView cluster, Member member) {}
 
     private static final Comparator<ListedServer> BY_CLUSTER =
-            Comparator.comparing((ListedServer s) -> s.cluster().name());
+            Comparator.comparing((ListedServer server) -> server.cluster().name());
     public static final Comparator<ListedServer> BY_DEPTH = Comparator.comparingInt(
-                    (ListedServer s) -> s.member().depth())
-            .thenComparing(
-                    s -> -s.cluster().topology().replicasOf(s.member().key()).size())
+                    (ListedServer server) -> server.member().depth())
+            .thenComparing(server -> -server.cluster()
+                    .topology()
+                    .replicasOf(server.member().key())
+                    .size())
             .thenComparing(BY_CLUSTER)
-            .thenComparing(s -> s.member().key());
+            .thenComparing(server -> server.member().key());
     public static final Comparator<ListedServer> BY_CLUSTER_AND_DEPTH = BY_CLUSTER
-            .thenComparingInt(s -> s.member().depth())
-            .thenComparing(s -> s.member().key());
+            .thenComparingInt(server -> server.member().depth())
+            .thenComparing(server -> server.member().key());
 
     private final HttpSettings settings;
     private final InstantSource clock;
@@ -56,28 +58,31 @@ public final class TopologyRenderer {
     /** Renders the body at most once per second for each cache and name. */
     public ApiResponse cached(RenderCache renderCache, String name, Supplier<Json.Body> body) {
         return renderCache.get(
-                name, clock.instant().getEpochSecond(), ApiResponse.class, () -> ApiResponse.bare(body.get()));
+                name,
+                clock.instant().getEpochSecond(),
+                ApiResponse.class,
+                () -> ApiResponse.withoutEnvelope(body.get()));
     }
 
     /**
      * Joins already rendered JSON values into an array. The values are cached per cluster: in a large fleet some
      * cluster changes every few milliseconds, and the values of the unchanged clusters can then still be reused.
      */
-    private <T> ApiResponse joinAsArray(List<T> parts, Function<T, byte[]> bytes) {
-        List<byte[]> rendered = parts.stream().map(bytes).toList();
-        int length = rendered.stream().mapToInt(part -> part.length + 1).sum();
-        ByteArrayOutputStream all = new ByteArrayOutputStream(length + 2);
-        all.write('[');
+    private <T> ApiResponse joinAsArray(List<T> parts, Function<T, byte[]> renderer) {
+        List<byte[]> renderedParts = parts.stream().map(renderer).toList();
+        int length = renderedParts.stream().mapToInt(part -> part.length + 1).sum();
+        ByteArrayOutputStream jsonArray = new ByteArrayOutputStream(length + 2);
+        jsonArray.write('[');
         boolean isFirst = true;
-        for (byte[] part : rendered) {
+        for (byte[] part : renderedParts) {
             if (!isFirst) {
-                all.write(',');
+                jsonArray.write(',');
             }
             isFirst = false;
-            all.writeBytes(part);
+            jsonArray.writeBytes(part);
         }
-        all.write(']');
-        return ApiResponse.json(all.toByteArray(), "");
+        jsonArray.write(']');
+        return ApiResponse.json(jsonArray.toByteArray(), "");
     }
 
     private byte[] cachedPart(ClusterView cluster, String name, Supplier<Json.Body> body) {
@@ -90,7 +95,7 @@ public final class TopologyRenderer {
         return view.renderCache().get("all-instances", clock.instant().getEpochSecond(), ApiResponse.class, () -> {
             Instant now = clock.instant();
             return joinAsArray(
-                    select(view, s -> true, BY_DEPTH),
+                    select(view, server -> true, BY_DEPTH),
                     listedServer -> cachedPart(
                             listedServer.cluster(),
                             "part/" + listedServer.member().key(),
@@ -155,14 +160,14 @@ public final class TopologyRenderer {
             Collection<ClusterView> clusters, Predicate<ListedServer> filter, Comparator<ListedServer> order) {
         // A multi-source replica belongs to several clusters. It is listed once, preferably in its home cluster, which
         // is the cluster that a lookup by server key returns.
-        Set<InstanceKey> listed = new HashSet<>();
+        Set<InstanceKey> listedKeys = new HashSet<>();
         return clusters.stream()
                 .flatMap(cluster ->
                         cluster.topology().members().stream().map(member -> new ListedServer(cluster, member)))
                 .filter(filter)
                 .sorted(Comparator.comparing(
-                        listedServer -> !listedServer.member().observation().isHome()))
-                .filter(listedServer -> listed.add(listedServer.member().key()))
+                        listedServer -> !listedServer.member().observation().isHomeCluster()))
+                .filter(listedServer -> listedKeys.add(listedServer.member().key()))
                 .sorted(order)
                 .toList();
     }
@@ -173,14 +178,14 @@ public final class TopologyRenderer {
                 cluster.alias(),
                 cluster.domain(),
                 cluster.size(),
-                lag(cluster),
+                maxControlReplicaLag(cluster),
                 settings.recoversPrimary(cluster),
                 settings.recoversIntermediate(cluster));
     }
 
-    private long lag(ClusterView cluster) {
+    private long maxControlReplicaLag(ClusterView cluster) {
         return new ControlReplicas(cluster.topology(), settings.filters().hidesControlReplica())
-                .chosen().stream()
+                .selectedReplicas().stream()
                         .flatMap(member -> member.lag().seconds().stream())
                         .mapToLong(Long::longValue)
                         .max()

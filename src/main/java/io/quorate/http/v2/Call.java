@@ -55,9 +55,9 @@ public final class Call implements Requester {
         this.user = user;
         this.mayWrite = mayWrite;
         this.id = id;
-        this.query = parsed(http);
-        query.forEach(given -> check(endpoint, given.first(), given.second()));
-        if (endpoint.changes()
+        this.query = parseQuery(http);
+        query.forEach(parameter -> validateParameter(endpoint, parameter.first(), parameter.second()));
+        if (endpoint.isMutating()
                 && !endpoint.traits().isConditional()
                 && header("If-Match").isPresent()) {
             throw new Rejected(
@@ -65,7 +65,7 @@ public final class Call implements Requester {
         }
     }
 
-    private static List<Pair<String, String>> parsed(HttpRequest http) {
+    private static List<Pair<String, String>> parseQuery(HttpRequest http) {
         try {
             return http.getUri().query(StandardCharsets.UTF_8, Uri.RELAXED).toList();
         } catch (IllegalUriException e) {
@@ -74,31 +74,33 @@ public final class Call implements Requester {
     }
 
     /** Rejects unknown parameters, so that a misspelt {@code dryRun} cannot cause a real change. */
-    private static void check(Endpoint endpoint, String name, String value) {
-        if (name.equals(CONSISTENCY) && !endpoint.changes()) {
+    private static void validateParameter(Endpoint endpoint, String name, String value) {
+        if (name.equals(CONSISTENCY) && !endpoint.isMutating()) {
             if (!value.equals("leader")) {
-                throw Rejected.parameter(name, value, "'leader', or omit the parameter");
+                throw Rejected.invalidParameter(name, value, "'leader', or omit the parameter");
             }
             return;
         }
-        Query declared = endpoint.queries().stream()
+        Query declaration = endpoint.queries().stream()
                 .filter(query -> query.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.INVALID_PARAMETER,
                         "unknown parameter '" + name + "'; this endpoint accepts "
                                 + endpoint.queries().stream().map(Query::name).toList()));
-        if (!declared.allowedValues().isEmpty() && !declared.allowedValues().contains(value)) {
-            throw Rejected.parameter(name, value, "one of " + declared.allowedValues());
+        if (!declaration.allowedValues().isEmpty()
+                && !declaration.allowedValues().contains(value)) {
+            throw Rejected.invalidParameter(name, value, "one of " + declaration.allowedValues());
         }
-        if (declared.kind() == Query.Kind.NUMBER && !NUMBER.matcher(value).matches()) {
-            throw Rejected.parameter(name, value, "a whole number");
+        if (declaration.kind() == Query.Kind.NUMBER && !NUMBER.matcher(value).matches()) {
+            throw Rejected.invalidParameter(name, value, "a whole number");
         }
-        if (declared.kind() == Query.Kind.NUMBER && !declared.isInRange(Long.parseLong(value))) {
-            throw Rejected.parameter(
+        if (declaration.kind() == Query.Kind.NUMBER && !declaration.isInRange(Long.parseLong(value))) {
+            throw Rejected.invalidParameter(
                     name,
                     value,
-                    declared.min() + declared.max().map(max -> " to " + max).orElse(" or more"));
+                    declaration.min()
+                            + declaration.max().map(max -> " to " + max).orElse(" or more"));
         }
     }
 
@@ -146,10 +148,10 @@ public final class Call implements Requester {
 
     /** The request's path and query with one parameter replaced, for links. */
     String withQuery(String name, String value) {
-        akka.http.javadsl.model.Query kept = akka.http.javadsl.model.Query.create(
+        akka.http.javadsl.model.Query otherParameters = akka.http.javadsl.model.Query.create(
                 query.stream().filter(pair -> !pair.first().equals(name)).toList());
         return http.getUri().getPathString() + "?"
-                + kept.withParam(name, value).render(akka.http.javadsl.model.HttpCharsets.UTF_8);
+                + otherParameters.withParam(name, value).render(akka.http.javadsl.model.HttpCharsets.UTF_8);
     }
 
     @Override
@@ -180,27 +182,28 @@ public final class Call implements Requester {
      * @param current the document that a GET would return; empty if the resource does not exist
      */
     public void requireUnchanged(Optional<?> current) {
-        Optional<String> tag = current.map(document -> EntityTags.of(DocumentCodec.toBytes(document)));
+        Optional<String> etag = current.map(document -> EntityTags.of(DocumentCodec.toBytes(document)));
         header("If-Match").ifPresent(condition -> {
-            if (tag.filter(present -> EntityTags.matches(condition, present)).isEmpty()) {
+            if (etag.filter(currentTag -> EntityTags.matches(condition, currentTag))
+                    .isEmpty()) {
                 throw new Rejected(
                         ProblemCode.CHANGED_MEANWHILE,
-                        "If-Match is " + condition + ", but the current ETag is " + tag.orElse("absent"));
+                        "If-Match is " + condition + ", but the current ETag is " + etag.orElse("absent"));
             }
         });
         header("If-None-Match")
-                .filter(condition -> tag.isPresent() && EntityTags.matches(condition, tag.get()))
+                .filter(condition -> etag.isPresent() && EntityTags.matches(condition, etag.get()))
                 .ifPresent(condition -> {
                     throw new Rejected(
                             ProblemCode.CHANGED_MEANWHILE,
-                            "If-None-Match is " + condition + ", but the current ETag is " + tag.orElse("absent"));
+                            "If-None-Match is " + condition + ", but the current ETag is " + etag.orElse("absent"));
                 });
     }
 
     /** Resolves the server in the path, and checks the request's preconditions against its current document. */
-    public CompletionStage<InstanceKey> unchangedInstance(
+    public CompletionStage<InstanceKey> resolveInstanceIfUnchanged(
             FleetLookup fleet, Function<InstanceKey, Optional<?>> current) {
-        return fleet.key(path("instance")).thenApply(key -> {
+        return fleet.resolveKey(path("instance")).thenApply(key -> {
             requireUnchanged(current.apply(key));
             return key;
         });

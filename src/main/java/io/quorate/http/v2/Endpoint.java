@@ -16,7 +16,7 @@ import java.util.function.Function;
  * @param path below {@code /api/v2}, such as {@code clusters/:cluster}; empty for the root
  * @param summary a short description for the OpenAPI document
  * @param queries the allowed query parameters; any other is rejected
- * @param request the type of the request body, if any
+ * @param requestType the type of the request body, if any
  * @param responses the successful responses
  * @param problems the possible errors, besides those that every endpoint has
  * @param handler empty if the handler is registered separately
@@ -26,7 +26,7 @@ public record Endpoint(
         String path,
         String summary,
         List<Query> queries,
-        Optional<Class<?>> request,
+        Optional<Class<?>> requestType,
         List<Success> responses,
         List<ProblemCode> problems,
         Traits traits,
@@ -47,7 +47,7 @@ public record Endpoint(
     }
 
     /** The format of a response body. */
-    public enum Form {
+    public enum BodyFormat {
         DOCUMENT,
         PAGE,
         /** {@code text/event-stream}. */
@@ -56,19 +56,20 @@ public record Endpoint(
         FILE,
         /** JSON that no record describes. */
         UNTYPED,
-        NOTHING
+        NO_CONTENT
     }
 
     /** A successful response. */
-    public record Success(int status, Form form, Class<?> type) {}
+    public record Success(int status, BodyFormat bodyFormat, Class<?> type) {}
 
     /**
      * @param isLocal whether the receiving node handles the request instead of forwarding it
      * @param supportsDryRun whether the endpoint accepts {@code dryRun}
      * @param isConditional whether the endpoint accepts {@code If-Match}
-     * @param isForWriters whether a read requires write access; changes always do
+     * @param readRequiresWriteAccess whether a read requires write access; changes always do
      */
-    public record Traits(boolean isLocal, boolean supportsDryRun, boolean isConditional, boolean isForWriters) {
+    public record Traits(
+            boolean isLocal, boolean supportsDryRun, boolean isConditional, boolean readRequiresWriteAccess) {
         static final Traits NONE = new Traits(false, false, false, false);
     }
 
@@ -111,94 +112,95 @@ public record Endpoint(
         return of(Method.DELETE, path, summary);
     }
 
-    public boolean changes() {
+    public boolean isMutating() {
         return method != Method.GET;
     }
 
     /** The names of the parameters in the path, in their order. */
-    public List<String> parameters() {
+    public List<String> pathParameters() {
         return Arrays.stream(path.split("/", -1))
                 .filter(element -> element.startsWith(":"))
                 .map(element -> element.substring(1))
                 .toList();
     }
 
-    public Endpoint takes(Query... more) {
-        List<Query> all = new ArrayList<>(queries);
-        all.addAll(Arrays.asList(more));
-        return new Endpoint(method, path, summary, all, request, responses, problems, traits, handler);
+    public Endpoint takes(Query... additionalQueries) {
+        List<Query> combined = new ArrayList<>(queries);
+        combined.addAll(Arrays.asList(additionalQueries));
+        return new Endpoint(method, path, summary, combined, requestType, responses, problems, traits, handler);
     }
 
     public Endpoint takes(Class<?> body) {
         return new Endpoint(method, path, summary, queries, Optional.of(body), responses, problems, traits, handler);
     }
 
-    public Endpoint answers(Class<?> document) {
-        return answers(200, document);
+    public Endpoint returns(Class<?> document) {
+        return returns(200, document);
     }
 
-    public Endpoint answers(int status, Class<?> document) {
-        return answers(new Success(status, Form.DOCUMENT, document));
+    public Endpoint returns(int status, Class<?> document) {
+        return returns(new Success(status, BodyFormat.DOCUMENT, document));
     }
 
-    public Endpoint answersPage(Class<?> item) {
-        return answers(new Success(200, Form.PAGE, item)).takes(Paging.LIMIT, Paging.CURSOR);
+    public Endpoint returnsPage(Class<?> item) {
+        return returns(new Success(200, BodyFormat.PAGE, item)).takes(Paging.LIMIT, Paging.CURSOR);
     }
 
-    public Endpoint answersNothing() {
-        return answers(new Success(204, Form.NOTHING, Void.class));
+    public Endpoint returnsNoContent() {
+        return returns(new Success(204, BodyFormat.NO_CONTENT, Void.class));
     }
 
-    public Endpoint answers(Success success) {
-        List<Success> all = new ArrayList<>(responses);
-        all.add(success);
-        return new Endpoint(method, path, summary, queries, request, all, problems, traits, handler);
+    public Endpoint returns(Success success) {
+        List<Success> combined = new ArrayList<>(responses);
+        combined.add(success);
+        return new Endpoint(method, path, summary, queries, requestType, combined, problems, traits, handler);
     }
 
-    public Endpoint mayFail(ProblemCode... codes) {
-        List<ProblemCode> all = new ArrayList<>(problems);
-        all.addAll(Arrays.asList(codes));
-        return new Endpoint(method, path, summary, queries, request, responses, all, traits, handler);
+    public Endpoint mayFailWith(ProblemCode... codes) {
+        List<ProblemCode> combined = new ArrayList<>(problems);
+        combined.addAll(Arrays.asList(codes));
+        return new Endpoint(method, path, summary, queries, requestType, responses, combined, traits, handler);
     }
 
     /** The receiving node handles the request instead of forwarding it to the leader. */
     public Endpoint servedLocally() {
-        return with(new Traits(true, traits.supportsDryRun(), traits.isConditional(), traits.isForWriters()));
+        return withTraits(
+                new Traits(true, traits.supportsDryRun(), traits.isConditional(), traits.readRequiresWriteAccess()));
     }
 
     /** Accepts {@code dryRun}. */
     public Endpoint supportsDryRun() {
-        return with(new Traits(traits.isLocal(), true, traits.isConditional(), traits.isForWriters()))
+        return withTraits(new Traits(traits.isLocal(), true, traits.isConditional(), traits.readRequiresWriteAccess()))
                 .takes(Query.DRY_RUN);
     }
 
     /** Accepts {@code If-Match} and {@code If-None-Match: *}. */
     public Endpoint conditional() {
-        return with(new Traits(traits.isLocal(), traits.supportsDryRun(), true, traits.isForWriters()))
-                .mayFail(ProblemCode.CHANGED_MEANWHILE);
+        return withTraits(new Traits(traits.isLocal(), traits.supportsDryRun(), true, traits.readRequiresWriteAccess()))
+                .mayFailWith(ProblemCode.CHANGED_MEANWHILE);
     }
 
     /** Requires write access for a read, for example because the response exposes data from the databases. */
-    public Endpoint forWriters() {
-        return with(new Traits(traits.isLocal(), traits.supportsDryRun(), traits.isConditional(), true));
+    public Endpoint requiringWriteAccess() {
+        return withTraits(new Traits(traits.isLocal(), traits.supportsDryRun(), traits.isConditional(), true));
     }
 
     /** Whether read-only callers are refused. */
-    public boolean isForWritersOnly() {
-        return changes() || traits.isForWriters();
+    public boolean requiresWriteAccess() {
+        return isMutating() || traits.readRequiresWriteAccess();
     }
 
-    private Endpoint with(Traits changed) {
-        return new Endpoint(method, path, summary, queries, request, responses, problems, changed, handler);
+    private Endpoint withTraits(Traits newTraits) {
+        return new Endpoint(method, path, summary, queries, requestType, responses, problems, newTraits, handler);
     }
 
     /** Sets a handler that responds immediately, from memory. */
-    public Endpoint handledBy(Function<Call, Reply> read) {
-        return handledAsyncBy(call -> CompletableFuture.completedFuture(read.apply(call)));
+    public Endpoint handledBy(Function<Call, Reply> syncHandler) {
+        return handledAsyncBy(call -> CompletableFuture.completedFuture(syncHandler.apply(call)));
     }
 
     public Endpoint handledAsyncBy(Handler asyncHandler) {
         return new Endpoint(
-                method, path, summary, queries, request, responses, problems, traits, Optional.of(asyncHandler));
+                method, path, summary, queries, requestType, responses, problems, traits, Optional.of(asyncHandler));
     }
 }

@@ -25,7 +25,7 @@ public final class EndpointAdapter {
 
     private static final int MAX_BODY_BYTES = 64 * 1024;
     private static final byte[] NO_BODY = new byte[0];
-    private static final HttpHeader REVALIDATE = RawHeader.create("Cache-Control", "no-cache");
+    private static final HttpHeader NO_CACHE_HEADER = RawHeader.create("Cache-Control", "no-cache");
 
     private final ActorSystem<?> system;
 
@@ -41,22 +41,22 @@ public final class EndpointAdapter {
                             endpoint.path().isEmpty() ? "v2" : "v2/" + endpoint.path(),
                             effect(endpoint),
                             routing(endpoint),
-                            request -> answer(request, endpoint, handler)));
+                            request -> handleRequest(request, endpoint, handler)));
         }
     }
 
     private static EndpointTable.Effect effect(Endpoint endpoint) {
-        if (endpoint.changes()) {
-            return EndpointTable.Effect.CHANGES;
+        if (endpoint.isMutating()) {
+            return EndpointTable.Effect.CHANGE;
         }
-        return endpoint.isForWritersOnly() ? EndpointTable.Effect.READS_FOR_WRITERS : EndpointTable.Effect.READS;
+        return endpoint.requiresWriteAccess() ? EndpointTable.Effect.PRIVILEGED_READ : EndpointTable.Effect.READ;
     }
 
     private static EndpointTable.Routing routing(Endpoint endpoint) {
         if (endpoint.traits().isLocal()) {
             return EndpointTable.Routing.LOCAL;
         }
-        return endpoint.changes() ? EndpointTable.Routing.LEADER : EndpointTable.Routing.LOCAL_AFTER_STARTUP;
+        return endpoint.isMutating() ? EndpointTable.Routing.LEADER : EndpointTable.Routing.LOCAL_AFTER_STARTUP;
     }
 
     static HttpMethod method(Endpoint.Method method) {
@@ -69,7 +69,8 @@ public final class EndpointAdapter {
         };
     }
 
-    private CompletionStage<ApiResponse> answer(ApiRequest request, Endpoint endpoint, Endpoint.Handler handler) {
+    private CompletionStage<ApiResponse> handleRequest(
+            ApiRequest request, Endpoint endpoint, Endpoint.Handler handler) {
         return readBody(request, endpoint)
                 .thenCompose(body -> handler.handle(new Call(
                                 endpoint,
@@ -79,8 +80,8 @@ public final class EndpointAdapter {
                                 request.caller().user(),
                                 request.caller().mayWrite(),
                                 request.id()))
-                        .thenApply(reply -> endpoint.changes()
-                                ? withAuditMessage(changeResponse(reply, request), reply, request, endpoint, body)
+                        .thenApply(reply -> endpoint.isMutating()
+                                ? withAuditMessage(mutationResponse(reply, request), reply, request, endpoint, body)
                                 : readResponse(reply, request)));
     }
 
@@ -95,7 +96,7 @@ public final class EndpointAdapter {
                 .map(Reply.AuditNote::message)
                 .orElseGet(() -> {
                     StringBuilder message = new StringBuilder(endpoint.summary());
-                    endpoint.parameters()
+                    endpoint.pathParameters()
                             .forEach(name -> message.append("; ")
                                     .append(name)
                                     .append(": ")
@@ -111,19 +112,20 @@ public final class EndpointAdapter {
     }
 
     private CompletionStage<byte[]> readBody(ApiRequest request, Endpoint endpoint) {
-        if (!endpoint.changes()) {
+        if (!endpoint.isMutating()) {
             return CompletableFuture.completedFuture(NO_BODY);
         }
-        if (endpoint.request().isEmpty()) {
+        if (endpoint.requestType().isEmpty()) {
             RequestBodies.discard(request.http(), system);
             return CompletableFuture.completedFuture(NO_BODY);
         }
-        int limit = endpoint.request().get() == ImportRequest.class ? ImportRequest.MAX_BYTES : MAX_BODY_BYTES;
+        int limit = endpoint.requestType().get() == ImportRequest.class ? ImportRequest.MAX_BYTES : MAX_BODY_BYTES;
         return RequestBodies.read(request.http(), limit, system).thenApply(bytes -> bytes.toArray());
     }
 
-    private static ApiResponse changeResponse(Reply reply, ApiRequest request) {
-        HttpResponse response = headers(request.isDryRun() ? reply.withHeader(Reply.DRY_RUN_HEADER, "true") : reply)
+    private static ApiResponse mutationResponse(Reply reply, ApiRequest request) {
+        HttpResponse response = responseWithHeaders(
+                        request.isDryRun() ? reply.withHeader(Reply.DRY_RUN_HEADER, "true") : reply)
                 .addHeader(RawHeader.create(RequestIds.HEADER, request.id()));
         return ApiResponse.raw(reply.document()
                 .map(document ->
@@ -133,12 +135,13 @@ public final class EndpointAdapter {
 
     private static ApiResponse readResponse(Reply reply, ApiRequest request) {
         byte[] bytes = reply.document().map(DocumentCodec::toBytes).orElse(NO_BODY);
-        String tag = EntityTags.of(bytes);
-        HttpResponse response =
-                headers(reply).addHeader(RawHeader.create("ETag", tag)).addHeader(REVALIDATE);
+        String etag = EntityTags.of(bytes);
+        HttpResponse response = responseWithHeaders(reply)
+                .addHeader(RawHeader.create("ETag", etag))
+                .addHeader(NO_CACHE_HEADER);
         boolean isNotModified = request.http()
                 .getHeader("If-None-Match")
-                .filter(condition -> EntityTags.matches(condition.value(), tag))
+                .filter(condition -> EntityTags.matches(condition.value(), etag))
                 .isPresent();
         return ApiResponse.raw(
                 isNotModified && reply.status() == 200
@@ -146,7 +149,7 @@ public final class EndpointAdapter {
                         : response.withEntity(HttpEntities.create(ApiResponse.JSON, bytes)));
     }
 
-    private static HttpResponse headers(Reply reply) {
+    private static HttpResponse responseWithHeaders(Reply reply) {
         HttpResponse response = HttpResponse.create().withStatus(reply.status());
         for (Map.Entry<String, String> header : reply.headers().entrySet()) {
             response = response.addHeader(RawHeader.create(header.getKey(), header.getValue()));

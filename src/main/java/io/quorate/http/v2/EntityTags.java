@@ -11,28 +11,28 @@ import java.util.HexFormat;
  */
 public final class EntityTags {
 
-    private static final int BYTES = 12;
+    private static final int DIGEST_PREFIX_BYTES = 12;
 
     private EntityTags() {}
 
     public static String of(byte[] document) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(document);
-            return '"' + HexFormat.of().formatHex(digest, 0, BYTES) + '"';
+            return '"' + HexFormat.of().formatHex(digest, 0, DIGEST_PREFIX_BYTES) + '"';
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("SHA-256 is not available in this JVM", e);
         }
     }
 
     /** Whether the header's list contains the ETag or {@code *}. */
-    public static boolean matches(String condition, String tag) {
-        return Arrays.stream(condition.split(",", -1))
+    public static boolean matches(String headerValue, String tag) {
+        return Arrays.stream(headerValue.split(",", -1))
                 .map(EntityTags::withoutWeakPrefix)
                 .anyMatch(candidate -> candidate.equals("*") || candidate.equals(tag));
     }
 
-    private static String withoutWeakPrefix(String written) {
-        String text = written.strip();
+    private static String withoutWeakPrefix(String etag) {
+        String text = etag.strip();
         return text.startsWith("W/") ? text.substring(2) : text;
     }
 }

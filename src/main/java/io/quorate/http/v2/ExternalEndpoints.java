@@ -8,12 +8,12 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_RECOVERY;
 import io.quorate.api.v2.FleetDocument;
 import io.quorate.api.v2.FleetDocument.FleetCluster;
 import io.quorate.api.v2.NewMember;
-import io.quorate.api.v2.NodeGroupDocument;
-import io.quorate.api.v2.NodeGroupDocument.GroupChanged;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.api.v2.ProgressDocument;
+import io.quorate.api.v2.RaftClusterDocument;
+import io.quorate.api.v2.RaftClusterDocument.RaftChangeDocument;
 import io.quorate.api.v2.RestoreDocument;
-import io.quorate.http.v2.Endpoint.Form;
+import io.quorate.http.v2.Endpoint.BodyFormat;
 import io.quorate.http.v2.Endpoint.Success;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,42 +27,42 @@ public final class ExternalEndpoints {
     public static final Endpoint BACKUP = Endpoint.get("backup", "A backup of the replicated state")
             .takes(Query.flag(
                     "stale", "Returns this node's state even without a leader; recent changes may be missing."))
-            .answers(new Success(200, Form.FILE, byte[].class))
-            .forWriters()
+            .returns(new Success(200, BodyFormat.FILE, byte[].class))
+            .requiringWriteAccess()
             .servedLocally();
 
     public static final Endpoint RESTORE = Endpoint.post("restore", "Restores a backup")
             .takes(byte[].class)
             .takes(Query.flag("replace", "Also overwrites and removes entries that differ from the backup."))
-            .answers(RestoreDocument.class)
-            .mayFail(REFUSED_BY_STATE, ProblemCode.STORE_FULL)
+            .returns(RestoreDocument.class)
+            .mayFailWith(REFUSED_BY_STATE, ProblemCode.STORE_FULL)
             .supportsDryRun();
 
     private ExternalEndpoints() {}
 
     public static List<Endpoint> endpoints(boolean hasRaft) {
-        List<Endpoint> all = new ArrayList<>(List.of(
+        List<Endpoint> endpoints = new ArrayList<>(List.of(
                 BACKUP,
                 RESTORE,
-                Endpoint.get("fleet", "The fleet overview for the web UI").answers(FleetDocument.class),
+                Endpoint.get("fleet", "The fleet overview for the web UI").returns(FleetDocument.class),
                 Endpoint.get("cluster/:clusterHint", "A cluster, for the web UI")
-                        .answers(FleetCluster.class)
-                        .mayFail(UNKNOWN_CLUSTER),
+                        .returns(FleetCluster.class)
+                        .mayFailWith(UNKNOWN_CLUSTER),
                 Endpoint.get("recovery/:uid", "A recovery, for the web UI")
-                        .answers(ProgressDocument.class)
-                        .mayFail(UNKNOWN_RECOVERY),
+                        .returns(ProgressDocument.class)
+                        .mayFailWith(UNKNOWN_RECOVERY),
                 Endpoint.get("events", "Live updates, as server-sent events")
-                        .answers(new Success(200, Form.EVENTS, Object.class))
-                        .mayFail(TOO_MANY_WATCHERS)));
+                        .returns(new Success(200, BodyFormat.EVENTS, Object.class))
+                        .mayFailWith(TOO_MANY_WATCHERS)));
         if (hasRaft) {
-            all.addAll(raftEndpoints());
+            endpoints.addAll(raftEndpoints());
         }
-        return all;
+        return endpoints;
     }
 
     private static List<Endpoint> raftEndpoints() {
         return List.of(
-                Endpoint.get("raft", "This node's view of the Raft cluster").answers(NodeGroupDocument.class),
+                Endpoint.get("raft", "This node's view of the Raft cluster").returns(RaftClusterDocument.class),
                 membershipChange(
                         Endpoint.post("raft/members", "Adds a learner that becomes a voter when it has caught up")
                                 .takes(NewMember.class)),
@@ -76,6 +76,8 @@ public final class ExternalEndpoints {
     }
 
     private static Endpoint membershipChange(Endpoint endpoint) {
-        return endpoint.answers(GroupChanged.class).mayFail(REFUSED_BY_STATE).servedLocally();
+        return endpoint.returns(RaftChangeDocument.class)
+                .mayFailWith(REFUSED_BY_STATE)
+                .servedLocally();
     }
 }

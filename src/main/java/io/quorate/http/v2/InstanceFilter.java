@@ -29,8 +29,7 @@ public final class InstanceFilter {
             "state",
             "Only servers in this state.",
             Arrays.stream(State.values()).map(State::apiName).toArray(String[]::new));
-    public static final Query TEXT =
-            Query.text("q", "Searches the host:port, alias, cluster, version and server ID.");
+    public static final Query TEXT = Query.text("q", "Searches the host:port, alias, cluster, version and server ID.");
 
     /** The values of the {@code state} parameter. */
     enum State {
@@ -62,36 +61,37 @@ public final class InstanceFilter {
         this.now = now;
     }
 
-    public Predicate<FleetLookup.KnownServer> of(Call call) {
+    public Predicate<FleetLookup.KnownServer> predicateFor(Call call) {
         Predicate<FleetLookup.KnownServer> filter = knownServer -> true;
         Optional<String> tags = call.query(TAG.name());
         if (tags.isPresent()) {
             for (String selector : tags.get().split(",", -1)) {
-                filter = filter.and(tagged(selector.strip()));
+                filter = filter.and(tagFilter(selector.strip()));
             }
         }
-        Optional<State> state = call.query(STATE.name()).map(word -> State.valueOf(word.toUpperCase(Locale.ROOT)));
+        Optional<State> state =
+                call.query(STATE.name()).map(stateName -> State.valueOf(stateName.toUpperCase(Locale.ROOT)));
         if (state.isPresent()) {
             filter = filter.and(knownServer -> isInState(knownServer.cluster(), knownServer.member(), state.get()));
         }
-        Optional<String> text = call.query(TEXT.name()).map(given -> given.toLowerCase(Locale.ROOT));
+        Optional<String> text = call.query(TEXT.name()).map(searchText -> searchText.toLowerCase(Locale.ROOT));
         return text.isPresent() ? filter.and(knownServer -> matchesText(knownServer, text.get())) : filter;
     }
 
-    private static Predicate<FleetLookup.KnownServer> tagged(String selector) {
+    private static Predicate<FleetLookup.KnownServer> tagFilter(String selector) {
         boolean negated = selector.startsWith("~");
-        String plain = negated ? selector.substring(1) : selector;
-        int equals = plain.indexOf('=');
-        String name = equals < 0 ? plain : plain.substring(0, equals);
+        String nameAndValue = negated ? selector.substring(1) : selector;
+        int separatorIndex = nameAndValue.indexOf('=');
+        String name = separatorIndex < 0 ? nameAndValue : nameAndValue.substring(0, separatorIndex);
         if (name.isEmpty()) {
-            throw Rejected.parameter(TAG.name(), selector, "name, name=value, ~name or ~name=value");
+            throw Rejected.invalidParameter(TAG.name(), selector, "name, name=value, ~name or ~name=value");
         }
         return knownServer -> {
             Map<String, String> tags = knownServer.member().annotations().tags();
-            String present = tags.get(name);
-            return equals < 0
-                    ? (present != null) != negated
-                    : present != null && present.equals(plain.substring(equals + 1)) != negated;
+            String actualValue = tags.get(name);
+            return separatorIndex < 0
+                    ? (actualValue != null) != negated
+                    : actualValue != null && actualValue.equals(nameAndValue.substring(separatorIndex + 1)) != negated;
         };
     }
 

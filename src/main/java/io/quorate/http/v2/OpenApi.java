@@ -3,7 +3,7 @@ package io.quorate.http.v2;
 import io.quorate.api.v2.Problem;
 import io.quorate.api.v2.ProblemCode;
 import io.quorate.api.v2.Schemas;
-import io.quorate.http.v2.Endpoint.Form;
+import io.quorate.http.v2.Endpoint.BodyFormat;
 import io.quorate.http.v2.Endpoint.Success;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,7 +67,7 @@ final class OpenApi {
                 .map(OpenApi::resourceName)
                 .distinct()
                 .sorted()
-                .map(noun -> Map.<String, Object>of("name", noun))
+                .map(resource -> Map.<String, Object>of("name", resource))
                 .toList();
     }
 
@@ -90,7 +90,7 @@ final class OpenApi {
         if (!parameters.isEmpty()) {
             operation.put("parameters", parameters);
         }
-        endpoint.request()
+        endpoint.requestType()
                 .ifPresent(type -> operation.put(
                         "requestBody",
                         Map.of(
@@ -117,12 +117,12 @@ final class OpenApi {
 
     private static List<Object> parameters(Endpoint endpoint) {
         List<Object> parameters = new ArrayList<>();
-        endpoint.parameters()
+        endpoint.pathParameters()
                 .forEach(name -> parameters.add(parameter(
                         name, "path", PathParameters.description(name), Map.of("type", "string", "minLength", 1))));
         endpoint.queries()
                 .forEach(query -> parameters.add(parameter(query.name(), "query", query.description(), schema(query))));
-        if (endpoint.changes()) {
+        if (endpoint.isMutating()) {
             parameters.add(
                     header("X-Request-Id", "Retries with the same ID take effect once. Idempotency-Key is a synonym."));
         } else {
@@ -177,40 +177,41 @@ final class OpenApi {
         SortedMap<String, Object> responses = new TreeMap<>();
         endpoint.responses().stream()
                 .collect(Collectors.groupingBy(Success::status))
-                .forEach((status, alternatives) -> responses.put(Integer.toString(status), success(alternatives)));
-        if (!endpoint.changes()) {
+                .forEach((status, alternatives) ->
+                        responses.put(Integer.toString(status), successResponse(alternatives)));
+        if (!endpoint.isMutating()) {
             responses.put("304", Map.of("description", "Not modified."));
         }
         Problems.of(endpoint)
-                .forEach((status, codes) -> responses.putIfAbsent(Integer.toString(status), problem(codes)));
+                .forEach((status, codes) -> responses.putIfAbsent(Integer.toString(status), problemResponse(codes)));
         return responses;
     }
 
-    private Map<String, Object> success(List<Success> alternatives) {
+    private Map<String, Object> successResponse(List<Success> alternatives) {
         Success first = alternatives.get(0);
-        if (first.form() == Form.NOTHING) {
+        if (first.bodyFormat() == BodyFormat.NO_CONTENT) {
             return Map.of("description", "Success, without content.");
         }
-        String type = switch (first.form()) {
+        String type = switch (first.bodyFormat()) {
             case EVENTS -> "text/event-stream";
             case FILE -> BINARY;
             default -> JSON;
         };
-        List<Map<String, Object>> documents =
+        List<Map<String, Object>> bodySchemas =
                 alternatives.stream().map(this::schema).toList();
         return Map.of(
                 "description",
                 "Success.",
                 "content",
-                content(type, documents.size() == 1 ? documents.get(0) : Map.of("anyOf", documents)));
+                content(type, bodySchemas.size() == 1 ? bodySchemas.get(0) : Map.of("anyOf", bodySchemas)));
     }
 
     private Map<String, Object> schema(Success success) {
-        return switch (success.form()) {
+        return switch (success.bodyFormat()) {
             case DOCUMENT -> schemas.ofResponse(success.type());
             case PAGE -> schemas.ofPage(success.type());
             case EVENTS, FILE -> Map.of("type", "string");
-            case UNTYPED, NOTHING -> Map.of("type", "object");
+            case UNTYPED, NO_CONTENT -> Map.of("type", "object");
         };
     }
 
@@ -218,12 +219,12 @@ final class OpenApi {
         return Map.of(type, Map.of("schema", schema));
     }
 
-    private static Map<String, Object> problem(Collection<ProblemCode> codes) {
-        String described =
+    private static Map<String, Object> problemResponse(Collection<ProblemCode> codes) {
+        String description =
                 codes.stream().map(code -> code.apiName() + ": " + code.title()).collect(Collectors.joining("; "));
         return Map.of(
                 "description",
-                described,
+                description,
                 "content",
                 content("application/problem+json", Map.of("$ref", "#/components/schemas/Problem")));
     }

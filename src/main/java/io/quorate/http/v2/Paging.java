@@ -27,32 +27,33 @@ public final class Paging {
     /**
      * Returns the page that the request asks for.
      *
-     * @param sorted the items, sorted by {@code key} in {@code order}
+     * @param sortedItems the items, sorted by {@code key} in {@code order}
      * @param key must be unique within the list
      */
     public static <T, K> Reply page(
             Call call,
-            List<T> sorted,
+            List<T> sortedItems,
             Function<T, K> key,
             Comparator<? super K> order,
-            Function<String, Optional<K>> parse,
-            Function<T, ?> document) {
+            Function<String, Optional<K>> parseKey,
+            Function<T, ?> toDocument) {
         int limit = limit(call);
         List<T> remaining = call.query(CURSOR.name())
-                .map(text -> after(sorted, key, order, decoded(text, parse)))
-                .orElse(sorted);
+                .map(text -> itemsAfter(sortedItems, key, order, decodeCursor(text, parseKey)))
+                .orElse(sortedItems);
         List<T> pageItems = remaining.subList(0, Math.min(limit, remaining.size()));
-        Optional<String> next = pageItems.size() == remaining.size()
+        Optional<String> nextLink = pageItems.size() == remaining.size()
                 ? Optional.empty()
                 : Optional.of(call.withQuery(
                         CURSOR.name(),
-                        encoded(key.apply(pageItems.get(pageItems.size() - 1)).toString())));
-        return pageOf(pageItems.stream().map(document).toList(), sorted.size(), next);
+                        encodeCursor(
+                                key.apply(pageItems.get(pageItems.size() - 1)).toString())));
+        return pageOf(pageItems.stream().map(toDocument).toList(), sortedItems.size(), nextLink);
     }
 
-    private static <T> Reply pageOf(List<T> items, long total, Optional<String> next) {
-        Reply reply = Reply.of(new Page<>(items, total, next));
-        return next.map(link -> reply.withHeader("Link", "<" + link + ">; rel=\"next\""))
+    private static <T> Reply pageOf(List<T> items, long total, Optional<String> nextLink) {
+        Reply reply = Reply.of(new Page<>(items, total, nextLink));
+        return nextLink.map(link -> reply.withHeader("Link", "<" + link + ">; rel=\"next\""))
                 .orElse(reply);
     }
 
@@ -62,34 +63,34 @@ public final class Paging {
      * @param nextCursor the value that {@link #cursor} parses in the request for the next page; empty on the last page
      */
     public static <T> Reply pageOf(Call call, List<T> items, long total, Optional<String> nextCursor) {
-        return pageOf(items, total, nextCursor.map(position -> call.withQuery(CURSOR.name(), encoded(position))));
+        return pageOf(items, total, nextCursor.map(position -> call.withQuery(CURSOR.name(), encodeCursor(position))));
     }
 
     /** The position at which the previous page ended; empty for the first page. */
-    public static <K> Optional<K> cursor(Call call, Function<String, Optional<K>> parse) {
-        return call.query(CURSOR.name()).map(text -> decoded(text, parse));
+    public static <K> Optional<K> cursor(Call call, Function<String, Optional<K>> parseKey) {
+        return call.query(CURSOR.name()).map(text -> decodeCursor(text, parseKey));
     }
 
-    public static <T> Reply byName(Call call, List<T> all, Function<T, String> name, Function<T, ?> document) {
-        List<T> sorted = all.stream().sorted(Comparator.comparing(name)).toList();
-        return page(call, sorted, name, Comparator.naturalOrder(), Optional::of, document);
+    public static <T> Reply byName(Call call, List<T> items, Function<T, String> name, Function<T, ?> toDocument) {
+        List<T> sortedItems = items.stream().sorted(Comparator.comparing(name)).toList();
+        return page(call, sortedItems, name, Comparator.naturalOrder(), Optional::of, toDocument);
     }
 
     /** Sorted by ascending number, which is oldest first. */
-    public static <T> Reply byNumber(Call call, List<T> all, Function<T, Long> number, Function<T, ?> document) {
-        return numbered(call, all, number, Comparator.naturalOrder(), document);
+    public static <T> Reply byNumber(Call call, List<T> items, Function<T, Long> number, Function<T, ?> toDocument) {
+        return pageByNumber(call, items, number, Comparator.naturalOrder(), toDocument);
     }
 
     /** Sorted by descending number. */
-    public static <T> Reply newestFirst(Call call, List<T> all, Function<T, Long> number, Function<T, ?> document) {
-        return numbered(call, all, number, Comparator.reverseOrder(), document);
+    public static <T> Reply newestFirst(Call call, List<T> items, Function<T, Long> number, Function<T, ?> toDocument) {
+        return pageByNumber(call, items, number, Comparator.reverseOrder(), toDocument);
     }
 
-    private static <T> Reply numbered(
-            Call call, List<T> all, Function<T, Long> number, Comparator<Long> order, Function<T, ?> document) {
-        List<T> sorted =
-                all.stream().sorted(Comparator.comparing(number, order)).toList();
-        return page(call, sorted, number, order, Paging::parseNumber, document);
+    private static <T> Reply pageByNumber(
+            Call call, List<T> items, Function<T, Long> number, Comparator<Long> order, Function<T, ?> toDocument) {
+        List<T> sortedItems =
+                items.stream().sorted(Comparator.comparing(number, order)).toList();
+        return page(call, sortedItems, number, order, Paging::parseNumber, toDocument);
     }
 
     private static Optional<Long> parseNumber(String text) {
@@ -100,23 +101,25 @@ public final class Paging {
         return call.number(LIMIT.name()).map(Math::toIntExact).orElse(DEFAULT_LIMIT);
     }
 
-    private static <T, K> List<T> after(List<T> sorted, Function<T, K> key, Comparator<? super K> order, K last) {
-        return sorted.stream()
-                .filter(item -> order.compare(key.apply(item), last) > 0)
+    private static <T, K> List<T> itemsAfter(
+            List<T> sortedItems, Function<T, K> key, Comparator<? super K> order, K lastKey) {
+        return sortedItems.stream()
+                .filter(item -> order.compare(key.apply(item), lastKey) > 0)
                 .toList();
     }
 
-    private static String encoded(String key) {
+    private static String encodeCursor(String key) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(key.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static <K> K decoded(String cursor, Function<String, Optional<K>> parse) {
+    private static <K> K decodeCursor(String cursor, Function<String, Optional<K>> parseKey) {
         try {
             String text = new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8);
-            return parse.apply(text)
-                    .orElseThrow(() -> Rejected.parameter(CURSOR.name(), cursor, "a cursor from a previous page"));
+            return parseKey.apply(text)
+                    .orElseThrow(
+                            () -> Rejected.invalidParameter(CURSOR.name(), cursor, "a cursor from a previous page"));
         } catch (IllegalArgumentException e) {
-            throw Rejected.parameter(CURSOR.name(), cursor, "a cursor from a previous page");
+            throw Rejected.invalidParameter(CURSOR.name(), cursor, "a cursor from a previous page");
         }
     }
 }

@@ -14,25 +14,25 @@ final class Problems {
 
     /** Grouped by HTTP status. */
     static SortedMap<Integer, Collection<ProblemCode>> of(Endpoint endpoint) {
-        EnumSet<ProblemCode> all =
+        EnumSet<ProblemCode> codes =
                 EnumSet.of(ProblemCode.INVALID_PARAMETER, ProblemCode.NOT_AUTHENTICATED, ProblemCode.INTERNAL_ERROR);
-        all.addAll(endpoint.problems());
+        codes.addAll(endpoint.problems());
         // These two errors apply to reads too, because a read may be forwarded to the leader.
-        all.addAll(EnumSet.of(ProblemCode.NO_LEADER, ProblemCode.OUTCOME_UNKNOWN));
-        if (endpoint.changes()) {
-            all.add(ProblemCode.INVALID_REQUEST);
+        codes.addAll(EnumSet.of(ProblemCode.NO_LEADER, ProblemCode.OUTCOME_UNKNOWN));
+        if (endpoint.isMutating()) {
+            codes.add(ProblemCode.INVALID_REQUEST);
         }
-        if (endpoint.changes()) {
-            all.add(ProblemCode.CROSS_SITE_REQUEST);
+        if (endpoint.isMutating()) {
+            codes.add(ProblemCode.CROSS_SITE_REQUEST);
         }
-        if (endpoint.isForWritersOnly()) {
-            all.add(ProblemCode.NOT_PERMITTED);
+        if (endpoint.requiresWriteAccess()) {
+            codes.add(ProblemCode.NOT_PERMITTED);
         }
-        if (endpoint.request().isPresent()) {
-            all.addAll(EnumSet.of(ProblemCode.INVALID_BODY, ProblemCode.BODY_TOO_LONG));
+        if (endpoint.requestType().isPresent()) {
+            codes.addAll(EnumSet.of(ProblemCode.INVALID_BODY, ProblemCode.BODY_TOO_LONG));
         }
         SortedMap<Integer, Collection<ProblemCode>> byStatus = new TreeMap<>();
-        all.forEach(code -> byStatus.computeIfAbsent(code.status(), status -> new TreeSet<>())
+        codes.forEach(code -> byStatus.computeIfAbsent(code.status(), status -> new TreeSet<>())
                 .add(code));
         return byStatus;
     }

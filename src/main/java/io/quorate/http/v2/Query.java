@@ -47,7 +47,7 @@ public record Query(
     }
 
     boolean isInRange(long number) {
-        return number >= min && max.filter(highest -> number > highest).isEmpty();
+        return number >= min && max.filter(maximum -> number > maximum).isEmpty();
     }
 
     public static Query oneOf(String name, String description, String... allowedValues) {

@@ -35,14 +35,14 @@ public record Reply(int status, Optional<Object> document, Map<String, String> h
         return new Reply(204, Optional.empty(), Map.of(), Optional.empty());
     }
 
-    public Reply withStatus(int other) {
-        return new Reply(other, document, headers, auditNote);
+    public Reply withStatus(int newStatus) {
+        return new Reply(newStatus, document, headers, auditNote);
     }
 
     public Reply withHeader(String header, String value) {
-        Map<String, String> all = new TreeMap<>(headers);
-        all.put(header, value);
-        return new Reply(status, document, all, auditNote);
+        Map<String, String> newHeaders = new TreeMap<>(headers);
+        newHeaders.put(header, value);
+        return new Reply(status, document, newHeaders, auditNote);
     }
 
     public Reply withAuditNote(String message, InstanceKey subject) {

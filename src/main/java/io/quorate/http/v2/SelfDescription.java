@@ -1,7 +1,7 @@
 package io.quorate.http.v2;
 
 import io.quorate.http.HttpSettings;
-import io.quorate.http.v2.Endpoint.Form;
+import io.quorate.http.v2.Endpoint.BodyFormat;
 import io.quorate.http.v2.Endpoint.Success;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,26 +13,26 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The endpoints that describe the API: the OpenAPI document and the index. Both also list themselves. */
 public final class SelfDescription {
 
-    private final List<Endpoint> others;
+    private final List<Endpoint> otherEndpoints;
     private final String prefix;
     private final String version;
 
-    public SelfDescription(List<Endpoint> others, HttpSettings settings, String version) {
-        this.others = List.copyOf(others);
+    public SelfDescription(List<Endpoint> otherEndpoints, HttpSettings settings, String version) {
+        this.otherEndpoints = List.copyOf(otherEndpoints);
         this.prefix = settings.urlPrefix();
         this.version = version;
     }
 
     public List<Endpoint> endpoints() {
         Map<String, Reply> replies = new ConcurrentHashMap<>();
-        List<Endpoint> own = List.of(
+        List<Endpoint> descriptionEndpoints = List.of(
                 untypedEndpoint("openapi.json", "This API as an OpenAPI 3.1 document", replies),
                 untypedEndpoint("", "An index of the resources, with links", replies));
-        List<Endpoint> all = new ArrayList<>(others);
-        all.addAll(own);
-        replies.put("openapi.json", Reply.of(new OpenApi(prefix, version).document(all)));
-        replies.put("", Reply.of(index(all)));
-        return own;
+        List<Endpoint> allEndpoints = new ArrayList<>(otherEndpoints);
+        allEndpoints.addAll(descriptionEndpoints);
+        replies.put("openapi.json", Reply.of(new OpenApi(prefix, version).document(allEndpoints)));
+        replies.put("", Reply.of(index(allEndpoints)));
+        return descriptionEndpoints;
     }
 
     /**
@@ -41,17 +41,17 @@ public final class SelfDescription {
      */
     private static Endpoint untypedEndpoint(String path, String summary, Map<String, Reply> replies) {
         return Endpoint.get(path, summary)
-                .answers(new Success(200, Form.UNTYPED, Object.class))
+                .returns(new Success(200, BodyFormat.UNTYPED, Object.class))
                 .servedLocally()
                 .handledBy(call -> Objects.requireNonNull(replies.get(path)));
     }
 
     /** Links to all GET endpoints that have no path parameters. */
-    private Map<String, Object> index(List<Endpoint> all) {
+    private Map<String, Object> index(List<Endpoint> allEndpoints) {
         Map<String, Object> links = new LinkedHashMap<>();
-        all.stream()
-                .filter(endpoint -> !endpoint.changes()
-                        && endpoint.parameters().isEmpty()
+        allEndpoints.stream()
+                .filter(endpoint -> !endpoint.isMutating()
+                        && endpoint.pathParameters().isEmpty()
                         && !endpoint.path().isEmpty())
                 .forEach(endpoint -> links.put(
                         endpoint.path(),

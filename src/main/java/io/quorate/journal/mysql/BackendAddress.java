@@ -34,17 +34,17 @@ final class BackendAddress {
     }
 
     private final String host;
-    private volatile Optional<Route> last = Optional.empty();
+    private volatile Optional<Route> lastSuccessfulRoute = Optional.empty();
 
     BackendAddress(String host) {
         this.host = host;
     }
 
     Route resolve(Duration timeout) throws SQLException, InterruptedException {
-        Optional<Route> fallback = last;
-        long nanos = fallback.isPresent() ? LOOKUP_TIMEOUT.toNanos() : timeout.toNanos();
+        Optional<Route> fallback = lastSuccessfulRoute;
+        long timeoutNanos = fallback.isPresent() ? LOOKUP_TIMEOUT.toNanos() : timeout.toNanos();
         try {
-            return new Route(LOOKUPS.addresses(host).get(nanos, TimeUnit.NANOSECONDS), Optional.empty());
+            return new Route(LOOKUPS.addresses(host).get(timeoutNanos, TimeUnit.NANOSECONDS), Optional.empty());
         } catch (ExecutionException | TimeoutException e) {
             String reason = e instanceof TimeoutException ? "DNS does not answer" : "the name does not resolve";
             return fallback.orElseThrow(() -> new SQLException(
@@ -59,8 +59,9 @@ final class BackendAddress {
     void confirm(Route route, Optional<ServerThread> thread) throws SQLException {
         Optional<String> server = thread.map(ServerThread::server);
         if (route.requiredServer().isPresent() && !route.requiredServer().equals(server)) {
-            throw new SQLException(host + " does not resolve, and its last known address now belongs to another server", "08001");
+            throw new SQLException(
+                    host + " does not resolve, and its last known address now belongs to another server", "08001");
         }
-        last = server.map(name -> new Route(route.addresses(), server));
+        lastSuccessfulRoute = server.map(name -> new Route(route.addresses(), server));
     }
 }

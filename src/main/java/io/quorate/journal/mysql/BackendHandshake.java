@@ -36,18 +36,18 @@ final class BackendHandshake {
     }
 
     BackendConnection run(Route route, Properties properties) throws SQLException {
-        BackendConnection bare = logIn(route, properties);
-        Connection jdbc = bare.jdbc();
+        BackendConnection newConnection = logIn(route, properties);
+        Connection jdbc = newConnection.jdbc();
         boolean isReady = false;
         try {
-            SessionSetup.forBackend(jdbc, settings.lockWaitTimeout());
+            SessionSetup.setUpBackendConnection(jdbc, settings.lockWaitTimeout());
             Optional<ServerThread> thread = ServerThread.of(jdbc);
             address.confirm(route, thread);
-            bare.socket().stopFrequentKeepalives();
+            newConnection.socket().stopFrequentKeepalives();
             jdbc.setNetworkTimeout(
                     Runnable::run, Math.toIntExact(settings.socketTimeout().toMillis()));
             isReady = true;
-            return new BackendConnection(jdbc, bare.socket(), thread);
+            return new BackendConnection(jdbc, newConnection.socket(), thread);
         } catch (IOException e) {
             throw new SQLException(e.getMessage(), "08S01", e);
         } finally {
@@ -58,19 +58,19 @@ final class BackendHandshake {
     }
 
     private BackendConnection logIn(Route route, Properties properties) throws SQLException {
-        List<Long> times = readTlsFileTimes();
-        if (!times.equals(tlsFileTimes.getAndSet(times))) {
+        List<Long> fileTimes = readTlsFileTimes();
+        if (!fileTimes.equals(tlsFileTimes.getAndSet(fileTimes))) {
             tlsBackoff.reset();
         }
         try {
             tlsBackoff.check(BACKEND);
             BackendConnection connection = BackendSocketFactory.connect(settings, properties, route.addresses());
-            tlsBackoff.succeeded(BACKEND);
+            tlsBackoff.recordSuccess(BACKEND);
             return connection;
-        } catch (SSLException notDue) {
-            throw new SQLException(notDue);
+        } catch (SSLException backoffError) {
+            throw new SQLException(backoffError);
         } catch (SQLException e) {
-            tlsRejection(e).ifPresent(reason -> tlsBackoff.failed(BACKEND, reason));
+            tlsRejection(e).ifPresent(reason -> tlsBackoff.recordFailure(BACKEND, reason));
             throw e;
         }
     }

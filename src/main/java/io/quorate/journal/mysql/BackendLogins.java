@@ -26,14 +26,14 @@ final class BackendLogins {
         BackendConnection run(Route route) throws SQLException;
     }
 
-    private static final Duration RESOLVE_EVERY = Duration.ofMillis(500);
-    private static final Duration RETRY_AFTER = Duration.ofSeconds(4);
+    private static final Duration RESOLVE_INTERVAL = Duration.ofMillis(500);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(4);
 
     /**
      * Beyond this many unfinished logins, the retry interval doubles with each further login. Every unfinished login
      * takes a connection slot when the server resumes.
      */
-    private static final int STEADY_RETRIES = 6;
+    private static final int RETRIES_BEFORE_BACKOFF = 6;
 
     private static final Duration UNCLAIMED_LIFETIME = Duration.ofSeconds(2);
 
@@ -41,28 +41,28 @@ final class BackendLogins {
 
     private final BackendAddress address;
     private final Handshake handshake;
-    private final Executor threads;
+    private final Executor executor;
     private final Duration timeout;
 
     /** The logins whose result no caller has taken yet, oldest first. Guarded by this. */
-    private final List<Login> unclaimed = new ArrayList<>();
+    private final List<Login> unclaimedLogins = new ArrayList<>();
 
-    BackendLogins(BackendAddress address, Handshake handshake, Executor threads, Duration timeout) {
+    BackendLogins(BackendAddress address, Handshake handshake, Executor executor, Duration timeout) {
         this.address = address;
         this.handshake = handshake;
-        this.threads = threads;
+        this.executor = executor;
         this.timeout = timeout;
     }
 
     BackendConnection open() throws SQLException {
-        long since = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
             do {
-                Optional<Login> finished = await(address.resolve(timeout), since);
-                if (finished.isPresent()) {
-                    return finished.get().result().join();
+                Optional<Login> finishedLogin = awaitLogin(address.resolve(timeout), startNanos);
+                if (finishedLogin.isPresent()) {
+                    return finishedLogin.get().result().join();
                 }
-            } while (System.nanoTime() - since < timeout.toNanos());
+            } while (System.nanoTime() - startNanos < timeout.toNanos());
         } catch (CompletionException e) {
             throw e.getCause() instanceof SQLException sql ? sql : new SQLException(e.getCause());
         } catch (InterruptedException e) {
@@ -72,55 +72,57 @@ final class BackendLogins {
         throw new SQLException("no reply to the login for " + timeout.toMillis() + " ms", "08S01");
     }
 
-    private synchronized Optional<Login> await(Route route, long since) throws InterruptedException {
-        long until = System.nanoTime() + Math.min(RESOLVE_EVERY.toNanos(), timeout.toNanos());
+    private synchronized Optional<Login> awaitLogin(Route route, long startNanos) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + Math.min(RESOLVE_INTERVAL.toNanos(), timeout.toNanos());
         while (true) {
             // Ignore logins that started before this call and failed, because they say nothing about the server's
             // present state.
-            unclaimed.removeIf(login -> login.result().isCompletedExceptionally() && login.startedAt() - since < 0);
-            List<Login> candidates = unclaimed.stream()
+            unclaimedLogins.removeIf(
+                    login -> login.result().isCompletedExceptionally() && login.startedAt() - startNanos < 0);
+            List<Login> candidates = unclaimedLogins.stream()
                     .filter(login -> login.route().hasSameAddresses(route))
                     .toList();
-            Optional<Login> finished =
+            Optional<Login> finishedLogin =
                     candidates.stream().filter(login -> login.result().isDone()).findFirst();
-            long left = until - System.nanoTime();
-            if (finished.isPresent() || left <= 0) {
-                finished.ifPresent(this::claim);
-                return finished;
+            long remainingNanos = deadlineNanos - System.nanoTime();
+            if (finishedLogin.isPresent() || remainingNanos <= 0) {
+                finishedLogin.ifPresent(this::claim);
+                return finishedLogin;
             }
-            if (isAnotherDue(candidates)) {
-                start(route);
+            if (isAnotherLoginDue(candidates)) {
+                startLogin(route);
             }
-            TimeUnit.NANOSECONDS.timedWait(this, left);
+            TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
         }
     }
 
     private void claim(Login login) {
-        unclaimed.remove(login);
+        unclaimedLogins.remove(login);
         if (!login.result().isCompletedExceptionally()) {
             // Discard the logins that started before this successful one, so that the next caller does not wait for
             // them.
-            unclaimed.stream()
+            unclaimedLogins.stream()
                     .filter(other -> other.startedAt() - login.startedAt() < 0)
                     .toList()
                     .forEach(this::discard);
         }
     }
 
-    private static boolean isAnotherDue(List<Login> unfinished) {
-        if (unfinished.isEmpty()) {
+    private static boolean isAnotherLoginDue(List<Login> unfinishedLogins) {
+        if (unfinishedLogins.isEmpty()) {
             return true;
         }
-        double interval = RETRY_AFTER.toNanos() * Math.pow(2, Math.max(0, unfinished.size() - STEADY_RETRIES));
+        double interval =
+                RETRY_INTERVAL.toNanos() * Math.pow(2, Math.max(0, unfinishedLogins.size() - RETRIES_BEFORE_BACKOFF));
         return (double) (System.nanoTime()
-                        - unfinished.get(unfinished.size() - 1).startedAt())
+                        - unfinishedLogins.get(unfinishedLogins.size() - 1).startedAt())
                 > interval;
     }
 
-    private void start(Route route) {
+    private void startLogin(Route route) {
         Login login = new Login(route, System.nanoTime(), new CompletableFuture<>());
-        unclaimed.add(login);
-        threads.execute(() -> {
+        unclaimedLogins.add(login);
+        executor.execute(() -> {
             try {
                 login.result().complete(handshake.run(route));
             } catch (SQLException | RuntimeException e) {
@@ -129,14 +131,14 @@ final class BackendLogins {
             synchronized (this) {
                 notifyAll();
             }
-            CompletableFuture.delayedExecutor(UNCLAIMED_LIFETIME.toMillis(), TimeUnit.MILLISECONDS, threads)
+            CompletableFuture.delayedExecutor(UNCLAIMED_LIFETIME.toMillis(), TimeUnit.MILLISECONDS, executor)
                     .execute(() -> discard(login));
         });
     }
 
     private synchronized void discard(Login login) {
-        if (unclaimed.remove(login)) {
-            var unused = login.result().thenAcceptAsync(BackendLogins::close, threads);
+        if (unclaimedLogins.remove(login)) {
+            var unused = login.result().thenAcceptAsync(BackendLogins::close, executor);
         }
     }
 

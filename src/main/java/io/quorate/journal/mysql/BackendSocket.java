@@ -20,7 +20,7 @@ final class BackendSocket extends Socket {
      * A large write is split into parts of this size, so that a slow write that is making progress does not look like
      * one long wait.
      */
-    private static final int WRITE_BYTES = 65_536;
+    private static final int MAX_WRITE_BYTES = 65_536;
 
     private static final Map<SocketOption<Integer>, Integer> FREQUENT_KEEPALIVES = Map.of(
             ExtendedSocketOptions.TCP_KEEPIDLE, 1,
@@ -68,8 +68,8 @@ final class BackendSocket extends Socket {
         return new FilterInputStream(super.getInputStream()) {
             @Override
             public int read() throws IOException {
-                byte[] one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+                byte[] singleByte = new byte[1];
+                return read(singleByte, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(singleByte[0]);
             }
 
             @Override
@@ -95,9 +95,9 @@ final class BackendSocket extends Socket {
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
                 try {
-                    for (int done = 0; done < length; done += WRITE_BYTES) {
+                    for (int writtenBytes = 0; writtenBytes < length; writtenBytes += MAX_WRITE_BYTES) {
                         waitingSince = OptionalLong.of(System.nanoTime());
-                        out.write(bytes, offset + done, Math.min(WRITE_BYTES, length - done));
+                        out.write(bytes, offset + writtenBytes, Math.min(MAX_WRITE_BYTES, length - writtenBytes));
                     }
                 } finally {
                     waitingSince = OptionalLong.empty();

@@ -42,7 +42,8 @@ public final class BackendSocketFactory extends StandardSocketFactory {
      */
     private static final ThreadLocal<@Nullable Request> REQUEST = new ThreadLocal<>();
 
-    private record Request(StoreSettings.Mysql settings, List<InetAddress> addresses, List<BackendSocket> connected) {}
+    private record Request(
+            StoreSettings.Mysql settings, List<InetAddress> addresses, List<BackendSocket> connectedSockets) {}
 
     private final Request request =
             Objects.requireNonNull(REQUEST.get(), "this factory may be used only through BackendSocketFactory.connect");
@@ -57,7 +58,7 @@ public final class BackendSocketFactory extends StandardSocketFactory {
         REQUEST.set(request);
         try {
             Connection connection = new NonRegisteringDriver().connect(settings.url(), properties);
-            return new BackendConnection(connection, request.connected().get(0), Optional.empty());
+            return new BackendConnection(connection, request.connectedSockets().get(0), Optional.empty());
         } finally {
             REQUEST.remove();
         }
@@ -72,7 +73,7 @@ public final class BackendSocketFactory extends StandardSocketFactory {
                 && connection.unwrap(JdbcConnection.class).getSession() instanceof NativeSession session
                 && session.getProtocol().getSocketConnection().getSocketFactory()
                         instanceof BackendSocketFactory factory) {
-            factory.request.connected().forEach(BackendSocket::abort);
+            factory.request.connectedSockets().forEach(BackendSocket::abort);
         }
     }
 
@@ -92,7 +93,7 @@ public final class BackendSocketFactory extends StandardSocketFactory {
                         new InetSocketAddress(address, port),
                         Math.toIntExact(request.settings().connectTimeout().toMillis()));
                 socket.startFrequentKeepalives();
-                request.connected().add(socket);
+                request.connectedSockets().add(socket);
                 rawSocket = socket;
                 sslSocket = socket;
                 return (T) socket;
@@ -126,16 +127,17 @@ public final class BackendSocketFactory extends StandardSocketFactory {
     private static SSLContext context(StoreSettings.Tls tls) throws SSLException {
         try {
             return TlsContexts.of(
-                    file(tls.certificate())
-                            .flatMap(certificate -> file(tls.privateKey())
-                                    .map(key -> TlsContexts.identity(certificate, key, PassphrasePrompt::entered))),
-                    TlsContexts.trust(file(tls.ca()), tls.skipVerify()));
+                    optionalPath(tls.certificate())
+                            .flatMap(certificate -> optionalPath(tls.privateKey())
+                                    .map(key -> TlsContexts.keyManager(
+                                            certificate, key, PassphrasePrompt::cachedPassphrase))),
+                    TlsContexts.trustManager(optionalPath(tls.ca()), tls.skipVerify()));
         } catch (IllegalArgumentException e) {
             throw new SSLException(e.getMessage(), e);
         }
     }
 
-    private static Optional<Path> file(String name) {
+    private static Optional<Path> optionalPath(String name) {
         return Optional.of(name).filter(text -> !text.isEmpty()).map(Path::of);
     }
 }

@@ -30,14 +30,14 @@ final class LostConnectionDetector {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(LostConnectionDetector.class);
-    private static final Duration SUSPECT_AFTER = Duration.ofSeconds(2);
-    private static final Duration RECENT = Duration.ofSeconds(10);
-    private static final String CONNECTION_EXCEPTION_CLASS = "08";
+    private static final Duration CHECK_DELAY = Duration.ofSeconds(2);
+    private static final Duration RECENT_LOSS_WINDOW = Duration.ofSeconds(10);
+    private static final String CONNECTION_ERROR_SQL_STATE_PREFIX = "08";
 
     /** How long to wait for a reply that the server may have sent just before the check. */
-    private static final Duration IN_TRANSIT = Duration.ofMillis(500);
+    private static final Duration REPLY_GRACE_PERIOD = Duration.ofMillis(500);
 
-    private static final ScheduledExecutorService TIMER = PeriodicTask.onOwnThread("backend-watch");
+    private static final ScheduledExecutorService TIMER = PeriodicTask.newDaemonScheduler("backend-watch");
 
     private static final class Entry {
         final BackendConnection connection;
@@ -47,7 +47,7 @@ final class LostConnectionDetector {
 
         // For the timer's thread only.
         long checkedAt = openedAt;
-        OptionalLong lastWait = OptionalLong.empty();
+        OptionalLong lastWaitStartedAt = OptionalLong.empty();
 
         Entry(BackendConnection connection) {
             this.connection = connection;
@@ -55,32 +55,32 @@ final class LostConnectionDetector {
     }
 
     private final Opener opener;
-    private final Executor threads;
+    private final Executor executor;
     private final Duration timeout;
 
     /** A closed connection is kept until the next login, because its server thread may still need to be killed. */
     private final Map<Connection, Entry> entries = new ConcurrentHashMap<>();
 
-    private volatile OptionalLong lostAt = OptionalLong.empty();
+    private volatile OptionalLong lastLossAt = OptionalLong.empty();
 
     /** Runs only while a connection is open. Guarded by this. */
-    private @Nullable Future<?> ticks;
+    private @Nullable Future<?> tickTask;
 
     /**
      * Creates a detector.
      *
      * @param timeout the socket timeout. The detector also applies it to writes, for which the driver has no timeout
      */
-    LostConnectionDetector(Opener opener, Executor threads, Duration timeout) {
+    LostConnectionDetector(Opener opener, Executor executor, Duration timeout) {
         this.opener = opener;
-        this.threads = threads;
+        this.executor = executor;
         this.timeout = timeout;
     }
 
     synchronized void add(BackendConnection connection) {
         entries.put(connection.jdbc(), new Entry(connection));
-        if (ticks == null) {
-            ticks = TIMER.scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
+        if (tickTask == null) {
+            tickTask = TIMER.scheduleWithFixedDelay(this::tick, 1, 1, TimeUnit.SECONDS);
         }
     }
 
@@ -96,22 +96,23 @@ final class LostConnectionDetector {
     }
 
     /** Uses a new connection to kill the server threads of closed connections. */
-    void killClosed(Connection fresh) {
+    void killThreadsOfClosedConnections(Connection newConnection) {
         for (Entry entry : List.copyOf(entries.values())) {
-            BackendConnection old = entry.connection;
-            if (old.socket().isClosed() && needsAnotherAttempt(old, fresh)) {
-                entries.remove(old.jdbc(), entry);
+            BackendConnection oldConnection = entry.connection;
+            if (oldConnection.socket().isClosed() && tryKillThread(oldConnection, newConnection)) {
+                entries.remove(oldConnection.jdbc(), entry);
             }
         }
     }
 
     /** Kills the connection's server thread if it is idle. Returns false if the attempt must be repeated later. */
-    private static boolean needsAnotherAttempt(BackendConnection old, Connection fresh) {
+    private static boolean tryKillThread(BackendConnection oldConnection, Connection newConnection) {
         try {
-            return old.thread().isEmpty() || old.thread().get().killIfIdle(fresh) != ServerThread.State.WORKING;
+            return oldConnection.thread().isEmpty()
+                    || oldConnection.thread().get().killIfIdle(newConnection) != ServerThread.State.WORKING;
         } catch (SQLException e) {
             LOG.debug("Failed to end an old connection on the backend", e);
-            return !String.valueOf(e.getSQLState()).startsWith(CONNECTION_EXCEPTION_CLASS);
+            return !String.valueOf(e.getSQLState()).startsWith(CONNECTION_ERROR_SQL_STATE_PREFIX);
         }
     }
 
@@ -121,28 +122,28 @@ final class LostConnectionDetector {
         for (Entry entry : entries.values()) {
             BackendSocket socket = entry.connection.socket();
             isAnyOpen |= !socket.isClosed();
-            socket.waitingSince().ifPresent(since -> onWaiting(entry, since, now));
+            socket.waitingSince().ifPresent(waitStartedAt -> onWaiting(entry, waitStartedAt, now));
         }
-        if (!isAnyOpen && ticks != null) {
-            ticks.cancel(false);
-            ticks = null;
+        if (!isAnyOpen && tickTask != null) {
+            tickTask.cancel(false);
+            tickTask = null;
         }
     }
 
-    private void onWaiting(Entry entry, long since, long now) {
+    private void onWaiting(Entry entry, long waitStartedAt, long now) {
         // Abort only a wait that two ticks have seen. The first tick after a pause of this process may run before the
         // waiting thread has read its reply.
-        boolean wasSeenBefore = entry.lastWait.equals(OptionalLong.of(since));
-        entry.lastWait = OptionalLong.of(since);
-        if (wasSeenBefore && now - since > timeout.plus(SUSPECT_AFTER).toNanos()) {
+        boolean wasSeenBefore = entry.lastWaitStartedAt.equals(OptionalLong.of(waitStartedAt));
+        entry.lastWaitStartedAt = OptionalLong.of(waitStartedAt);
+        if (wasSeenBefore && now - waitStartedAt > timeout.plus(CHECK_DELAY).toNanos()) {
             entry.connection.socket().abort();
         } else if (entry.isWatched
                 && entry.connection.thread().isPresent()
-                && now - entry.checkedAt >= SUSPECT_AFTER.toNanos()
-                && (now - since >= SUSPECT_AFTER.toNanos() || wasOpenAtRecentLoss(entry, now))
+                && now - entry.checkedAt >= CHECK_DELAY.toNanos()
+                && (now - waitStartedAt >= CHECK_DELAY.toNanos() || wasOpenAtRecentLoss(entry, now))
                 && entry.isBeingChecked.compareAndSet(false, true)) {
             entry.checkedAt = now;
-            threads.execute(() -> check(entry, since));
+            executor.execute(() -> check(entry, waitStartedAt));
         }
     }
 
@@ -151,24 +152,25 @@ final class LostConnectionDetector {
      * delay: connections are usually lost together, and one thread may use several of them in turn.
      */
     private boolean wasOpenAtRecentLoss(Entry entry, long now) {
-        return lostAt.stream().anyMatch(at -> at - entry.openedAt > 0 && now - at < RECENT.toNanos());
+        return lastLossAt.stream()
+                .anyMatch(lossTime -> lossTime - entry.openedAt > 0 && now - lossTime < RECENT_LOSS_WINDOW.toNanos());
     }
 
-    private void check(Entry entry, long since) {
+    private void check(Entry entry, long waitStartedAt) {
         BackendSocket socket = entry.connection.socket();
         try {
-            BackendConnection second = opener.open();
-            try (Connection jdbc = second.jdbc()) {
-                jdbc.setNetworkTimeout(Runnable::run, Math.toIntExact(SUSPECT_AFTER.toMillis()));
+            BackendConnection checkConnection = opener.open();
+            try (Connection jdbc = checkConnection.jdbc()) {
+                jdbc.setNetworkTimeout(Runnable::run, Math.toIntExact(CHECK_DELAY.toMillis()));
                 if (entry.connection.thread().orElseThrow().state(jdbc) == ServerThread.State.WORKING) {
                     return;
                 }
-                Thread.sleep(IN_TRANSIT.toMillis());
-                if (socket.waitingSince().equals(OptionalLong.of(since))) {
+                Thread.sleep(REPLY_GRACE_PERIOD.toMillis());
+                if (socket.waitingSince().equals(OptionalLong.of(waitStartedAt))) {
                     LOG.info("A connection to the backend gets no reply, but a new one works; closing the old one");
-                    lostAt = OptionalLong.of(System.nanoTime());
+                    lastLossAt = OptionalLong.of(System.nanoTime());
                     socket.abort();
-                    killClosed(jdbc);
+                    killThreadsOfClosedConnections(jdbc);
                 }
             }
         } catch (SQLException e) {

@@ -34,7 +34,7 @@ public final class MysqlConnections {
      */
     private static final Duration WRITER_IDLE_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Executor THREADS =
+    private static final Executor LOGIN_EXECUTOR =
             new ThreadPoolExecutor(0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                 Thread thread = new Thread(task, "backend-login");
                 thread.setDaemon(true);
@@ -52,18 +52,19 @@ public final class MysqlConnections {
         this.address =
                 new BackendAddress(MysqlUrl.parse(settings.url()).authority().replaceFirst(":\\d+$", ""));
         this.handshake = new BackendHandshake(settings, address);
-        this.logins = loginsBy(this::logIn);
-        this.lostConnectionDetector = new LostConnectionDetector(logins::open, THREADS, settings.socketTimeout());
+        this.logins = createLogins(this::logIn);
+        this.lostConnectionDetector =
+                new LostConnectionDetector(logins::open, LOGIN_EXECUTOR, settings.socketTimeout());
     }
 
-    private BackendLogins loginsBy(BackendLogins.Handshake login) {
+    private BackendLogins createLogins(BackendLogins.Handshake login) {
         return new BackendLogins(
-                address, login, THREADS, settings.connectTimeout().plus(settings.socketTimeout()));
+                address, login, LOGIN_EXECUTOR, settings.connectTimeout().plus(settings.socketTimeout()));
     }
 
     private BackendConnection logIn(BackendAddress.Route route) throws SQLException {
         BackendConnection connection = handshake.run(route, properties());
-        lostConnectionDetector.killClosed(connection.jdbc());
+        lostConnectionDetector.killThreadsOfClosedConnections(connection.jdbc());
         return connection;
     }
 
@@ -86,11 +87,11 @@ public final class MysqlConnections {
             }
             MysqlTables.requireCreationAllowed(name(), settings);
             // Do not use the driver's createDatabaseIfNotExist, which would run before the session is set up.
-            Properties withoutSchema = properties();
-            withoutSchema.setProperty("dbname", "");
+            Properties propertiesWithoutSchema = properties();
+            propertiesWithoutSchema.setProperty("dbname", "");
             String schema = ConnectionUrl.getConnectionUrlInstance(settings.url(), new Properties())
                     .getDatabase();
-            try (Connection connection = loginsBy(route -> handshake.run(route, withoutSchema))
+            try (Connection connection = createLogins(route -> handshake.run(route, propertiesWithoutSchema))
                             .open()
                             .jdbc();
                     Statement statement = connection.createStatement()) {
@@ -111,22 +112,22 @@ public final class MysqlConnections {
      * Like {@link #open}, but a statement fails within seconds if the network has lost the connection. Use it only in
      * callers that reconnect.
      */
-    public Connection openWatched() throws SQLException {
+    public Connection openWithLossDetection() throws SQLException {
         Connection connection = open();
-        setWatched(connection, true);
+        setLossDetection(connection, true);
         return connection;
     }
 
-    void setWatched(Connection connection, boolean isWatched) {
-        lostConnectionDetector.setWatched(connection, isWatched);
+    void setLossDetection(Connection connection, boolean isEnabled) {
+        lostConnectionDetector.setWatched(connection, isEnabled);
     }
 
     /**
-     * Opens a connection as {@link #openWatched} does, without autocommit and at READ COMMITTED. The caller must use it
+     * Opens a connection as {@link #openWithLossDetection} does, without autocommit and at READ COMMITTED. The caller must use it
      * at least once per renewal interval, or the server closes it as idle.
      */
     Connection openForWriting() throws SQLException {
-        Connection connection = openWatched();
+        Connection connection = openWithLossDetection();
         try (Statement statement = connection.createStatement()) {
             long idleSeconds = Math.max(
                     WRITER_IDLE_TIMEOUT.toSeconds(),
@@ -153,28 +154,32 @@ public final class MysqlConnections {
 
     /** The driver properties, which contain the password. */
     private Properties properties() {
-        Properties all = SessionSetup.backendProperties();
-        all.setProperty("user", settings.user());
-        all.setProperty("password", settings.password().text());
+        Properties properties = SessionSetup.backendProperties();
+        properties.setProperty("user", settings.user());
+        properties.setProperty("password", settings.password().text());
         // Binary protocol: payloads are sent as they are, not escaped into text of up to twice the size.
-        all.setProperty("useServerPrepStmts", "true");
+        properties.setProperty("useServerPrepStmts", "true");
         // Otherwise the driver hides any error from preparing a statement. Galera reports an aborted transaction that
         // way, and the remaining statements would run in autocommit mode.
-        all.setProperty("emulateUnsupportedPstmts", "false");
-        all.setProperty("cachePrepStmts", "false");
-        all.setProperty("rewriteBatchedStatements", "true");
-        all.setProperty("cacheServerConfiguration", "false");
+        properties.setProperty("emulateUnsupportedPstmts", "false");
+        properties.setProperty("cachePrepStmts", "false");
+        properties.setProperty("rewriteBatchedStatements", "true");
+        properties.setProperty("cacheServerConfiguration", "false");
         if (settings.maxPacketBytes() > 0) {
-            all.setProperty("maxAllowedPacket", Integer.toString(MysqlServerCheck.packetLimit(settings)));
+            properties.setProperty("maxAllowedPacket", Integer.toString(MysqlServerCheck.packetLimit(settings)));
         }
-        return all;
+        return properties;
     }
 
     public JournalException toJournalException(String action, SQLException e) {
         return new JournalException(
                 "The journal in " + name() + " failed while " + action + ": " + firstLine(e) + " (SQL state "
                         + e.getSQLState() + ", error " + e.getErrorCode()
-                        + "). " + Remedies.of(e).orElse("Check that the server is running and that the account has the required privileges") + ".",
+                        + "). "
+                        + Remedies.of(e)
+                                .orElse(
+                                        "Check that the server is running and that the account has the required privileges")
+                        + ".",
                 e);
     }
 

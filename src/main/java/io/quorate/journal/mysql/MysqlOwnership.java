@@ -31,9 +31,9 @@ final class MysqlOwnership {
     private static final Logger LOG = LoggerFactory.getLogger(MysqlOwnership.class);
 
     /** How long to wait for the lock of a process that was just killed: the server takes a moment to notice. */
-    private static final int WAIT_SECONDS = 1;
+    private static final int LOCK_WAIT_SECONDS = 1;
 
-    private final String store;
+    private final String storeName;
     private final MysqlConnections connections;
     private final String identity = OwnerIdentity.describe();
     private @Nullable Session lock;
@@ -43,27 +43,27 @@ final class MysqlOwnership {
 
     private long epoch;
 
-    MysqlOwnership(String store, MysqlConnections connections) {
-        this.store = store;
+    MysqlOwnership(String storeName, MysqlConnections connections) {
+        this.storeName = storeName;
         this.connections = connections;
     }
 
     /** Takes the named lock, or throws {@link JournalInUseException}. Returns the session that holds it. */
     Session lock() throws SQLException {
         Connection connection = connections.openForWriting();
-        boolean taken = false;
+        boolean isAcquired = false;
         try {
             Session session = new Session(connection);
-            lockName = lockName(session.text("SELECT DATABASE()"));
-            if (!session.text("SELECT GET_LOCK(" + lockName + ", " + WAIT_SECONDS + ")")
+            lockName = lockName(session.queryText("SELECT DATABASE()"));
+            if (!session.queryText("SELECT GET_LOCK(" + lockName + ", " + LOCK_WAIT_SECONDS + ")")
                     .equals("1")) {
-                throw JournalInUseException.heldBy(store, holderOfLock(session));
+                throw JournalInUseException.heldBy(storeName, describeLockHolder(session));
             }
             lock = session;
-            taken = true;
+            isAcquired = true;
             return session;
         } finally {
-            if (!taken) {
+            if (!isAcquired) {
                 MysqlConnections.abort(connection);
             }
         }
@@ -74,25 +74,26 @@ final class MysqlOwnership {
         return "'quorate-journal-" + UUID.nameUUIDFromBytes(schema.getBytes(StandardCharsets.UTF_8)) + "'";
     }
 
-    private String holderOfLock(Session session) throws SQLException {
-        String connection = session.text("SELECT IS_USED_LOCK(" + lockName + ")");
+    private String describeLockHolder(Session session) throws SQLException {
+        String connectionId = session.queryText("SELECT IS_USED_LOCK(" + lockName + ")");
         String holder;
         try {
-            holder = session.text("SELECT holder FROM journal_owner WHERE id = 1");
+            holder = session.queryText("SELECT holder FROM journal_owner WHERE id = 1");
         } catch (SQLException e) {
             // The holder has not created the tables yet.
             holder = "another process";
         }
-        return holder + " (server connection " + connection + ")";
+        return holder + " (server connection " + connectionId + ")";
     }
 
     /** Takes ownership with a new epoch. The tables must exist, and this process must hold the lock. */
-    void begin() throws SQLException {
+    void beginEpoch() throws SQLException {
         Session session = lockSession();
-        PreparedStatement take = session.prepare("UPDATE journal_owner SET epoch = epoch + 1, holder = ? WHERE id = 1");
-        take.setString(1, identity);
-        take.executeUpdate();
-        epoch = Long.parseLong(session.text("SELECT epoch FROM journal_owner WHERE id = 1"));
+        PreparedStatement update =
+                session.prepare("UPDATE journal_owner SET epoch = epoch + 1, holder = ? WHERE id = 1");
+        update.setString(1, identity);
+        update.executeUpdate();
+        epoch = Long.parseLong(session.queryText("SELECT epoch FROM journal_owner WHERE id = 1"));
         session.connection().commit();
     }
 
@@ -102,10 +103,10 @@ final class MysqlOwnership {
                 .executeQuery();
         try (rows) {
             if (!rows.next()) {
-                throw JournalDamagedException.inDatabase(store, "the row of journal_owner is missing", null);
+                throw JournalDamagedException.inDatabase(storeName, "the row of journal_owner is missing", null);
             }
             if (rows.getLong(1) != epoch) {
-                throw JournalInUseException.takenOverBy(store, rows.getString(2));
+                throw JournalInUseException.takenOverBy(storeName, rows.getString(2));
             }
         }
     }
@@ -122,14 +123,15 @@ final class MysqlOwnership {
         close();
         verify(lock());
         lockSession().connection().commit();
-        LOG.info("Reacquired the journal lock after its connection was lost [{}]", store);
+        LOG.info("Reacquired the journal lock after its connection was lost [{}]", storeName);
     }
 
     private boolean isHeldBy(Session session) {
         try {
-            String held = session.text("SELECT COALESCE(IS_USED_LOCK(" + lockName + ") = CONNECTION_ID(), 0)");
+            String lockCheckResult =
+                    session.queryText("SELECT COALESCE(IS_USED_LOCK(" + lockName + ") = CONNECTION_ID(), 0)");
             session.connection().commit();
-            return held.equals("1");
+            return lockCheckResult.equals("1");
         } catch (SQLException e) {
             LOG.debug("Journal's lock connection is broken", e);
             return false;
@@ -139,7 +141,7 @@ final class MysqlOwnership {
     private Session lockSession() {
         Session session = lock;
         if (session == null) {
-            throw new IllegalStateException("The lock of " + store + " is not held");
+            throw new IllegalStateException("The lock of " + storeName + " is not held");
         }
         return session;
     }
@@ -152,7 +154,7 @@ final class MysqlOwnership {
             return;
         }
         try {
-            session.text("SELECT RELEASE_LOCK(" + lockName + ")");
+            session.queryText("SELECT RELEASE_LOCK(" + lockName + ")");
             session.connection().close();
         } catch (SQLException e) {
             LOG.debug("Lock connection is broken; the server releases the lock automatically", e);

@@ -21,15 +21,15 @@ public final class MysqlServerCheck {
     private MysqlServerCheck() {}
 
     /** Returns the largest payload in bytes. Throws when the server may lose commits and this is not allowed. */
-    public static int check(String store, Session session, StoreSettings.Mysql settings) throws SQLException {
+    public static int check(String storeName, Session session, StoreSettings.Mysql settings) throws SQLException {
         boolean allowUnsafe = settings.allowUnsafeDurability();
-        require(store, session, "innodb_flush_log_at_trx_commit", allowUnsafe);
-        if (!session.text("SELECT @@global.log_bin").equals("0")) {
-            require(store, session, "sync_binlog", allowUnsafe);
+        requireDurableSetting(storeName, session, "innodb_flush_log_at_trx_commit", allowUnsafe);
+        if (!session.queryText("SELECT @@global.log_bin").equals("0")) {
+            requireDurableSetting(storeName, session, "sync_binlog", allowUnsafe);
         }
-        long serverLimit = Long.parseLong(session.text("SELECT @@max_allowed_packet"));
+        long serverLimit = Long.parseLong(session.queryText("SELECT @@max_allowed_packet"));
         if (serverLimit <= PACKET_OVERHEAD) {
-            throw new JournalException("max_allowed_packet is " + serverLimit + " on the server of " + store
+            throw new JournalException("max_allowed_packet is " + serverLimit + " on the server of " + storeName
                     + ", which leaves no room for an event. Set it to " + MIN_PACKET_LIMIT + " or more.");
         }
         return (int) Math.min(packetLimit(settings), serverLimit) - PACKET_OVERHEAD;
@@ -46,19 +46,19 @@ public final class MysqlServerCheck {
      * otherwise write to a demoted primary, where the write would be lost.
      */
     public static void rejectReadOnly(Session session, StoreSettings.Mysql settings) throws SQLException {
-        if (settings.rejectReadOnly() && !Set.of("0", "OFF").contains(session.text("SELECT @@global.read_only"))) {
+        if (settings.rejectReadOnly() && !Set.of("0", "OFF").contains(session.queryText("SELECT @@global.read_only"))) {
             throw new SQLException(
                     "the server is read-only, and MySQLOrchestratorRejectReadOnly is set", "HY000", 1290);
         }
     }
 
-    private static void require(String store, Session session, String variable, boolean allowUnsafe)
+    private static void requireDurableSetting(String storeName, Session session, String variable, boolean allowUnsafe)
             throws SQLException {
-        String value = session.text("SELECT @@global." + variable);
+        String value = session.queryText("SELECT @@global." + variable);
         if (value.equals("1")) {
             return;
         }
-        String problem = variable + " is " + value + " on the server of " + store
+        String problem = variable + " is " + value + " on the server of " + storeName
                 + ", so a crash of its host can lose acknowledged events";
         if (!allowUnsafe) {
             throw new JournalException(problem + ". Set it to 1 (SET GLOBAL " + variable

@@ -25,14 +25,14 @@ public final class MysqlStore implements JournalStore {
     private static final Logger LOG = LoggerFactory.getLogger(MysqlStore.class);
 
     /** The resources that exist only while the store is open. */
-    private record Open(MysqlOwnership ownership, HikariDataSource readers, int maxPayloadBytes) {}
+    private record OpenResources(MysqlOwnership ownership, HikariDataSource readers, int maxPayloadBytes) {}
 
     private final StoreSettings settings;
     private final MysqlConnections connections;
     private final String name;
 
     /** Written by the writer thread and read by the reader threads. */
-    private volatile Optional<Open> openResources = Optional.empty();
+    private volatile Optional<OpenResources> openResources = Optional.empty();
 
     /** The write connection; null after a failure, until the next write. For the writer's thread only. */
     private @Nullable Session writer;
@@ -54,7 +54,7 @@ public final class MysqlStore implements JournalStore {
             return;
         }
         MysqlOwnership ownership = new MysqlOwnership(name, connections);
-        boolean done = false;
+        boolean succeeded = false;
         try {
             connections.createMissingSchema();
             // Also check before taking the lock, because taking it would make the leader of a shared backend resign.
@@ -64,23 +64,23 @@ public final class MysqlStore implements JournalStore {
             Session session = ownership.lock();
             OtherWriters.requireNone(name, session, settings.mysql());
             int maxPayloadBytes = MysqlServerCheck.check(name, session, settings.mysql());
-            MysqlTables.ensure(name, session, settings.mysql());
-            ownership.begin();
+            MysqlTables.ensureCreated(name, session, settings.mysql());
+            ownership.beginEpoch();
             SnapshotTable.dropUnfinished(session);
             session.connection().commit();
-            openResources = Optional.of(new Open(ownership, readers(), maxPayloadBytes));
-            done = true;
+            openResources = Optional.of(new OpenResources(ownership, createReaderPool(), maxPayloadBytes));
+            succeeded = true;
             LOG.info("Journal open [{}]", name);
         } catch (SQLException e) {
             throw connections.toJournalException("opening it", e);
         } finally {
-            if (!done) {
+            if (!succeeded) {
                 ownership.close();
             }
         }
     }
 
-    private HikariDataSource readers() {
+    private HikariDataSource createReaderPool() {
         HikariConfig pool = new HikariConfig();
         pool.setPoolName("journal-readers");
         pool.setDataSource(connections.dataSource());
@@ -95,19 +95,19 @@ public final class MysqlStore implements JournalStore {
 
     @Override
     public <T> T write(Work<T> work) {
-        Open store = opened();
-        boolean done = false;
+        OpenResources resources = requireOpen();
+        boolean succeeded = false;
         try {
-            Session session = begin(store.ownership());
+            Session session = beginWrite(resources.ownership());
             T result = work.run(session);
             session.connection().commit();
-            done = true;
+            succeeded = true;
             return result;
         } catch (SQLException e) {
             throw connections.toJournalException("writing", e);
         } finally {
-            if (!done) {
-                dropWriter();
+            if (!succeeded) {
+                abortWriter();
             }
         }
     }
@@ -117,49 +117,49 @@ public final class MysqlStore implements JournalStore {
      * idle is replaced without failing the write. If the server refuses the new connection, the write fails at once, so
      * that another node can take over.
      */
-    private Session begin(MysqlOwnership ownership) throws SQLException {
+    private Session beginWrite(MysqlOwnership ownership) throws SQLException {
         boolean isReused = writer != null;
-        long since = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
             Session session = writer();
-            connections.setWatched(session.connection(), true);
+            connections.setLossDetection(session.connection(), true);
             MysqlServerCheck.rejectReadOnly(session, settings.mysql());
             ownership.verify(session);
             // Stop watching for a lost connection, because closing it from here on would fail the write.
-            connections.setWatched(session.connection(), false);
+            connections.setLossDetection(session.connection(), false);
             return session;
         } catch (SQLException e) {
             if (!isReused
-                    || System.nanoTime() - since
+                    || System.nanoTime() - startNanos
                             >= settings.mysql().socketTimeout().toNanos()) {
                 throw e;
             }
-            dropWriter();
-            return begin(ownership);
+            abortWriter();
+            return beginWrite(ownership);
         }
     }
 
     private Session writer() throws SQLException {
-        Session current = writer;
-        if (current == null) {
-            current = new Session(connections.openForWriting());
-            writer = current;
+        Session writerSession = writer;
+        if (writerSession == null) {
+            writerSession = new Session(connections.openForWriting());
+            writer = writerSession;
         }
-        return current;
+        return writerSession;
     }
 
     /** Aborts the connection. The server then rolls back any open transaction. */
-    private void dropWriter() {
-        Session current = writer;
+    private void abortWriter() {
+        Session writerSession = writer;
         writer = null;
-        if (current != null) {
-            MysqlConnections.abort(current.connection());
+        if (writerSession != null) {
+            MysqlConnections.abort(writerSession.connection());
         }
     }
 
     @Override
     public <T> T read(Work<T> work) {
-        try (Connection connection = opened().readers().getConnection();
+        try (Connection connection = requireOpen().readers().getConnection();
                 Session session = new Session(connection)) {
             T result = work.run(session);
             connection.rollback();
@@ -169,12 +169,12 @@ public final class MysqlStore implements JournalStore {
         }
     }
 
-    private Open opened() {
+    private OpenResources requireOpen() {
         return openResources.orElseThrow(() -> new JournalException("The journal in " + name + " is not open."));
     }
 
     @Override
-    public String lockSuffix() {
+    public String lockingClause() {
         // The lock waits for an earlier commit whose reply was lost, so that the sequence number that is read cannot
         // change afterwards.
         return " FOR UPDATE";
@@ -188,7 +188,7 @@ public final class MysqlStore implements JournalStore {
 
     @Override
     public int maxPayloadBytes() {
-        return opened().maxPayloadBytes();
+        return requireOpen().maxPayloadBytes();
     }
 
     @Override
@@ -203,10 +203,10 @@ public final class MysqlStore implements JournalStore {
         }
         try {
             openResources.get().ownership().renew();
-            Session current = writer;
-            if (current != null && !current.connection().isValid(1)) {
+            Session writerSession = writer;
+            if (writerSession != null && !writerSession.connection().isValid(1)) {
                 LOG.info("Journal's connection was lost while idle; the next write reconnects [{}]", name);
-                dropWriter();
+                abortWriter();
             }
         } catch (SQLException | JournalException e) {
             LOG.warn("Journal's lock could not be renewed: {} [{}]", e.getMessage(), name);
@@ -215,11 +215,11 @@ public final class MysqlStore implements JournalStore {
 
     @Override
     public void close() {
-        openResources.ifPresent(closing -> {
+        openResources.ifPresent(resources -> {
             openResources = Optional.empty();
-            closing.readers().close();
-            dropWriter();
-            closing.ownership().close();
+            resources.readers().close();
+            abortWriter();
+            resources.ownership().close();
         });
     }
 }

@@ -17,33 +17,35 @@ public final class OtherWriters {
 
     /** Why a node of a shared backend must not lead, with the remedy. */
     public static Optional<String> conflict(Session session, StoreSettings.Mysql settings) throws SQLException {
-        String lock = MysqlOwnership.lockName(session.connection().getCatalog());
-        String connection = session.text("SELECT COALESCE(IS_USED_LOCK(" + lock + "), 0)");
-        if (!connection.equals("0")) {
+        String lockName = MysqlOwnership.lockName(session.connection().getCatalog());
+        String holderConnectionId = session.queryText("SELECT COALESCE(IS_USED_LOCK(" + lockName + "), 0)");
+        if (!holderConnectionId.equals("0")) {
             return Optional.of("a Quorate node with another LogMode or an older version has locked the backend schema;"
-                    + " stop that node, or run KILL " + connection + " on the backend if its host is gone");
+                    + " stop that node, or run KILL " + holderConnectionId + " on the backend if its host is gone");
         }
-        return settings.checkElectionRow() ? orchestrator(session).map(ElectionRow::conflictMessage) : Optional.empty();
+        return settings.checkElectionRow()
+                ? activeOrchestratorNode(session).map(ElectionRow::conflictMessage)
+                : Optional.empty();
     }
 
     /** Throws if another program uses the schema. Called by a node that needs exclusive access to it. */
-    static void requireNone(String store, Session session, StoreSettings.Mysql settings) throws SQLException {
-        Optional<String> other = settings.checkElectionRow() ? orchestrator(session) : Optional.empty();
-        if (other.isEmpty() && MysqlTables.exists(session, "journal_node")) {
-            other = session
+    static void requireNone(String storeName, Session session, StoreSettings.Mysql settings) throws SQLException {
+        Optional<String> otherWriter = settings.checkElectionRow() ? activeOrchestratorNode(session) : Optional.empty();
+        if (otherWriter.isEmpty() && MysqlTables.exists(session, "journal_node")) {
+            otherWriter = session
                     .query(
                             "SELECT name FROM journal_node WHERE seen_at >= UNIX_TIMESTAMP() - " + NODE_ACTIVE_SECONDS,
                             row -> "node " + row.getString(1) + " with LogMode shared")
                     .stream()
                     .findFirst();
         }
-        if (other.isPresent()) {
-            throw JournalInUseException.heldBy(store, other.get());
+        if (otherWriter.isPresent()) {
+            throw JournalInUseException.heldBy(storeName, otherWriter.get());
         }
     }
 
     /** The orchestrator or ham4db node that is active on this schema. */
-    public static Optional<String> orchestrator(Session session) throws SQLException {
+    public static Optional<String> activeOrchestratorNode(Session session) throws SQLException {
         for (ElectionRow row : ElectionRow.values()) {
             if (MysqlTables.exists(session, row.table())) {
                 Optional<String> holder =

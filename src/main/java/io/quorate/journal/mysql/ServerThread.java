@@ -25,13 +25,14 @@ record ServerThread(String server, long id, String client) {
 
     private static final int UNKNOWN_THREAD = 1094;
 
-    private static final String SELECT = "SELECT CONCAT(@@hostname, ':', @@port, '/', @@server_id), ID, HOST, COMMAND"
-            + " FROM information_schema.PROCESSLIST WHERE ID = ";
+    private static final String SELECT_BY_ID =
+            "SELECT CONCAT(@@hostname, ':', @@port, '/', @@server_id), ID, HOST, COMMAND"
+                    + " FROM information_schema.PROCESSLIST WHERE ID = ";
 
     /** The server-side thread of this connection; empty if the server refuses the query. */
     static Optional<ServerThread> of(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(SELECT + "CONNECTION_ID()")) {
+                ResultSet rows = statement.executeQuery(SELECT_BY_ID + "CONNECTION_ID()")) {
             return rows.next() ? Optional.of(read(rows)) : Optional.empty();
         } catch (SQLException e) {
             if (connection.isClosed()) {
@@ -48,11 +49,11 @@ record ServerThread(String server, long id, String client) {
     /**
      * Looks this thread up in the process list.
      *
-     * @param other another connection of the same account, which can see this thread without the PROCESS privilege
+     * @param otherConnection another connection of the same account, which can see this thread without the PROCESS privilege
      */
-    State state(Connection other) throws SQLException {
-        try (Statement statement = other.createStatement();
-                ResultSet rows = statement.executeQuery(SELECT + id)) {
+    State state(Connection otherConnection) throws SQLException {
+        try (Statement statement = otherConnection.createStatement();
+                ResultSet rows = statement.executeQuery(SELECT_BY_ID + id)) {
             if (!rows.next() || !read(rows).equals(this)) {
                 return State.ABSENT;
             }
@@ -64,11 +65,11 @@ record ServerThread(String server, long id, String client) {
      * Kills the thread to release its locks. A thread that is running a statement is left alone, because the statement
      * could be a commit.
      */
-    State killIfIdle(Connection other) throws SQLException {
+    State killIfIdle(Connection otherConnection) throws SQLException {
         try {
-            State state = state(other);
+            State state = state(otherConnection);
             if (state == State.IDLE) {
-                new Session(other).execute("KILL " + id);
+                new Session(otherConnection).execute("KILL " + id);
             }
             return state;
         } catch (SQLException e) {

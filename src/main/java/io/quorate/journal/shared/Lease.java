@@ -7,18 +7,24 @@ package io.quorate.journal.shared;
  * @param version counts the holder's transactions within the epoch
  * @param holder the token that identifies the leader's process; empty after a release
  * @param successor after a release, the token of the process that may take the lease at once; empty if any process may
- * @param millis the duration of the lease
+ * @param durationMillis the duration of the lease
  * @param ownerEpoch the epoch in {@code journal_owner}. It differs from {@code epoch} after a node with
  *     {@code LogMode: single} has opened the journal
  */
 public record Lease(
-        long epoch, long version, String holder, String successor, long millis, long ownerEpoch, LogPosition end) {
+        long epoch,
+        long version,
+        String holder,
+        String successor,
+        long durationMillis,
+        long ownerEpoch,
+        LogPosition logEnd) {
 
     /**
      * Whether a standalone node has opened the journal since this lease was written. The hash in the lease then does
      * not cover the end of the log.
      */
-    public boolean isBypassed() {
+    public boolean wasBypassedBySingleNode() {
         return ownerEpoch != epoch;
     }
 
@@ -27,10 +33,10 @@ public record Lease(
     }
 
     public Lease renewed(LogPosition newEnd) {
-        return new Lease(epoch, version + 1, holder, successor, millis, ownerEpoch, newEnd);
+        return new Lease(epoch, version + 1, holder, successor, durationMillis, ownerEpoch, newEnd);
     }
 
     public Lease releasedTo(String token) {
-        return new Lease(epoch, version + 1, "", token, millis, ownerEpoch, end);
+        return new Lease(epoch, version + 1, "", token, durationMillis, ownerEpoch, logEnd);
     }
 }

@@ -16,14 +16,14 @@ public final class LeaseTable {
                     + " version BIGINT NOT NULL, holder VARCHAR(64) NOT NULL, successor VARCHAR(64) NOT NULL,"
                     + " millis BIGINT NOT NULL, log_hash BIGINT NOT NULL)" + MysqlTables.ENGINE;
 
-    static final String FIRST_ROW = "INSERT IGNORE INTO journal_lease VALUES (1, 0, 0, '', '', 0, 0)";
+    static final String INSERT_INITIAL_ROW = "INSERT IGNORE INTO journal_lease VALUES (1, 0, 0, '', '', 0, 0)";
 
     /**
      * An SQL condition that holds only while the lease has the writer's epoch, which is its parameter. Statement-based
      * replication evaluates the condition again on each replica. Late statements from a former primary therefore change
      * nothing on a server that has a newer epoch.
      */
-    static final String IN_EPOCH = "(SELECT epoch FROM journal_lease WHERE id = 1) = ?";
+    static final String EPOCH_CONDITION = "(SELECT epoch FROM journal_lease WHERE id = 1) = ?";
 
     private static final String SELECT =
             "SELECT l.epoch, l.version, l.holder, l.successor, l.millis, o.epoch, s.highest_nr, l.log_hash"
@@ -47,7 +47,7 @@ public final class LeaseTable {
                                 row.getLong(5),
                                 row.getLong(6),
                                 new LogPosition(row.getLong(7), row.getLong(8))),
-                        SharedJournal.STREAM)
+                        SharedJournal.PERSISTENCE_ID)
                 .stream()
                 .findFirst()
                 .orElseThrow(
@@ -55,24 +55,24 @@ public final class LeaseTable {
     }
 
     /** Begins an epoch, unless the lease has changed since it was read. */
-    public static boolean acquire(Session session, Lease seen, Lease next) throws SQLException {
-        if (!select(session, SELECT + " FOR UPDATE").equals(seen)) {
+    public static boolean acquire(Session session, Lease expectedLease, Lease nextLease) throws SQLException {
+        if (!select(session, SELECT + " FOR UPDATE").equals(expectedLease)) {
             return false;
         }
         session.update(
                 "UPDATE journal_lease SET epoch = ?, version = ?, holder = ?, successor = '', millis = ?, log_hash = ? WHERE id = 1 AND epoch < ?",
-                next.epoch(),
-                next.version(),
-                next.holder(),
-                next.millis(),
-                next.end().hash(),
-                next.epoch());
+                nextLease.epoch(),
+                nextLease.version(),
+                nextLease.holder(),
+                nextLease.durationMillis(),
+                nextLease.logEnd().hash(),
+                nextLease.epoch());
         // Fences a node with LogMode single that has lost its named lock.
         session.update(
-                "UPDATE journal_owner SET epoch = ?, holder = ? WHERE id = 1 AND " + IN_EPOCH,
-                next.epoch(),
+                "UPDATE journal_owner SET epoch = ?, holder = ? WHERE id = 1 AND " + EPOCH_CONDITION,
+                nextLease.epoch(),
                 "a node with LogMode shared",
-                next.epoch());
+                nextLease.epoch());
         return true;
     }
 
@@ -80,16 +80,16 @@ public final class LeaseTable {
      * Stores the next version of the lease within an epoch. Returns false if another writer has changed the lease since
      * the previous version.
      */
-    public static boolean advance(Session session, Lease next) throws SQLException {
+    public static boolean advance(Session session, Lease nextLease) throws SQLException {
         return session.update(
                         "UPDATE journal_lease SET version = ?, holder = ?, successor = ?, log_hash = ? WHERE id = 1"
                                 + " AND epoch = ? AND version = ? AND epoch = (SELECT o.epoch FROM journal_owner o WHERE o.id = 1 LOCK IN SHARE MODE)",
-                        next.version(),
-                        next.holder(),
-                        next.successor(),
-                        next.end().hash(),
-                        next.epoch(),
-                        next.version() - 1)
+                        nextLease.version(),
+                        nextLease.holder(),
+                        nextLease.successor(),
+                        nextLease.logEnd().hash(),
+                        nextLease.epoch(),
+                        nextLease.version() - 1)
                 == 1;
     }
 }

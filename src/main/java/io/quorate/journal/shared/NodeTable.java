@@ -16,9 +16,9 @@ public final class NodeTable {
      *
      * @param token a random ID that is new at each start
      * @param uri where other nodes reach the process's API; empty when unknown
-     * @param format the newest log format that the process can read
+     * @param logFormat the newest log format that the process can read
      */
-    public record Identity(String token, String name, String uri, String version, int format) {}
+    public record Identity(String token, String name, String uri, String version, int logFormat) {}
 
     /**
      * The latest heartbeat of a process.
@@ -41,19 +41,19 @@ public final class NodeTable {
      * A node appends this text and its failed health checks to the version column. This is compatible with older nodes,
      * because they only display that column.
      */
-    private static final String FAILING = " failing:";
+    private static final String FAILED_CHECKS_PREFIX = " failing:";
 
     private NodeTable() {}
 
-    public static void announce(SharedStore store, Identity node, long appliedIndex, List<String> problems) {
-        String version = node.version() + (problems.isEmpty() ? "" : FAILING + String.join(",", problems));
+    public static void writeHeartbeat(SharedStore store, Identity node, long appliedIndex, List<String> problems) {
+        String version = node.version() + (problems.isEmpty() ? "" : FAILED_CHECKS_PREFIX + String.join(",", problems));
         store.update(
                 "INSERT INTO journal_node VALUES (?, ?, ?, ?, ?, ?, UNIX_TIMESTAMP()) ON DUPLICATE KEY UPDATE version = ?, applied_nr = ?, seen_at = UNIX_TIMESTAMP()",
                 node.token(),
                 node.name(),
                 node.uri(),
                 version,
-                node.format(),
+                node.logFormat(),
                 appliedIndex,
                 version,
                 appliedIndex);
@@ -67,7 +67,7 @@ public final class NodeTable {
     }
 
     private static Heartbeat heartbeat(ResultSet row) throws SQLException {
-        String[] version = row.getString(4).split(FAILING, 2);
+        String[] version = row.getString(4).split(FAILED_CHECKS_PREFIX, 2);
         return new Heartbeat(
                 new Identity(row.getString(1), row.getString(2), row.getString(3), version[0], row.getInt(5)),
                 row.getLong(6),

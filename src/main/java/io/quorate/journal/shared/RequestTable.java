@@ -37,7 +37,7 @@ public final class RequestTable {
                 request.content().bytes());
     }
 
-    public static List<Request> unanswered(Session session, long epoch) throws SQLException {
+    public static List<Request> unansweredRequests(Session session, long epoch) throws SQLException {
         return session.query(
                 "SELECT sender, nr, kind, payload FROM journal_request WHERE epoch = ? AND result IS NULL",
                 row -> new Request(
@@ -46,17 +46,17 @@ public final class RequestTable {
     }
 
     /** Call in the transaction that appends the request's changes. */
-    public static void answer(Session session, Request request, byte[] result) throws SQLException {
+    public static void writeReply(Session session, Request request, byte[] result) throws SQLException {
         session.update(
                 "UPDATE journal_request SET result = ?, payload = '' WHERE sender = ? AND nr = ? AND "
-                        + LeaseTable.IN_EPOCH,
+                        + LeaseTable.EPOCH_CONDITION,
                 result,
                 request.sender(),
                 request.number(),
                 request.epoch());
     }
 
-    public static Optional<Reply> reply(Session session, String sender) throws SQLException {
+    public static Optional<Reply> readReply(Session session, String sender) throws SQLException {
         return session
                 .query(
                         "SELECT nr, result FROM journal_request WHERE sender = ?",

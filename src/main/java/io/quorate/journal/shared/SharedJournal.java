@@ -1,6 +1,6 @@
 package io.quorate.journal.shared;
 
-import static io.quorate.journal.shared.LeaseTable.IN_EPOCH;
+import static io.quorate.journal.shared.LeaseTable.EPOCH_CONDITION;
 
 import io.quorate.journal.store.EventRow;
 import io.quorate.journal.store.EventTable;
@@ -23,22 +23,22 @@ import java.util.Optional;
 public final class SharedJournal {
 
     /** The persistence ID under which the replicated log is stored. */
-    public static final String STREAM = "cluster-state";
+    public static final String PERSISTENCE_ID = "cluster-state";
 
     /**
      * The part of the log that a reader lacks, up to the end recorded in the lease.
      *
-     * @param isComplete whether the snapshot and entries replace the reader's state instead of continuing it
+     * @param replacesState whether the snapshot and entries replace the reader's state instead of continuing it
      * @param isDiverged whether the backend lacks entries that the reader has applied
      */
     public record Tail(
             Lease lease,
-            boolean isComplete,
+            boolean replacesState,
             boolean isDiverged,
             Optional<SnapshotRow.Loaded> snapshot,
             List<EventRow> entries) {}
 
-    private static final SnapshotRange ANY = new SnapshotRange(0, Long.MAX_VALUE, 0, Long.MAX_VALUE);
+    private static final SnapshotRange ALL_SNAPSHOTS = new SnapshotRange(0, Long.MAX_VALUE, 0, Long.MAX_VALUE);
     private static final int ENTRIES_PER_DELETE = 100;
     private static final int CHUNKS_PER_DELETE = 8;
 
@@ -57,36 +57,37 @@ public final class SharedJournal {
      * Reads the part of the log that follows the given position. The caller decodes it after the transaction, because
      * the server closes a connection that stays idle in a transaction.
      */
-    public Tail readAfter(LogPosition applied) {
+    public Tail readAfter(LogPosition appliedPosition) {
         return store.read(session -> {
             Lease lease = LeaseTable.read(session);
-            boolean isDiverged = lease.end().index() < applied.index();
+            boolean isDiverged = lease.logEnd().index() < appliedPosition.index();
             if (!isDiverged
-                    && applied.index() > 0
-                    && applied.index() >= stream(session).deletedTo()) {
-                List<EventRow> entries = entriesAfter(session, applied.index());
-                if (lease.isBypassed() || applied.after(entries).equals(lease.end())) {
+                    && appliedPosition.index() > 0
+                    && appliedPosition.index() >= streamState(session).deletedTo()) {
+                List<EventRow> entries = entriesAfter(session, appliedPosition.index());
+                if (lease.wasBypassedBySingleNode()
+                        || appliedPosition.after(entries).equals(lease.logEnd())) {
                     return new Tail(lease, false, false, Optional.empty(), entries);
                 }
                 isDiverged = true;
             }
-            Optional<SnapshotRow.Loaded> snapshot = snapshots.newest(session, STREAM, ANY);
+            Optional<SnapshotRow.Loaded> snapshot = snapshots.newest(session, PERSISTENCE_ID, ALL_SNAPSHOTS);
             long from = snapshot.map(loaded -> loaded.row().sequenceNr()).orElse(0L);
-            if (from < stream(session).deletedTo()) {
+            if (from < streamState(session).deletedTo()) {
                 throw JournalDamagedException.at(
-                        store.name(), STREAM, from, "the snapshot that covers the deleted entries is missing");
+                        store.name(), PERSISTENCE_ID, from, "the snapshot that covers the deleted entries is missing");
             }
             return new Tail(lease, true, isDiverged, snapshot, entriesAfter(session, from));
         });
     }
 
-    private StreamState stream(Session session) throws SQLException {
-        return events.find(session, STREAM, false).orElseThrow();
+    private StreamState streamState(Session session) throws SQLException {
+        return events.find(session, PERSISTENCE_ID, false).orElseThrow();
     }
 
     private List<EventRow> entriesAfter(Session session, long index) throws SQLException {
         List<EventRow> rows = new ArrayList<>();
-        events.replay(session, STREAM, index + 1, Long.MAX_VALUE, Long.MAX_VALUE, rows::add);
+        events.replay(session, PERSISTENCE_ID, index + 1, Long.MAX_VALUE, Long.MAX_VALUE, rows::add);
         return rows;
     }
 
@@ -98,23 +99,23 @@ public final class SharedJournal {
      * @return the index of the newest snapshot
      */
     public long beginEpoch(Session session, Lease lease) throws SQLException {
-        StreamState stream = stream(session);
-        streamId = stream.id();
+        StreamState streamState = streamState(session);
+        streamId = streamState.id();
         for (String table : List.of("journal_event", "journal_snapshot")) {
             session.update(
-                    "DELETE FROM " + table + " WHERE stream_id = ? AND sequence_nr > ? AND " + IN_EPOCH,
+                    "DELETE FROM " + table + " WHERE stream_id = ? AND sequence_nr > ? AND " + EPOCH_CONDITION,
                     streamId,
-                    stream.highestNr(),
+                    streamState.highestNr(),
                     lease.epoch());
         }
         session.update(
                 "UPDATE journal_stream SET highest_nr = ?, deleted_to = LEAST(deleted_to, ?) WHERE id = ? AND "
-                        + IN_EPOCH,
-                stream.highestNr(),
-                stream.highestNr(),
+                        + EPOCH_CONDITION,
+                streamState.highestNr(),
+                streamState.highestNr(),
                 streamId,
                 lease.epoch());
-        return Long.parseLong(session.text(
+        return Long.parseLong(session.queryText(
                 "SELECT COALESCE(MAX(sequence_nr), 0) FROM journal_snapshot WHERE stream_id = " + streamId));
     }
 
@@ -123,30 +124,30 @@ public final class SharedJournal {
             return;
         }
         for (EventRow row : rows) {
-            long previous = row.sequenceNr() - 1;
+            long previousNr = row.sequenceNr() - 1;
             if (store.logsStatements()) {
                 // The driver cannot merge conditional inserts, so each costs a round trip.
                 session.update(
                         "INSERT INTO journal_event (stream_id, sequence_nr, previous_nr, written_at, writer, manifest, ser_id,"
                                 + " ser_manifest, payload, crc32c) SELECT ?, ?, ?, ?, ?, '', ?, ?, ?, ? FROM DUAL WHERE "
-                                + IN_EPOCH,
+                                + EPOCH_CONDITION,
                         streamId,
                         row.sequenceNr(),
-                        previous,
+                        previousNr,
                         row.writtenAt(),
                         row.writer(),
                         row.event().serializerId(),
                         row.event().manifest(),
                         row.event().bytes(),
-                        row.checksum(previous),
+                        row.checksum(previousNr),
                         epoch);
             } else {
-                events.add(session, streamId, previous, row);
+                events.add(session, streamId, previousNr, row);
             }
         }
         events.flush(session);
         session.update(
-                "UPDATE journal_stream SET highest_nr = ? WHERE id = ? AND " + IN_EPOCH,
+                "UPDATE journal_stream SET highest_nr = ? WHERE id = ? AND " + EPOCH_CONDITION,
                 rows.get(rows.size() - 1).sequenceNr(),
                 streamId,
                 epoch);
@@ -163,7 +164,7 @@ public final class SharedJournal {
     public void writeChunk(Session session, long epoch, long id, int number, byte[] bytes) throws SQLException {
         session.update(
                 "INSERT INTO journal_snapshot_chunk (snapshot_id, no, bytes) SELECT ?, ?, ? FROM DUAL WHERE "
-                        + IN_EPOCH,
+                        + EPOCH_CONDITION,
                 id,
                 number,
                 bytes,
@@ -173,10 +174,10 @@ public final class SharedJournal {
     /** Publishes the written chunks as a snapshot, and deletes the rows of all other snapshots. */
     public void publishSnapshot(Session session, long epoch, long id, SnapshotRow row, int size, long checksum)
             throws SQLException {
-        session.update("DELETE FROM journal_snapshot WHERE stream_id = ? AND " + IN_EPOCH, streamId, epoch);
+        session.update("DELETE FROM journal_snapshot WHERE stream_id = ? AND " + EPOCH_CONDITION, streamId, epoch);
         session.update(
                 "INSERT INTO journal_snapshot (id, stream_id, sequence_nr, created_at, ser_id, ser_manifest, size, crc32c)"
-                        + " SELECT ?, ?, ?, ?, ?, ?, ?, ? FROM DUAL WHERE " + IN_EPOCH,
+                        + " SELECT ?, ?, ?, ?, ?, ?, ?, ? FROM DUAL WHERE " + EPOCH_CONDITION,
                 id,
                 streamId,
                 row.sequenceNr(),
@@ -194,26 +195,26 @@ public final class SharedJournal {
      */
     public boolean compact(Session session, long epoch, long index) throws SQLException {
         session.update(
-                "UPDATE journal_stream SET deleted_to = GREATEST(deleted_to, ?) WHERE id = ? AND " + IN_EPOCH,
+                "UPDATE journal_stream SET deleted_to = GREATEST(deleted_to, ?) WHERE id = ? AND " + EPOCH_CONDITION,
                 index,
                 streamId,
                 epoch);
-        long first = Long.parseLong(
-                session.text("SELECT COALESCE(MIN(sequence_nr), 0) FROM journal_event WHERE stream_id = " + streamId));
-        int deleted = session.update(
-                "DELETE FROM journal_event WHERE stream_id = ? AND sequence_nr <= ? AND " + IN_EPOCH,
+        long lowestNr = Long.parseLong(session.queryText(
+                "SELECT COALESCE(MIN(sequence_nr), 0) FROM journal_event WHERE stream_id = " + streamId));
+        int deletedRows = session.update(
+                "DELETE FROM journal_event WHERE stream_id = ? AND sequence_nr <= ? AND " + EPOCH_CONDITION,
                 streamId,
-                Math.min(index, first + ENTRIES_PER_DELETE),
+                Math.min(index, lowestNr + ENTRIES_PER_DELETE),
                 epoch);
         for (Map.Entry<Long, Integer> orphan : session.query(
                 "SELECT snapshot_id, MAX(no) FROM journal_snapshot_chunk WHERE snapshot_id NOT IN (SELECT id FROM journal_snapshot) GROUP BY snapshot_id LIMIT 1",
                 row -> Map.entry(row.getLong(1), row.getInt(2)))) {
-            deleted += session.update(
-                    "DELETE FROM journal_snapshot_chunk WHERE snapshot_id = ? AND no > ? AND " + IN_EPOCH,
+            deletedRows += session.update(
+                    "DELETE FROM journal_snapshot_chunk WHERE snapshot_id = ? AND no > ? AND " + EPOCH_CONDITION,
                     orphan.getKey(),
                     orphan.getValue() - CHUNKS_PER_DELETE,
                     epoch);
         }
-        return deleted > 0;
+        return deletedRows > 0;
     }
 }

@@ -30,10 +30,11 @@ public final class SharedStore implements JournalStore {
      * The error codes after which the transaction is known to be rolled back: 1213 for a deadlock or a Galera
      * certification failure, and 3101 for a Group Replication certification failure.
      */
-    private static final Set<Integer> ROLLED_BACK = Set.of(1213, 3101);
+    private static final Set<Integer> ROLLBACK_ERROR_CODES = Set.of(1213, 3101);
 
     /** The error codes that can occur when several nodes create the tables at the same time. */
-    private static final Set<Integer> CREATION_RACE = Set.of(1007, 1050, 1062, 1146, 1205, 1213, 1317, 1412, 3101);
+    private static final Set<Integer> CREATION_RACE_ERROR_CODES =
+            Set.of(1007, 1050, 1062, 1146, 1205, 1213, 1317, 1412, 3101);
 
     private static final int CREATION_ATTEMPTS = 10;
 
@@ -41,7 +42,7 @@ public final class SharedStore implements JournalStore {
     private final MysqlConnections connections;
     private final long idleSeconds;
     private @Nullable Session session;
-    private long usedAt;
+    private long lastUsedAt;
     private String server = "";
     private boolean logsStatements;
     private boolean mayHaveCommitted;
@@ -74,7 +75,7 @@ public final class SharedStore implements JournalStore {
                     return;
                 }
             } catch (SQLException e) {
-                if (attempt == CREATION_ATTEMPTS || !CREATION_RACE.contains(e.getErrorCode())) {
+                if (attempt == CREATION_ATTEMPTS || !CREATION_RACE_ERROR_CODES.contains(e.getErrorCode())) {
                     throw connections.toJournalException("opening it", e);
                 }
             }
@@ -83,26 +84,27 @@ public final class SharedStore implements JournalStore {
 
     /** Why this node must not lead: another program is using the schema. Empty if there is no such program. */
     public Optional<String> writerConflict() {
-        return run(current -> OtherWriters.conflict(current, settings));
+        return run(activeSession -> OtherWriters.conflict(activeSession, settings));
     }
 
-    private void createTables(Session setup) throws SQLException {
-        configure(setup);
-        maxPayloadBytes = MysqlServerCheck.check(name(), setup, settings);
-        MysqlTables.ensure(name(), setup, settings);
-        if (!MysqlTables.exists(setup, "journal_lease")
-                || setup.text("SELECT COUNT(*) FROM journal_lease").equals("0")) {
-            setup.execute(NodeTable.CREATE);
-            setup.execute(RequestTable.CREATE);
-            new EventTable(this).findOrCreate(setup, SharedJournal.STREAM);
-            setup.execute(LeaseTable.CREATE);
-            setup.execute(LeaseTable.FIRST_ROW);
+    private void createTables(Session setupSession) throws SQLException {
+        configure(setupSession);
+        maxPayloadBytes = MysqlServerCheck.check(name(), setupSession, settings);
+        MysqlTables.ensureCreated(name(), setupSession, settings);
+        if (!MysqlTables.exists(setupSession, "journal_lease")
+                || setupSession.queryText("SELECT COUNT(*) FROM journal_lease").equals("0")) {
+            setupSession.execute(NodeTable.CREATE);
+            setupSession.execute(RequestTable.CREATE);
+            new EventTable(this).findOrCreate(setupSession, SharedJournal.PERSISTENCE_ID);
+            setupSession.execute(LeaseTable.CREATE);
+            setupSession.execute(LeaseTable.INSERT_INITIAL_ROW);
         }
     }
 
-    private void configure(Session fresh) throws SQLException {
+    private void configure(Session newSession) throws SQLException {
         Map<String, String> variables = new HashMap<>();
-        fresh.query(
+        newSession
+                .query(
                         "SHOW VARIABLES WHERE Variable_name IN ('hostname', 'port', 'server_id', 'log_bin', 'binlog_format',"
                                 + " 'wsrep_on', 'group_replication_group_name', 'group_replication_consistency')",
                         row -> Map.entry(row.getString(1), Objects.toString(row.getString(2), "")))
@@ -111,11 +113,11 @@ public final class SharedStore implements JournalStore {
         logsStatements = "ON".equals(variables.get("log_bin")) && !"ROW".equals(variables.get("binlog_format"));
         // On Galera and Group Replication, make reads include the transactions that were committed on other members.
         if ("ON".equals(variables.get("wsrep_on"))) {
-            fresh.execute("SET SESSION wsrep_sync_wait = 7");
+            newSession.execute("SET SESSION wsrep_sync_wait = 7");
         }
         if (!variables.getOrDefault("group_replication_group_name", "").isEmpty()
                 && variables.containsKey("group_replication_consistency")) {
-            fresh.execute("SET SESSION group_replication_consistency = 'BEFORE'");
+            newSession.execute("SET SESSION group_replication_consistency = 'BEFORE'");
         }
     }
 
@@ -124,15 +126,15 @@ public final class SharedStore implements JournalStore {
      * two calls of this method go to the same server.
      */
     public boolean connect() {
-        if (session != null && System.nanoTime() - usedAt < TimeUnit.SECONDS.toNanos(idleSeconds) * 3 / 4) {
+        if (session != null && System.nanoTime() - lastUsedAt < TimeUnit.SECONDS.toNanos(idleSeconds) * 3 / 4) {
             return false;
         }
         close();
         try {
-            Session fresh = new Session(connections.openWatched());
-            session = fresh;
-            configure(fresh);
-            fresh.execute("SET SESSION wait_timeout = %1$s, net_read_timeout = %1$s".formatted(idleSeconds));
+            Session newSession = new Session(connections.openWithLossDetection());
+            session = newSession;
+            configure(newSession);
+            newSession.execute("SET SESSION wait_timeout = %1$s, net_read_timeout = %1$s".formatted(idleSeconds));
             return true;
         } catch (SQLException e) {
             close();
@@ -152,21 +154,21 @@ public final class SharedStore implements JournalStore {
 
     /** Runs statements in autocommit mode. */
     public <T> T run(Work<T> work) {
-        Session open = session;
-        if (open == null) {
+        Session activeSession = session;
+        if (activeSession == null) {
             throw new JournalException("The connection to " + name() + " was lost.");
         }
-        boolean done = false;
+        boolean succeeded = false;
         try {
-            T result = work.run(open);
-            usedAt = System.nanoTime();
-            done = true;
+            T result = work.run(activeSession);
+            lastUsedAt = System.nanoTime();
+            succeeded = true;
             return result;
         } catch (SQLException e) {
-            mayHaveCommitted &= !ROLLED_BACK.contains(e.getErrorCode());
+            mayHaveCommitted &= !ROLLBACK_ERROR_CODES.contains(e.getErrorCode());
             throw connections.toJournalException("executing a statement", e);
         } finally {
-            if (!done) {
+            if (!succeeded) {
                 close();
             }
         }
@@ -174,21 +176,21 @@ public final class SharedStore implements JournalStore {
 
     /** Runs one write in autocommit mode, so that no lock stays held if this node is paused. */
     int update(String sql, Object... parameters) {
-        return run(open -> {
-            MysqlServerCheck.rejectReadOnly(open, settings);
-            return open.update(sql, parameters);
+        return run(activeSession -> {
+            MysqlServerCheck.rejectReadOnly(activeSession, settings);
+            return activeSession.update(sql, parameters);
         });
     }
 
     @Override
     public <T> T write(Work<T> work) {
         mayHaveCommitted = false;
-        return run(open -> {
-            MysqlServerCheck.rejectReadOnly(open, settings);
-            open.execute("START TRANSACTION");
-            T result = work.run(open);
+        return run(activeSession -> {
+            MysqlServerCheck.rejectReadOnly(activeSession, settings);
+            activeSession.execute("START TRANSACTION");
+            T result = work.run(activeSession);
             mayHaveCommitted = true;
-            open.execute("COMMIT");
+            activeSession.execute("COMMIT");
             return result;
         });
     }
@@ -200,16 +202,16 @@ public final class SharedStore implements JournalStore {
 
     @Override
     public <T> T read(Work<T> work) {
-        return run(open -> {
-            open.execute("START TRANSACTION");
-            T result = work.run(open);
-            open.execute("COMMIT");
+        return run(activeSession -> {
+            activeSession.execute("START TRANSACTION");
+            T result = work.run(activeSession);
+            activeSession.execute("COMMIT");
             return result;
         });
     }
 
     @Override
-    public String lockSuffix() {
+    public String lockingClause() {
         return " FOR UPDATE";
     }
 

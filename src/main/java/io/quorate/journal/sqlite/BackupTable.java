@@ -22,7 +22,7 @@ public final class BackupTable implements AutoCloseable {
     private static final int CHUNK_BYTES = 256 * 1024;
 
     /** Identifies a backup by the journal that it was taken from and the time at which it was taken. */
-    public record Version(String journal, long millis) {}
+    public record Version(String journal, long takenAtMillis) {}
 
     /** Writes a backup and closes the stream. */
     public interface Content {
@@ -77,7 +77,8 @@ public final class BackupTable implements AutoCloseable {
             session.execute(
                     "CREATE TABLE IF NOT EXISTS quorate_backup (chunk INTEGER PRIMARY KEY, journal TEXT NOT NULL, written_at INTEGER NOT NULL, bytes BLOB NOT NULL)");
             session.execute("DELETE FROM quorate_backup");
-            int result = content.writeTo(new BufferedOutputStream(new Chunks(session, version), CHUNK_BYTES));
+            int result =
+                    content.writeTo(new BufferedOutputStream(new ChunkOutputStream(session, version), CHUNK_BYTES));
             session.execute("COMMIT");
             // Empty the write-ahead log. If a crash left one behind, it would corrupt a restored file that is moved to
             // this path.
@@ -97,15 +98,15 @@ public final class BackupTable implements AutoCloseable {
      */
     private Session writer() throws SQLException, IOException {
         SqliteFile.create(file.path());
-        Object key =
+        Object currentFileKey =
                 Files.readAttributes(file.path(), BasicFileAttributes.class).fileKey();
-        if (writer == null || !Objects.equals(key, fileKey)) {
+        if (writer == null || !Objects.equals(currentFileKey, fileKey)) {
             close();
-            fileKey = key;
+            fileKey = currentFileKey;
             writer = new Session(file.connect(SQLiteOpenMode.READWRITE));
             // Switch to WAL mode only if the file has no other tables. A file with orchestrator's tables keeps its
             // journal mode.
-            if (writer.text("SELECT COUNT(*) FROM sqlite_master WHERE name <> 'quorate_backup'")
+            if (writer.queryText("SELECT COUNT(*) FROM sqlite_master WHERE name <> 'quorate_backup'")
                     .equals("0")) {
                 writer.execute("PRAGMA journal_mode = WAL");
             }
@@ -115,19 +116,19 @@ public final class BackupTable implements AutoCloseable {
 
     @Override
     public void close() throws SQLException {
-        Session open = writer;
+        Session session = writer;
         writer = null;
-        if (open != null) {
-            open.connection().close();
+        if (session != null) {
+            session.connection().close();
         }
     }
 
     /** Inserts one row for each call of {@code write}. */
-    private static final class Chunks extends OutputStream {
+    private static final class ChunkOutputStream extends OutputStream {
         private final Session session;
         private final Version version;
 
-        Chunks(Session session, Version version) {
+        ChunkOutputStream(Session session, Version version) {
             this.session = session;
             this.version = version;
         }
@@ -143,7 +144,7 @@ public final class BackupTable implements AutoCloseable {
                 session.update(
                         "INSERT INTO quorate_backup (journal, written_at, bytes) VALUES (?, ?, ?)",
                         version.journal(),
-                        version.millis(),
+                        version.takenAtMillis(),
                         Arrays.copyOfRange(bytes, offset, offset + length));
             } catch (SQLException e) {
                 throw new IOException(e.getMessage(), e);

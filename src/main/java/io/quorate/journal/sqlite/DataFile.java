@@ -18,7 +18,7 @@ import org.sqlite.SQLiteOpenMode;
 public record DataFile(Path path) {
 
     /** The orchestrator or ham4db node that is active on this file. */
-    public Optional<String> orchestrator() throws SQLException {
+    public Optional<String> activeOrchestratorNode() throws SQLException {
         if (!Files.exists(path)) {
             return Optional.empty();
         }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class FileOwnership implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileOwnership.class);
-    private static final String CREATED = "journal created";
+    private static final String JOURNAL_CREATED_LINE = "journal created";
 
     /**
      * The journals that this process has locked. They are tracked here because a file lock does not exclude the process
@@ -46,20 +46,20 @@ final class FileOwnership implements AutoCloseable {
      * Throws a {@link JournalInUseException} that names the holder if the lock is taken. The file's directory must
      * exist.
      */
-    static FileOwnership acquire(String store, Path databaseFile) throws IOException {
-        Path real = realPath(databaseFile);
-        String other = HELD_BY_THIS_PROCESS.putIfAbsent(real, OwnerIdentity.describe());
-        if (other != null) {
-            throw JournalInUseException.heldBy(store, "this same " + other);
+    static FileOwnership acquire(String storeName, Path databaseFile) throws IOException {
+        Path resolvedPath = realPath(databaseFile);
+        String existingHolder = HELD_BY_THIS_PROCESS.putIfAbsent(resolvedPath, OwnerIdentity.describe());
+        if (existingHolder != null) {
+            throw JournalInUseException.heldBy(storeName, "this same " + existingHolder);
         }
-        boolean taken = false;
+        boolean isAcquired = false;
         try {
-            FileOwnership ownership = lock(store, real);
-            taken = true;
+            FileOwnership ownership = lock(storeName, resolvedPath);
+            isAcquired = true;
             return ownership;
         } finally {
-            if (!taken) {
-                HELD_BY_THIS_PROCESS.remove(real);
+            if (!isAcquired) {
+                HELD_BY_THIS_PROCESS.remove(resolvedPath);
             }
         }
     }
@@ -73,19 +73,20 @@ final class FileOwnership implements AutoCloseable {
         return directory == null ? file : directory.toRealPath().resolve(file.getFileName());
     }
 
-    private static FileOwnership lock(String store, Path real) throws IOException {
-        Path lockFile = real.resolveSibling(real.getFileName() + ".lock");
+    private static FileOwnership lock(String storeName, Path resolvedPath) throws IOException {
+        Path lockFile = resolvedPath.resolveSibling(resolvedPath.getFileName() + ".lock");
         FileChannel channel = FileChannel.open(
                 lockFile, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
-            String before = read(channel);
+            String previousContent = read(channel);
             FileLock lock = channel.tryLock();
             if (lock == null) {
                 channel.close();
-                String holder = before.lines().findFirst().orElse("");
-                throw JournalInUseException.heldBy(store, holder.isEmpty() ? "another process" : holder);
+                String holder = previousContent.lines().findFirst().orElse("");
+                throw JournalInUseException.heldBy(storeName, holder.isEmpty() ? "another process" : holder);
             }
-            FileOwnership ownership = new FileOwnership(real, channel, before.contains(CREATED));
+            FileOwnership ownership =
+                    new FileOwnership(resolvedPath, channel, previousContent.contains(JOURNAL_CREATED_LINE));
             ownership.writeLockFile();
             return ownership;
         } catch (IOException e) {
@@ -103,7 +104,7 @@ final class FileOwnership implements AutoCloseable {
     }
 
     private void writeLockFile() throws IOException {
-        String text = OwnerIdentity.describe() + "\n" + (created ? CREATED + "\n" : "");
+        String text = OwnerIdentity.describe() + "\n" + (created ? JOURNAL_CREATED_LINE + "\n" : "");
         channel.truncate(0);
         channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
         channel.force(true);

@@ -27,31 +27,31 @@ public final class MemoryStore implements JournalStore {
         }
         try {
             SqliteLibrary.load(Path.of(System.getProperty("java.io.tmpdir")));
-            Session opened = new Session(DriverManager.getConnection("jdbc:sqlite::memory:"));
-            Schema.ensure(name(), opened, SqliteStore.TABLES, OwnerIdentity.now());
-            opened.connection().setAutoCommit(false);
-            session = opened;
+            Session newSession = new Session(DriverManager.getConnection("jdbc:sqlite::memory:"));
+            Schema.ensureCreated(name(), newSession, SqliteStore.TABLES, OwnerIdentity.nowMillis());
+            newSession.connection().setAutoCommit(false);
+            session = newSession;
         } catch (SQLException e) {
-            throw failure(e);
+            throw toJournalException(e);
         }
     }
 
     @Override
     public synchronized <T> T write(Work<T> work) {
-        Session open = session;
-        if (open == null) {
+        Session activeSession = session;
+        if (activeSession == null) {
             throw new JournalException("The journal in " + name() + " is not open.");
         }
         try {
             try {
-                T result = work.run(open);
-                open.connection().commit();
+                T result = work.run(activeSession);
+                activeSession.connection().commit();
                 return result;
             } finally {
-                open.connection().rollback();
+                activeSession.connection().rollback();
             }
         } catch (SQLException e) {
-            throw failure(e);
+            throw toJournalException(e);
         }
     }
 
@@ -61,7 +61,7 @@ public final class MemoryStore implements JournalStore {
     }
 
     @Override
-    public String lockSuffix() {
+    public String lockingClause() {
         return "";
     }
 
@@ -83,11 +83,11 @@ public final class MemoryStore implements JournalStore {
                 session = null;
             }
         } catch (SQLException e) {
-            throw failure(e);
+            throw toJournalException(e);
         }
     }
 
-    private JournalException failure(SQLException e) {
+    private JournalException toJournalException(SQLException e) {
         return new JournalException("The journal in " + name() + " failed: " + e.getMessage(), e);
     }
 }

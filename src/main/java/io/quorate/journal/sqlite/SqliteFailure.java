@@ -10,26 +10,37 @@ final class SqliteFailure {
 
     private SqliteFailure() {}
 
-    static JournalException explain(String store, String action, SQLiteException e) {
-        return explain(store, action, e, String.valueOf(e.getMessage()));
+    static JournalException explain(String storeName, String action, SQLiteException e) {
+        return explain(storeName, action, e, String.valueOf(e.getMessage()));
     }
 
-    static JournalException explain(String store, String action, SQLiteException e, String text) {
+    static JournalException explain(String storeName, String action, SQLiteException e, String message) {
         SQLiteErrorCode code = e.getResultCode();
         // An extended code carries its basic code in the low byte.
         return switch (code.code & 0xff) {
-            case 11 -> JournalDamagedException.inDatabase(store, "while " + action + ", SQLite reported '" + text + "'", e);
-            case 26 -> JournalDamagedException.inDatabase(store, "it is not an SQLite database ('" + text + "')", e);
-            case 13 -> failed(store, action, "the disk is full. Free some space, then restart", e);
-            case 5, 6 -> failed(store, action, "another program has locked the file. Close that program", e);
+            case 11 ->
+                JournalDamagedException.inDatabase(
+                        storeName, "while " + action + ", SQLite reported '" + message + "'", e);
+            case 26 ->
+                JournalDamagedException.inDatabase(storeName, "it is not an SQLite database ('" + message + "')", e);
+            case 13 -> journalException(storeName, action, "the disk is full. Free some space, then restart", e);
+            case 5, 6 ->
+                journalException(storeName, action, "another program has locked the file. Close that program", e);
             case 8, 14 ->
-                failed(store, action, "the file cannot be written: " + text + ". Check its owner and mode", e);
-            case 10 -> failed(store, action, "the disk reports an error: " + text + ". Check the disk and the system log", e);
-            default -> failed(store, action, text, e);
+                journalException(
+                        storeName, action, "the file cannot be written: " + message + ". Check its owner and mode", e);
+            case 10 ->
+                journalException(
+                        storeName,
+                        action,
+                        "the disk reports an error: " + message + ". Check the disk and the system log",
+                        e);
+            default -> journalException(storeName, action, message, e);
         };
     }
 
-    private static JournalException failed(String store, String action, String reason, SQLiteException e) {
-        return new JournalException("The journal in " + store + " failed while " + action + ": " + reason + ".", e);
+    private static JournalException journalException(
+            String storeName, String action, String reason, SQLiteException e) {
+        return new JournalException("The journal in " + storeName + " failed while " + action + ": " + reason + ".", e);
     }
 }

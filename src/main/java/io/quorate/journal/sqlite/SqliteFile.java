@@ -30,10 +30,10 @@ public final class SqliteFile {
 
     private SqliteFile() {}
 
-    static void requireLocal(String store, Path directory) throws IOException {
+    static void requireLocal(String storeName, Path directory) throws IOException {
         String type = Files.getFileStore(directory).type();
         if (NETWORK_FILE_SYSTEMS.contains(type)) {
-            throw new JournalException("The journal in " + store + " would be on a network file system (" + type
+            throw new JournalException("The journal in " + storeName + " would be on a network file system (" + type
                     + "), where file locks and fsync are unreliable. Put it on a local disk.");
         }
     }
@@ -56,30 +56,30 @@ public final class SqliteFile {
      * Rejects a file that is not an SQLite database, or that held a journal and is now empty. A missing file causes
      * only a warning, because it may have been removed on purpose.
      */
-    static void requireIntact(String store, Path file, boolean wasCreated) throws IOException {
+    static void requireIntact(String storeName, Path file, boolean wasCreated) throws IOException {
         if (!Files.exists(file)) {
             if (wasCreated) {
                 LOG.warn(
                         "The journal in {} is missing: this node starts empty. A Raft cluster member is"
                                 + " rebuilt by the other nodes; a single node restores the backup in SQLite3DataFile,"
                                 + " if there is one",
-                        store);
+                        storeName);
             }
             return;
         }
-        byte[] start;
+        byte[] header;
         try (InputStream in = Files.newInputStream(file)) {
-            start = in.readNBytes(MAGIC.length);
+            header = in.readNBytes(MAGIC.length);
         }
-        if (start.length == 0) {
+        if (header.length == 0) {
             if (wasCreated) {
                 throw JournalDamagedException.inDatabase(
-                        store, "the file is empty, although it held a journal before", null);
+                        storeName, "the file is empty, although it held a journal before", null);
             }
             return;
         }
-        if (!Arrays.equals(start, MAGIC)) {
-            throw JournalDamagedException.inDatabase(store, "the file is not an SQLite database", null);
+        if (!Arrays.equals(header, MAGIC)) {
+            throw JournalDamagedException.inDatabase(storeName, "the file is not an SQLite database", null);
         }
     }
 }

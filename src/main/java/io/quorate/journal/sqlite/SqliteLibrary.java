@@ -25,18 +25,19 @@ final class SqliteLibrary {
     private static final String TMPDIR_PROPERTY = "org.sqlite.tmpdir";
     private static final String PREFIX = ".sqlite-library-";
 
-    private static boolean tried;
+    private static boolean loadAttempted;
 
     private SqliteLibrary() {}
 
     /** Loads the library, if this process has not done so yet. */
-    static synchronized void load(Path folder) {
-        removeStaleDirectories(folder);
-        if (tried || System.getProperty(TMPDIR_PROPERTY) != null) {
+    static synchronized void load(Path parentDirectory) {
+        removeStaleDirectories(parentDirectory);
+        if (loadAttempted || System.getProperty(TMPDIR_PROPERTY) != null) {
             return;
         }
-        tried = true;
-        Path directory = folder.resolve(PREFIX + ProcessHandle.current().pid());
+        loadAttempted = true;
+        Path directory =
+                parentDirectory.resolve(PREFIX + ProcessHandle.current().pid());
         try {
             Files.createDirectories(directory);
             System.setProperty(TMPDIR_PROPERTY, directory.toString());
@@ -52,23 +53,23 @@ final class SqliteLibrary {
         }
     }
 
-    static void removeStaleDirectories(Path folder) {
-        List<Path> dead = new ArrayList<>();
-        try (DirectoryStream<Path> left = Files.newDirectoryStream(folder, PREFIX + "*")) {
-            left.forEach(path -> {
-                if (ownerOf(path).flatMap(ProcessHandle::of).isEmpty()) {
-                    dead.add(path);
+    static void removeStaleDirectories(Path parentDirectory) {
+        List<Path> staleDirectories = new ArrayList<>();
+        try (DirectoryStream<Path> libraryDirectories = Files.newDirectoryStream(parentDirectory, PREFIX + "*")) {
+            libraryDirectories.forEach(path -> {
+                if (ownerPid(path).flatMap(ProcessHandle::of).isEmpty()) {
+                    staleDirectories.add(path);
                 }
             });
         } catch (IOException e) {
-            LOG.debug("Failed to search for stale SQLite libraries [{}]", folder, e);
+            LOG.debug("Failed to search for stale SQLite libraries [{}]", parentDirectory, e);
         }
-        dead.forEach(SqliteLibrary::remove);
+        staleDirectories.forEach(SqliteLibrary::remove);
     }
 
-    private static Optional<Long> ownerOf(Path path) {
-        String number = String.valueOf(path.getFileName()).substring(PREFIX.length());
-        return number.matches("[0-9]{1,18}") ? Optional.of(Long.parseLong(number)) : Optional.empty();
+    private static Optional<Long> ownerPid(Path path) {
+        String pidText = String.valueOf(path.getFileName()).substring(PREFIX.length());
+        return pidText.matches("[0-9]{1,18}") ? Optional.of(Long.parseLong(pidText)) : Optional.empty();
     }
 
     private static void remove(Path directory) {

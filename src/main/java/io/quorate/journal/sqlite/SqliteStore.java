@@ -65,14 +65,14 @@ public final class SqliteStore implements JournalStore {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteStore.class);
 
     /** The resources that exist only while the store is open. */
-    private record Open(FileOwnership ownership, Session writer, HikariDataSource readers) {}
+    private record OpenResources(FileOwnership ownership, Session writer, HikariDataSource readers) {}
 
     private final StoreSettings settings;
     private final StoreSettings.Sqlite sqlite;
     private final String name;
 
     /** Written by the writer thread and read by the reader threads. */
-    private volatile Optional<Open> openResources = Optional.empty();
+    private volatile Optional<OpenResources> openResources = Optional.empty();
 
     public SqliteStore(StoreSettings settings) {
         this.settings = settings;
@@ -109,20 +109,20 @@ public final class SqliteStore implements JournalStore {
 
     private void open(FileOwnership ownership) throws IOException {
         Session writer = null;
-        boolean done = false;
+        boolean succeeded = false;
         try {
             SqliteFile.requireIntact(name, sqlite.file(), ownership.wasCreated());
             SqliteFile.create(sqlite.file());
             writer = new Session(connect());
-            prepare(writer);
+            initializeDatabase(writer);
             ownership.markCreated();
-            openResources = Optional.of(new Open(ownership, writer, readers()));
-            done = true;
+            openResources = Optional.of(new OpenResources(ownership, writer, createReaderPool()));
+            succeeded = true;
             LOG.info("Journal open [{}]", name);
         } catch (SQLException e) {
             throw toJournalException("opening it", e);
         } finally {
-            if (!done) {
+            if (!succeeded) {
                 closeAfterFailure(writer, ownership);
             }
         }
@@ -147,23 +147,23 @@ public final class SqliteStore implements JournalStore {
         return DriverManager.getConnection("jdbc:sqlite:" + sqlite.file(), properties);
     }
 
-    private void prepare(Session writer) throws SQLException, IOException {
+    private void initializeDatabase(Session writer) throws SQLException, IOException {
         // Set this first, because it has an effect only while the file has no tables.
         writer.execute("PRAGMA auto_vacuum = INCREMENTAL");
-        require(writer, "PRAGMA journal_mode = WAL", "wal", "journal_mode");
+        requirePragma(writer, "PRAGMA journal_mode = WAL", "wal", "journal_mode");
         writer.execute("PRAGMA synchronous = FULL");
-        require(writer, "PRAGMA synchronous", "2", "synchronous");
+        requirePragma(writer, "PRAGMA synchronous", "2", "synchronous");
         writer.execute("PRAGMA wal_autocheckpoint = " + pagesBetweenCheckpoints());
         // Detects a damaged page when it is read, instead of returning its bytes.
         writer.execute("PRAGMA cell_size_check = ON");
-        if (Files.size(sqlite.file()) <= sqlite.quickCheckUpTo()) {
-            String finding = writer.text("PRAGMA quick_check(1)");
-            if (!finding.equals("ok")) {
-                throw JournalDamagedException.inDatabase(name, finding.replace('\n', ' '), null);
+        if (Files.size(sqlite.file()) <= sqlite.quickCheckMaxBytes()) {
+            String checkResult = writer.queryText("PRAGMA quick_check(1)");
+            if (!checkResult.equals("ok")) {
+                throw JournalDamagedException.inDatabase(name, checkResult.replace('\n', ' '), null);
             }
         }
-        transaction(writer, session -> {
-            Schema.ensure(name, session, TABLES, OwnerIdentity.now());
+        inTransaction(writer, session -> {
+            Schema.ensureCreated(name, session, TABLES, OwnerIdentity.nowMillis());
             SnapshotTable.dropUnfinished(session);
             return true;
         });
@@ -174,21 +174,21 @@ public final class SqliteStore implements JournalStore {
      * they would checkpoint at the same time, and no majority could acknowledge a write during the checkpoint.
      */
     private int pagesBetweenCheckpoints() {
-        int quarter = sqlite.checkpointPages() / 4;
-        return sqlite.checkpointPages() + ThreadLocalRandom.current().nextInt(-quarter, quarter + 1);
+        int maxJitter = sqlite.checkpointPages() / 4;
+        return sqlite.checkpointPages() + ThreadLocalRandom.current().nextInt(-maxJitter, maxJitter + 1);
     }
 
-    private void require(Session writer, String pragma, String expected, String setting) throws SQLException {
-        String found = writer.text(pragma);
-        if (!found.equals(expected)) {
+    private void requirePragma(Session writer, String pragma, String expected, String setting) throws SQLException {
+        String actual = writer.queryText(pragma);
+        if (!actual.equals(expected)) {
             throw new JournalException("SQLite refuses the setting " + setting + " = " + expected + " for " + name
-                    + " (it stays at " + found
+                    + " (it stays at " + actual
                     + "), without which a power failure could lose acknowledged events. Put the file on a"
                     + " local file system.");
         }
     }
 
-    private HikariDataSource readers() {
+    private HikariDataSource createReaderPool() {
         HikariConfig pool = new HikariConfig();
         pool.setPoolName("journal-readers");
         pool.setJdbcUrl("jdbc:sqlite:" + sqlite.file());
@@ -210,7 +210,7 @@ public final class SqliteStore implements JournalStore {
     @Override
     public <T> T write(Work<T> work) {
         try {
-            return transaction(opened().writer(), work);
+            return inTransaction(requireOpen().writer(), work);
         } catch (SQLException e) {
             throw toJournalException("writing", e);
         }
@@ -221,16 +221,16 @@ public final class SqliteStore implements JournalStore {
      * after each commit and keep the file locked. IMMEDIATE takes the write lock at the start, where SQLite can still
      * wait for it.
      */
-    private <T> T transaction(Session writer, Work<T> work) throws SQLException {
-        boolean done = false;
+    private <T> T inTransaction(Session writer, Work<T> work) throws SQLException {
+        boolean succeeded = false;
         try {
             writer.prepare("BEGIN IMMEDIATE").executeUpdate();
             T result = work.run(writer);
             writer.prepare("COMMIT").executeUpdate();
-            done = true;
+            succeeded = true;
             return result;
         } finally {
-            if (!done) {
+            if (!succeeded) {
                 rollback(writer);
             }
         }
@@ -241,7 +241,7 @@ public final class SqliteStore implements JournalStore {
         try {
             // Close the prepared statements, because they may still hold a batch of the failed transaction.
             writer.close();
-            if (!isIdle(writer)) {
+            if (!isOutsideTransaction(writer)) {
                 writer.execute("ROLLBACK");
             }
         } catch (SQLException e) {
@@ -254,7 +254,7 @@ public final class SqliteStore implements JournalStore {
      * Whether no transaction is open, which is the case if SQLite has already rolled back after a failure. The test
      * relies on BEGIN failing inside a transaction.
      */
-    private static boolean isIdle(Session writer) {
+    private static boolean isOutsideTransaction(Session writer) {
         try {
             writer.execute("BEGIN");
             writer.execute("COMMIT");
@@ -267,7 +267,7 @@ public final class SqliteStore implements JournalStore {
 
     @Override
     public <T> T read(Work<T> work) {
-        try (Connection connection = opened().readers().getConnection();
+        try (Connection connection = requireOpen().readers().getConnection();
                 Session session = new Session(connection)) {
             T result = work.run(session);
             connection.rollback();
@@ -277,7 +277,7 @@ public final class SqliteStore implements JournalStore {
         }
     }
 
-    private Open opened() {
+    private OpenResources requireOpen() {
         return openResources.orElseThrow(() -> new JournalException("The journal in " + name + " is not open."));
     }
 
@@ -298,7 +298,7 @@ public final class SqliteStore implements JournalStore {
     public void check() {
         requireFileExists();
         write(session -> {
-            session.execute("PRAGMA user_version = " + Integer.parseInt(session.text("PRAGMA user_version")));
+            session.execute("PRAGMA user_version = " + Integer.parseInt(session.queryText("PRAGMA user_version")));
             return true;
         });
     }
@@ -316,7 +316,7 @@ public final class SqliteStore implements JournalStore {
     }
 
     @Override
-    public String lockSuffix() {
+    public String lockingClause() {
         return "";
     }
 
@@ -337,7 +337,7 @@ public final class SqliteStore implements JournalStore {
      */
     @Override
     public void reclaimSpace() {
-        Session writer = opened().writer();
+        Session writer = requireOpen().writer();
         try {
             try {
                 writer.execute("PRAGMA busy_timeout = 50");
@@ -360,9 +360,9 @@ public final class SqliteStore implements JournalStore {
      * free, so the threshold is above that.
      */
     private static boolean isMostlyFree(Session writer) throws SQLException {
-        long free = Long.parseLong(writer.text("PRAGMA freelist_count"));
-        long all = Long.parseLong(writer.text("PRAGMA page_count"));
-        return free * 4 > all * 3 || free > MAX_FREE_PAGES;
+        long freePages = Long.parseLong(writer.queryText("PRAGMA freelist_count"));
+        long totalPages = Long.parseLong(writer.queryText("PRAGMA page_count"));
+        return freePages * 4 > totalPages * 3 || freePages > MAX_FREE_PAGES;
     }
 
     private long writeAheadLogSize() throws IOException {
@@ -372,17 +372,17 @@ public final class SqliteStore implements JournalStore {
 
     @Override
     public void close() {
-        openResources.ifPresent(closing -> {
+        openResources.ifPresent(resources -> {
             openResources = Optional.empty();
-            closing.readers().close();
+            resources.readers().close();
             try {
-                closing.writer().close();
-                closing.writer().connection().close();
+                resources.writer().close();
+                resources.writer().connection().close();
                 LOG.debug("Journal closed [{}]", name);
             } catch (SQLException e) {
                 LOG.warn("Journal was not closed cleanly; it will be checked at the next start [{}]", name, e);
             } finally {
-                closing.ownership().close();
+                resources.ownership().close();
             }
         });
     }

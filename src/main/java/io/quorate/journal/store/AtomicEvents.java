@@ -19,7 +19,7 @@ public record AtomicEvents(
         events = List.copyOf(events);
     }
 
-    public AtomicEvents rejected(Exception reason) {
+    public AtomicEvents withRejection(Exception reason) {
         return new AtomicEvents(persistenceId, firstNr, lastNr, List.of(), Optional.of(reason));
     }
 

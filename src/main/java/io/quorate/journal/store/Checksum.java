@@ -11,10 +11,10 @@ import java.util.zip.CRC32C;
 public final class Checksum {
 
     private final CRC32C crc = new CRC32C();
-    private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+    private final ByteBuffer longBuffer = ByteBuffer.allocate(Long.BYTES);
 
     Checksum add(long value) {
-        crc.update(number.clear().putLong(value).flip());
+        crc.update(longBuffer.clear().putLong(value).flip());
         return this;
     }
 

@@ -13,16 +13,16 @@ public enum ElectionRow {
      * The row's holder counts as active for this long after it renewed the row. This is twice orchestrator's lease, so
      * that a change of orchestrator's active node is not mistaken for a shutdown.
      */
-    public static final int LIVE_SECONDS = 10;
+    public static final int ACTIVE_SECONDS = 10;
 
     private final String program;
     private final String table;
-    private final String renewedAt;
+    private final String renewedAtColumn;
 
-    ElectionRow(String program, String table, String renewedAt) {
+    ElectionRow(String program, String table, String renewedAtColumn) {
         this.program = program;
         this.table = table;
-        this.renewedAt = renewedAt;
+        this.renewedAtColumn = renewedAtColumn;
     }
 
     public String table() {
@@ -32,13 +32,13 @@ public enum ElectionRow {
     /**
      * The program and host that hold the row now. The table must exist.
      *
-     * @param ageOf gives the SQL expression for the age of a timestamp column, in seconds
+     * @param ageExpression gives the SQL expression for the age of a timestamp column, in seconds
      */
-    public Optional<String> holder(Session session, UnaryOperator<String> ageOf) throws SQLException {
+    public Optional<String> holder(Session session, UnaryOperator<String> ageExpression) throws SQLException {
         return session
                 .query(
-                        "SELECT hostname FROM " + table + " WHERE hostname <> '' AND " + ageOf.apply(renewedAt) + " <= "
-                                + LIVE_SECONDS,
+                        "SELECT hostname FROM " + table + " WHERE hostname <> '' AND "
+                                + ageExpression.apply(renewedAtColumn) + " <= " + ACTIVE_SECONDS,
                         row -> program + " on " + row.getString(1))
                 .stream()
                 .findFirst();

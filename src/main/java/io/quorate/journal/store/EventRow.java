@@ -30,7 +30,7 @@ public record EventRow(
      * @param previousNr the sequence number of the previous event; 0 for the first
      */
     public long checksum(long previousNr) {
-        Checksum sum = new Checksum()
+        Checksum checksum = new Checksum()
                 .add(persistenceId)
                 .add(sequenceNr)
                 .add(previousNr)
@@ -38,7 +38,7 @@ public record EventRow(
                 .add(writer)
                 .add(adapterManifest)
                 .add(event);
-        metadata.ifPresent(sum::add);
-        return sum.value();
+        metadata.ifPresent(checksum::add);
+        return checksum.value();
     }
 }

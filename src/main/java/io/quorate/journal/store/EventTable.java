@@ -35,7 +35,7 @@ public final class EventTable {
     public Optional<StreamState> find(Session session, String persistenceId, boolean forUpdate) throws SQLException {
         PreparedStatement select =
                 session.prepare("SELECT id, highest_nr, deleted_to FROM journal_stream WHERE persistence_id = ?"
-                        + (forUpdate ? store.lockSuffix() : ""));
+                        + (forUpdate ? store.lockingClause() : ""));
         select.setString(1, persistenceId);
         try (ResultSet rows = select.executeQuery()) {
             return rows.next()
@@ -45,8 +45,8 @@ public final class EventTable {
     }
 
     public StreamState findOrCreate(Session session, String persistenceId) throws SQLException {
-        Optional<StreamState> found = find(session, persistenceId, true);
-        return found.isPresent() ? found.get() : create(session, persistenceId);
+        Optional<StreamState> storedState = find(session, persistenceId, true);
+        return storedState.isPresent() ? storedState.get() : create(session, persistenceId);
     }
 
     private static StreamState create(Session session, String persistenceId) throws SQLException {
@@ -66,7 +66,7 @@ public final class EventTable {
     }
 
     /** Whether the last written event is still present, or was deleted on purpose. */
-    public boolean hasLast(Session session, StreamState stream) throws SQLException {
+    public boolean hasLastEvent(Session session, StreamState stream) throws SQLException {
         if (stream.highestNr() == stream.deletedTo()) {
             return true;
         }
@@ -118,9 +118,9 @@ public final class EventTable {
                 : Optional.of(new Encoded(row.getInt(column), row.getString(column + 1), bytes));
     }
 
-    public void saveHighest(Session session, Map<String, StreamState> changed) throws SQLException {
+    public void saveHighestNrs(Session session, Map<String, StreamState> changedStates) throws SQLException {
         PreparedStatement update = session.prepare("UPDATE journal_stream SET highest_nr = ? WHERE id = ?");
-        for (StreamState stream : changed.values()) {
+        for (StreamState stream : changedStates.values()) {
             update.setLong(1, stream.highestNr());
             update.setLong(2, stream.id());
             update.addBatch();
@@ -136,20 +136,21 @@ public final class EventTable {
     }
 
     /** Deletes some of the rows that are marked as deleted. Returns false if none were left. */
-    public boolean deleteSome(Session session, StreamState stream) throws SQLException {
-        PreparedStatement lowest = session.prepare("SELECT MIN(sequence_nr) FROM journal_event WHERE stream_id = ?");
-        lowest.setLong(1, stream.id());
-        long from;
-        try (ResultSet rows = lowest.executeQuery()) {
-            from = rows.next() ? rows.getLong(1) : 0;
+    public boolean deleteNextBatch(Session session, StreamState stream) throws SQLException {
+        PreparedStatement selectLowestNr =
+                session.prepare("SELECT MIN(sequence_nr) FROM journal_event WHERE stream_id = ?");
+        selectLowestNr.setLong(1, stream.id());
+        long lowestNr;
+        try (ResultSet rows = selectLowestNr.executeQuery()) {
+            lowestNr = rows.next() ? rows.getLong(1) : 0;
         }
-        if (from == 0 || from > stream.deletedTo()) {
+        if (lowestNr == 0 || lowestNr > stream.deletedTo()) {
             return false;
         }
         PreparedStatement delete =
                 session.prepare("DELETE FROM journal_event WHERE stream_id = ? AND sequence_nr <= ?");
         delete.setLong(1, stream.id());
-        delete.setLong(2, Math.min(stream.deletedTo(), from + ROWS_PER_DELETE - 1));
+        delete.setLong(2, Math.min(stream.deletedTo(), lowestNr + ROWS_PER_DELETE - 1));
         delete.executeUpdate();
         return true;
     }
@@ -162,19 +163,19 @@ public final class EventTable {
      */
     public void replay(Session session, String persistenceId, long from, long to, long max, Consumer<EventRow> sink)
             throws SQLException {
-        Optional<StreamState> found = find(session, persistenceId, false);
-        if (found.isEmpty() || max <= 0) {
+        Optional<StreamState> storedState = find(session, persistenceId, false);
+        if (storedState.isEmpty() || max <= 0) {
             return;
         }
-        StreamState stream = found.get();
+        StreamState stream = storedState.get();
         long fromNr = Math.max(from, stream.deletedTo() + 1);
         ReplayCheck check = new ReplayCheck(stream, fromNr);
         if (fromNr > to) {
             return;
         }
         try {
-            if (stream(session, persistenceId, stream.id(), fromNr, to, max, check, sink) < max) {
-                requireNone(check.end(to), persistenceId, check.lastNr() + 1);
+            if (readEvents(session, persistenceId, stream.id(), fromNr, to, max, check, sink) < max) {
+                throwIfDamaged(check.checkEnd(to), persistenceId, check.lastNr() + 1);
             }
         } catch (SQLException e) {
             throw new SQLException(
@@ -186,9 +187,9 @@ public final class EventTable {
         }
     }
 
-    private long stream(
+    private long readEvents(
             Session session,
-            String id,
+            String persistenceId,
             long streamId,
             long from,
             long to,
@@ -206,11 +207,12 @@ public final class EventTable {
         try (ResultSet rows = select.executeQuery()) {
             while (rows.next()) {
                 long previousNr = rows.getLong(2);
-                EventRow row = row(id, rows);
+                EventRow row = toEventRow(persistenceId, rows);
                 if (row.checksum(previousNr) != rows.getLong(12)) {
-                    throw JournalDamagedException.at(store.name(), id, row.sequenceNr(), "its checksum does not match");
+                    throw JournalDamagedException.at(
+                            store.name(), persistenceId, row.sequenceNr(), "its checksum does not match");
                 }
-                requireNone(check.next(row.sequenceNr(), previousNr), id, row.sequenceNr());
+                throwIfDamaged(check.checkNext(row.sequenceNr(), previousNr), persistenceId, row.sequenceNr());
                 sink.accept(row);
                 count++;
             }
@@ -218,13 +220,13 @@ public final class EventTable {
         return count;
     }
 
-    private void requireNone(Optional<String> problem, String persistenceId, long sequenceNr) {
+    private void throwIfDamaged(Optional<String> problem, String persistenceId, long sequenceNr) {
         problem.ifPresent(text -> {
             throw JournalDamagedException.at(store.name(), persistenceId, sequenceNr, text);
         });
     }
 
-    private static EventRow row(String persistenceId, ResultSet row) throws SQLException {
+    private static EventRow toEventRow(String persistenceId, ResultSet row) throws SQLException {
         return new EventRow(
                 persistenceId,
                 row.getLong(1),

@@ -18,20 +18,20 @@ public final class JournalDamagedException extends JournalException {
     }
 
     /** For damage that cannot be attributed to one persistence ID. */
-    public static JournalDamagedException inDatabase(String store, String problem, @Nullable Throwable cause) {
-        return new JournalDamagedException("The journal in " + store + " is damaged: " + problem + ".", cause);
+    public static JournalDamagedException inDatabase(String storeName, String problem, @Nullable Throwable cause) {
+        return new JournalDamagedException("The journal in " + storeName + " is damaged: " + problem + ".", cause);
     }
 
     /** For damage at one sequence number in the events or snapshots of a persistence ID. */
-    public static JournalDamagedException at(String store, String persistenceId, long sequenceNr, String problem) {
-        return at(store, persistenceId, sequenceNr, problem, null);
+    public static JournalDamagedException at(String storeName, String persistenceId, long sequenceNr, String problem) {
+        return at(storeName, persistenceId, sequenceNr, problem, null);
     }
 
     public static JournalDamagedException at(
-            String store, String persistenceId, long sequenceNr, String problem, @Nullable Throwable cause) {
+            String storeName, String persistenceId, long sequenceNr, String problem, @Nullable Throwable cause) {
         return new JournalDamagedException(
-                "The journal in " + store + " is damaged at persistence id '" + persistenceId + "', sequence number "
-                        + sequenceNr + ": " + problem + ".",
+                "The journal in " + storeName + " is damaged at persistence id '" + persistenceId
+                        + "', sequence number " + sequenceNr + ": " + problem + ".",
                 cause);
     }
 }

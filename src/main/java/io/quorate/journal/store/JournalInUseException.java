@@ -11,14 +11,14 @@ public final class JournalInUseException extends JournalException {
     }
 
     /** The journal was already in use when this process tried to open it. */
-    public static JournalInUseException heldBy(String store, String holder) {
-        return new JournalInUseException("The journal in " + store + " is in use by " + holder
+    public static JournalInUseException heldBy(String storeName, String holder) {
+        return new JournalInUseException("The journal in " + storeName + " is in use by " + holder
                 + ". Two writers would destroy each other's log. Stop that process, or give this one its own journal.");
     }
 
     /** A write found that another process has become the writer. */
-    public static JournalInUseException takenOverBy(String store, String holder) {
-        return new JournalInUseException("The journal in " + store + " was taken over by " + holder
+    public static JournalInUseException takenOverBy(String storeName, String holder) {
+        return new JournalInUseException("The journal in " + storeName + " was taken over by " + holder
                 + ". This process has stopped writing to it. Stop one of the two; to keep this process,"
                 + " restart it afterwards.");
     }

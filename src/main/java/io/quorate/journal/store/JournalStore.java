@@ -36,7 +36,7 @@ public interface JournalStore {
     <T> T read(Work<T> work);
 
     /** The locking clause to append to a query for a row that the writer is about to change. */
-    String lockSuffix();
+    String lockingClause();
 
     /** JDBC fetch size with which a result is streamed instead of being collected in memory. */
     int streamingFetchSize();

@@ -14,41 +14,41 @@ import java.util.regex.Pattern;
  */
 public record MysqlUrl(String jdbc, String authority, String schema) {
 
-    private static final Pattern FORM = Pattern.compile("jdbc:mysql://([^/?#]+)/([^/?#]+)(?:\\?(.*))?");
+    private static final Pattern URL_PATTERN = Pattern.compile("jdbc:mysql://([^/?#]+)/([^/?#]+)(?:\\?(.*))?");
 
     /** Throws an {@code IllegalArgumentException} that describes the problem without quoting any secret. */
     public static MysqlUrl parse(String url) {
-        Matcher form = FORM.matcher(url);
-        if (!form.matches()) {
-            throw refuse(
+        Matcher matcher = URL_PATTERN.matcher(url);
+        if (!matcher.matches()) {
+            throw invalidUrl(
                     "must have the form jdbc:mysql://host:port/schema; check MySQLOrchestratorHost and MySQLOrchestratorDatabase");
         }
-        String authority = form.group(1);
+        String authority = matcher.group(1);
         if (authority.contains("@")) {
-            throw refuse("contains credentials; use the keys user and password");
+            throw invalidUrl("contains credentials; use the keys user and password");
         }
         if (authority.contains(",") || authority.contains("(")) {
-            throw refuse("names several servers or uses address syntax; a journal lives on one server");
+            throw invalidUrl("names several servers or uses address syntax; a journal lives on one server");
         }
-        String options = form.group(3) == null ? "" : form.group(3).toLowerCase(Locale.ROOT);
+        String options = matcher.group(3) == null ? "" : matcher.group(3).toLowerCase(Locale.ROOT);
         for (String option : options.split("&")) {
-            refuseOption(option);
+            checkOption(option);
         }
-        return new MysqlUrl(url, authority, form.group(2));
+        return new MysqlUrl(url, authority, matcher.group(2));
     }
 
-    private static void refuseOption(String option) {
+    private static void checkOption(String option) {
         String name = option.split("=", 2)[0];
         switch (name) {
             case "user", "password", "password1", "password2", "password3" ->
-                throw refuse("contains the option " + name + "; set credentials with the keys user and password");
+                throw invalidUrl("contains the option " + name + "; set credentials with the keys user and password");
             case "autoreconnect", "autoreconnectforpools" ->
-                throw refuse("contains the option " + name + ", which could write an event twice");
+                throw invalidUrl("contains the option " + name + ", which could write an event twice");
             default -> {}
         }
     }
 
-    private static IllegalArgumentException refuse(String why) {
-        return new IllegalArgumentException("Journal setting store.mysql.url " + why + ".");
+    private static IllegalArgumentException invalidUrl(String problem) {
+        return new IllegalArgumentException("Journal setting store.mysql.url " + problem + ".");
     }
 }

@@ -10,12 +10,13 @@ public final class OwnerIdentity {
 
     /** For example, {@code process 4711 on host db-a, started 2026-01-31T12:00:00Z}. */
     public static String describe() {
-        Instant started = ProcessHandle.current().info().startInstant().orElseGet(() -> Instant.ofEpochMilli(now()));
+        Instant startedAt =
+                ProcessHandle.current().info().startInstant().orElseGet(() -> Instant.ofEpochMilli(nowMillis()));
         return "process " + ProcessHandle.current().pid() + " on host "
-                + LocalHostName.plain().orElse("unknown") + ", started " + started;
+                + LocalHostName.plain().orElse("unknown") + ", started " + startedAt;
     }
 
-    public static long now() {
+    public static long nowMillis() {
         return System.currentTimeMillis();
     }
 }

@@ -28,19 +28,21 @@ final class ReplayCheck {
     }
 
     /** Checks the next row, and describes the problem if its predecessor is missing. */
-    Optional<String> next(long sequenceNr, long previousNr) {
-        boolean follows = lastNr == 0 ? previousNr < fromNr : previousNr == lastNr;
+    Optional<String> checkNext(long sequenceNr, long previousNr) {
+        boolean hasPredecessor = lastNr == 0 ? previousNr < fromNr : previousNr == lastNr;
         lastNr = sequenceNr;
-        return follows ? Optional.empty() : Optional.of("the event before it, number " + previousNr + ", is missing");
+        return hasPredecessor
+                ? Optional.empty()
+                : Optional.of("the event before it, number " + previousNr + ", is missing");
     }
 
     /**
      * Describes the problem if the last rows are missing. Call when the query has returned all rows up to {@code toNr}
      * without reaching its row limit.
      */
-    Optional<String> end(long toNr) {
-        boolean toTheEnd = toNr >= stream.highestNr() && fromNr <= stream.highestNr();
-        return toTheEnd && lastNr != stream.highestNr()
+    Optional<String> checkEnd(long toNr) {
+        boolean includesLastEvent = toNr >= stream.highestNr() && fromNr <= stream.highestNr();
+        return includesLastEvent && lastNr != stream.highestNr()
                 ? Optional.of("events up to number " + stream.highestNr() + " were written but are missing")
                 : Optional.empty();
     }

@@ -24,24 +24,25 @@ public final class Schema {
     /**
      * Creates the tables if they are missing. The version is written last, so the call can be repeated after a crash.
      *
-     * @param tables idempotent statements
+     * @param createStatements idempotent statements
      */
-    public static void ensure(String store, Session session, List<String> tables, long nowMillis) throws SQLException {
+    public static void ensureCreated(String storeName, Session session, List<String> createStatements, long nowMillis)
+            throws SQLException {
         session.execute(VERSION_TABLE);
-        if (!isCurrent(store, session)) {
-            create(session, tables, nowMillis);
+        if (!isCurrent(storeName, session)) {
+            create(session, createStatements, nowMillis);
         }
     }
 
     /** Whether the tables are complete. The version table must exist. Throws if a newer program created them. */
-    public static boolean isCurrent(String store, Session session) throws SQLException {
-        int found = version(session);
-        if (found > VERSION) {
-            throw new JournalException("The journal in " + store + " has table version " + found
+    public static boolean isCurrent(String storeName, Session session) throws SQLException {
+        int storedVersion = version(session);
+        if (storedVersion > VERSION) {
+            throw new JournalException("The journal in " + storeName + " has table version " + storedVersion
                     + "; this program supports versions up to " + VERSION
                     + ". Start the newer program that wrote it, or give this one its own journal.");
         }
-        return found == VERSION;
+        return storedVersion == VERSION;
     }
 
     private static int version(Session session) throws SQLException {
@@ -59,9 +60,9 @@ public final class Schema {
                 >= 0;
     }
 
-    private static void create(Session session, List<String> tables, long nowMillis) throws SQLException {
-        for (String table : tables) {
-            session.execute(table);
+    private static void create(Session session, List<String> createStatements, long nowMillis) throws SQLException {
+        for (String statement : createStatements) {
+            session.execute(statement);
         }
         PreparedStatement insert =
                 session.prepare("INSERT INTO journal_schema_version (version, created_at) VALUES (?, ?)");

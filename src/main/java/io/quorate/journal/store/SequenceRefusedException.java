@@ -6,8 +6,8 @@ package io.quorate.journal.store;
  */
 public final class SequenceRefusedException extends JournalException {
 
-    public SequenceRefusedException(String store, String persistenceId, long sequenceNr, String reason) {
-        super("The journal in " + store + " refuses sequence number " + sequenceNr + " of persistence id '"
+    public SequenceRefusedException(String storeName, String persistenceId, long sequenceNr, String reason) {
+        super("The journal in " + storeName + " refuses sequence number " + sequenceNr + " of persistence id '"
                 + persistenceId + "': " + reason + ". Nothing was written.");
     }
 }

@@ -19,7 +19,7 @@ public final class Session implements AutoCloseable {
     private static final int BATCH_ROWS = 1_000;
 
     private final Connection connection;
-    private final Map<String, PreparedStatement> prepared = new HashMap<>();
+    private final Map<String, PreparedStatement> preparedStatements = new HashMap<>();
     private long batchedRows;
 
     public Session(Connection connection) {
@@ -32,12 +32,12 @@ public final class Session implements AutoCloseable {
 
     /** Returns the cached statement for this SQL, preparing it on first use. The caller must set all parameters. */
     public PreparedStatement prepare(String sql) throws SQLException {
-        PreparedStatement known = prepared.get(sql);
-        if (known == null) {
-            known = connection.prepareStatement(sql);
-            prepared.put(sql, known);
+        PreparedStatement statement = preparedStatements.get(sql);
+        if (statement == null) {
+            statement = connection.prepareStatement(sql);
+            preparedStatements.put(sql, statement);
         }
-        return known;
+        return statement;
     }
 
     /**
@@ -59,7 +59,7 @@ public final class Session implements AutoCloseable {
     }
 
     /** First column of the first row as text; throws when there is no row. */
-    public String text(String sql) throws SQLException {
+    public String queryText(String sql) throws SQLException {
         try (var statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             if (!rows.next()) {
@@ -81,13 +81,13 @@ public final class Session implements AutoCloseable {
     }
 
     public <T> List<T> query(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
-        List<T> all = new ArrayList<>();
+        List<T> results = new ArrayList<>();
         try (ResultSet rows = bind(sql, parameters).executeQuery()) {
             while (rows.next()) {
-                all.add(mapper.map(rows));
+                results.add(mapper.map(rows));
             }
         }
-        return all;
+        return results;
     }
 
     private PreparedStatement bind(String sql, Object... parameters) throws SQLException {
@@ -101,9 +101,9 @@ public final class Session implements AutoCloseable {
     /** Closes the statements but not the connection. */
     @Override
     public void close() throws SQLException {
-        for (PreparedStatement statement : prepared.values()) {
+        for (PreparedStatement statement : preparedStatements.values()) {
             statement.close();
         }
-        prepared.clear();
+        preparedStatements.clear();
     }
 }

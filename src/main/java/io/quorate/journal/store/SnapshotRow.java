@@ -29,8 +29,8 @@ public record SnapshotRow(
                 .add(size);
     }
 
-    public long endChecksum(Checksum sum) {
-        metadata.ifPresent(sum::add);
-        return sum.value();
+    public long endChecksum(Checksum checksum) {
+        metadata.ifPresent(checksum::add);
+        return checksum.value();
     }
 }

@@ -16,15 +16,15 @@ public final class SnapshotTable {
     /** The size of a chunk, chosen well below the packet limit of any server. */
     public static final int CHUNK_BYTES = 256 * 1024;
 
-    private static final String RANGE =
+    private static final String RANGE_CONDITION =
             " WHERE stream_id = ? AND sequence_nr >= ? AND sequence_nr <= ? AND created_at >= ? AND created_at <= ?";
 
     private final JournalStore store;
-    private final EventTable streams;
+    private final EventTable eventTable;
 
-    public SnapshotTable(JournalStore store, EventTable streams) {
+    public SnapshotTable(JournalStore store, EventTable eventTable) {
         this.store = store;
-        this.streams = streams;
+        this.eventTable = eventTable;
     }
 
     /** Deletes the chunks of unfinished snapshots. Call only before this process starts a snapshot. */
@@ -51,21 +51,21 @@ public final class SnapshotTable {
      * Writes the first {@code length} bytes as chunks numbered from {@code firstChunkNr}. A length of 0 writes one empty
      * chunk.
      */
-    public void writeChunks(Session session, long id, int first, byte[] bytes, int length) throws SQLException {
+    public void writeChunks(Session session, long id, int firstChunkNr, byte[] bytes, int length) throws SQLException {
         PreparedStatement insert =
                 session.prepare("INSERT INTO journal_snapshot_chunk (snapshot_id, no, bytes) VALUES (?, ?, ?)");
-        for (int no = 0; no < chunks(length); no++) {
-            int start = no * CHUNK_BYTES;
+        for (int chunkIndex = 0; chunkIndex < chunkCount(length); chunkIndex++) {
+            int start = chunkIndex * CHUNK_BYTES;
             byte[] chunk = new byte[Math.min(CHUNK_BYTES, length - start)];
             System.arraycopy(bytes, start, chunk, 0, chunk.length);
             insert.setLong(1, id);
-            insert.setInt(2, first + no);
+            insert.setInt(2, firstChunkNr + chunkIndex);
             insert.setBytes(3, chunk);
             insert.executeUpdate();
         }
     }
 
-    static int chunks(int size) {
+    static int chunkCount(int size) {
         return Math.max(1, (int) (((long) size + CHUNK_BYTES - 1) / CHUNK_BYTES));
     }
 
@@ -74,8 +74,8 @@ public final class SnapshotTable {
      * the replaced snapshots, whose chunks the caller must delete.
      */
     public List<Long> publish(Session session, long id, SnapshotRow row, int size, long checksum) throws SQLException {
-        StreamState stream = streams.findOrCreate(session, row.persistenceId());
-        List<Long> replaced =
+        StreamState stream = eventTable.findOrCreate(session, row.persistenceId());
+        List<Long> replacedIds =
                 unpublish(session, stream, new SnapshotRange(row.sequenceNr(), row.sequenceNr(), 0, Long.MAX_VALUE));
         PreparedStatement insert = session.prepare("""
                 INSERT INTO journal_snapshot (id, stream_id, sequence_nr, created_at, ser_id, ser_manifest, size,
@@ -90,18 +90,18 @@ public final class SnapshotTable {
         EventTable.setMetadata(insert, 8, row.metadata());
         insert.setLong(11, checksum);
         insert.executeUpdate();
-        return replaced;
+        return replacedIds;
     }
 
     /** Deletes the rows of the snapshots in the range. Returns their IDs, whose chunks the caller must delete. */
     public List<Long> unpublish(Session session, String persistenceId, SnapshotRange range) throws SQLException {
-        Optional<StreamState> stream = streams.find(session, persistenceId, true);
+        Optional<StreamState> stream = eventTable.find(session, persistenceId, true);
         return stream.isPresent() ? unpublish(session, stream.get(), range) : List.of();
     }
 
     private static List<Long> unpublish(Session session, StreamState stream, SnapshotRange range) throws SQLException {
         List<Long> ids = new ArrayList<>();
-        PreparedStatement select = session.prepare("SELECT id FROM journal_snapshot" + RANGE);
+        PreparedStatement select = session.prepare("SELECT id FROM journal_snapshot" + RANGE_CONDITION);
         bind(select, stream.id(), range);
         try (ResultSet rows = select.executeQuery()) {
             while (rows.next()) {
@@ -119,18 +119,18 @@ public final class SnapshotTable {
     /** Deletes some chunks of unpublished snapshots. Returns false if none were left. */
     public boolean deleteSomeChunks(Session session, List<Long> ids, int maxChunks) throws SQLException {
         for (long id : ids) {
-            PreparedStatement last =
+            PreparedStatement selectLastChunk =
                     session.prepare("SELECT MAX(no) FROM journal_snapshot_chunk WHERE snapshot_id = ?");
-            last.setLong(1, id);
-            int highest;
-            try (ResultSet rows = last.executeQuery()) {
-                highest = rows.next() && rows.getObject(1) != null ? rows.getInt(1) : -1;
+            selectLastChunk.setLong(1, id);
+            int lastChunkNr;
+            try (ResultSet rows = selectLastChunk.executeQuery()) {
+                lastChunkNr = rows.next() && rows.getObject(1) != null ? rows.getInt(1) : -1;
             }
-            if (highest >= 0) {
+            if (lastChunkNr >= 0) {
                 PreparedStatement delete =
                         session.prepare("DELETE FROM journal_snapshot_chunk WHERE snapshot_id = ? AND no > ?");
                 delete.setLong(1, id);
-                delete.setInt(2, highest - maxChunks);
+                delete.setInt(2, lastChunkNr - maxChunks);
                 delete.executeUpdate();
                 return true;
             }
@@ -141,23 +141,23 @@ public final class SnapshotTable {
     /** The newest snapshot in the range, verified; empty when there is none. */
     public Optional<SnapshotRow.Loaded> newest(Session session, String persistenceId, SnapshotRange range)
             throws SQLException {
-        Optional<StreamState> stream = streams.find(session, persistenceId, false);
+        Optional<StreamState> stream = eventTable.find(session, persistenceId, false);
         if (stream.isEmpty()) {
             return Optional.empty();
         }
         PreparedStatement select = session.prepare("""
                 SELECT id, sequence_nr, created_at, ser_id, ser_manifest, size,
-                meta_ser_id, meta_ser_manifest, meta_payload, crc32c FROM journal_snapshot""" + RANGE + " ORDER BY sequence_nr DESC LIMIT 1");
+                meta_ser_id, meta_ser_manifest, meta_payload, crc32c FROM journal_snapshot""" + RANGE_CONDITION + " ORDER BY sequence_nr DESC LIMIT 1");
         bind(select, stream.get().id(), range);
         try (ResultSet row = select.executeQuery()) {
-            return row.next() ? Optional.of(verified(session, persistenceId, row)) : Optional.empty();
+            return row.next() ? Optional.of(loadAndVerify(session, persistenceId, row)) : Optional.empty();
         }
     }
 
-    private SnapshotRow.Loaded verified(Session session, String persistenceId, ResultSet row) throws SQLException {
+    private SnapshotRow.Loaded loadAndVerify(Session session, String persistenceId, ResultSet row) throws SQLException {
         long sequenceNr = row.getLong(2);
         byte[] bytes = new byte[Math.max(0, row.getInt(6))];
-        long found = readChunks(session, row.getLong(1), bytes);
+        long totalBytes = readChunks(session, row.getLong(1), bytes);
         SnapshotRow snapshot = new SnapshotRow(
                 persistenceId,
                 sequenceNr,
@@ -165,16 +165,16 @@ public final class SnapshotTable {
                 row.getInt(4),
                 row.getString(5),
                 EventTable.getMetadata(row, 7));
-        if (found != row.getInt(6)) {
+        if (totalBytes != row.getInt(6)) {
             throw JournalDamagedException.at(
                     store.name(),
                     persistenceId,
                     sequenceNr,
-                    "the snapshot has " + found + " bytes, but " + row.getInt(6) + " were written");
+                    "the snapshot has " + totalBytes + " bytes, but " + row.getInt(6) + " were written");
         }
-        Checksum sum = snapshot.beginChecksum(bytes.length);
-        sum.addPart(bytes, 0, bytes.length);
-        if (snapshot.endChecksum(sum) != row.getLong(10)) {
+        Checksum checksum = snapshot.beginChecksum(bytes.length);
+        checksum.addPart(bytes, 0, bytes.length);
+        if (snapshot.endChecksum(checksum) != row.getLong(10)) {
             throw JournalDamagedException.at(
                     store.name(), persistenceId, sequenceNr, "the checksum of the snapshot does not match");
         }
@@ -182,22 +182,22 @@ public final class SnapshotTable {
     }
 
     /** Returns the total size of the chunks, which differs from the array's length if the snapshot is damaged. */
-    private long readChunks(Session session, long id, byte[] into) throws SQLException {
+    private long readChunks(Session session, long id, byte[] destination) throws SQLException {
         PreparedStatement select =
                 session.prepare("SELECT bytes FROM journal_snapshot_chunk WHERE snapshot_id = ? ORDER BY no");
         select.setFetchSize(store.streamingFetchSize());
         select.setLong(1, id);
-        long found = 0;
+        long totalBytes = 0;
         try (ResultSet rows = select.executeQuery()) {
             while (rows.next()) {
                 byte[] chunk = rows.getBytes(1);
-                if (found + chunk.length <= into.length) {
-                    System.arraycopy(chunk, 0, into, (int) found, chunk.length);
+                if (totalBytes + chunk.length <= destination.length) {
+                    System.arraycopy(chunk, 0, destination, (int) totalBytes, chunk.length);
                 }
-                found += chunk.length;
+                totalBytes += chunk.length;
             }
         }
-        return found;
+        return totalBytes;
     }
 
     private static void bind(PreparedStatement statement, long streamId, SnapshotRange range) throws SQLException {

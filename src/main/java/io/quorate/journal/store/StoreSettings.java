@@ -47,11 +47,11 @@ public record StoreSettings(
     }
 
     /** @param file the database file; its directory is created when missing */
-    public record Sqlite(Path file, Duration busyTimeout, int checkpointPages, long quickCheckUpTo) {
+    public record Sqlite(Path file, Duration busyTimeout, int checkpointPages, long quickCheckMaxBytes) {
         public Sqlite {
             requirePositive("sqlite.busy-timeout", busyTimeout);
             require(checkpointPages >= 1, "sqlite.checkpoint-pages", checkpointPages, "at least 1 page");
-            require(quickCheckUpTo >= 0, "sqlite.quick-check-up-to", quickCheckUpTo, "0 or more bytes");
+            require(quickCheckMaxBytes >= 0, "sqlite.quick-check-up-to", quickCheckMaxBytes, "0 or more bytes");
         }
     }
 

@@ -15,8 +15,8 @@ public record StreamState(long id, long highestNr, long usedNr, long deletedTo) 
 
     public StreamState {
         if (usedNr < highestNr || deletedTo > highestNr) {
-            throw new IllegalStateException("stream " + id + " has inconsistent sequence numbers: highestNr " + highestNr
-            + ", usedNr " + usedNr + ", deletedTo " + deletedTo);
+            throw new IllegalStateException("stream " + id + " has inconsistent sequence numbers: highestNr "
+                    + highestNr + ", usedNr " + usedNr + ", deletedTo " + deletedTo);
         }
     }
 

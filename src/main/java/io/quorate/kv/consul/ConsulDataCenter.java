@@ -23,11 +23,11 @@ import java.util.stream.Collectors;
 /** Writes publications to one Consul data center. */
 final class ConsulDataCenter {
 
-    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    private static final JsonNodeFactory JSON_NODES = JsonNodeFactory.instance;
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
     /** Consul's error text for a failed check-and-set. Any other conflict is an error. */
-    private static final String STALE = "index is stale";
+    private static final String STALE_INDEX_ERROR = "index is stale";
 
     /**
      * The current content of a publication's keys.
@@ -35,7 +35,7 @@ final class ConsulDataCenter {
      * @param values the stored value of each key
      * @param stampIndex the index of the write that set the stamp; 0 if there is no stamp
      */
-    private record Stored(Map<String, String> values, long stampIndex) {}
+    private record StoredKeys(Map<String, String> values, long stampIndex) {}
 
     private final ConsulSettings settings;
     private final HttpStoreClient http;
@@ -54,17 +54,17 @@ final class ConsulDataCenter {
 
     WriteOutcome write(Publication publication) throws StoreException {
         return CompareAndSet.retry(publication, () -> {
-            Stored stored = read(publication);
+            StoredKeys stored = read(publication);
             Optional<WriteOutcome> outcome = publication.outcomeWithoutWrite(stored.values());
-            return outcome.isPresent() ? outcome : transact(publication, stored);
+            return outcome.isPresent() ? outcome : writeInTransaction(publication, stored);
         });
     }
 
-    private Stored read(Publication publication) throws StoreException {
+    private StoredKeys read(Publication publication) throws StoreException {
         Response response = http.send(
                 "GET", uri("/v1/kv/" + path(publication.base()), "recurse=true"), headers(settings), Optional.empty());
         if (response.status() == NOT_FOUND) {
-            return new Stored(Map.of(), 0);
+            return new StoredKeys(Map.of(), 0);
         }
         if (!response.isOk() || !response.body().isArray()) {
             throw new StoreException(publication.base() + " cannot be read: " + response.excerpt());
@@ -75,18 +75,24 @@ final class ConsulDataCenter {
             String key = entry.path("Key").asText();
             // The prefix query also returns the keys of clusters whose names start with this cluster's name. Skip them.
             publication.keys().stream()
-                    .filter(known -> withoutLeadingSlash(known).equals(key))
-                    .forEach(known -> values.put(known, decoded(entry.path("Value"))));
+                    .filter(publicationKey ->
+                            withoutLeadingSlash(publicationKey).equals(key))
+                    .forEach(publicationKey -> values.put(publicationKey, decodeBase64(entry.path("Value"))));
             if (key.equals(withoutLeadingSlash(publication.stampKey()))) {
                 stampIndex = entry.path("ModifyIndex").asLong();
             }
         }
-        return new Stored(values, stampIndex);
+        return new StoredKeys(values, stampIndex);
     }
 
-    private Optional<WriteOutcome> transact(Publication publication, Stored stored) throws StoreException {
-        ArrayNode operations = NODES.arrayNode();
-        addOperation(operations, "cas", publication.stampKey(), publication.stamp().toString())
+    private Optional<WriteOutcome> writeInTransaction(Publication publication, StoredKeys stored)
+            throws StoreException {
+        ArrayNode operations = JSON_NODES.arrayNode();
+        addOperation(
+                        operations,
+                        "cas",
+                        publication.stampKey(),
+                        publication.stamp().toString())
                 .put("Index", stored.stampIndex());
         publication.pairs().forEach((key, value) -> addOperation(operations, "set", key, value));
         publication.absentKeys().stream()
@@ -94,7 +100,7 @@ final class ConsulDataCenter {
                 .forEach(key -> addOperation(operations, "delete", key, ""));
         Response response = http.send("PUT", uri("/v1/txn", ""), headers(settings), Optional.of(operations));
         if (response.status() == CONFLICT
-                && response.body().path("Errors").toString().contains(STALE)) {
+                && response.body().path("Errors").toString().contains(STALE_INDEX_ERROR)) {
             return Optional.empty();
         }
         if (!response.isOk()) {
@@ -121,8 +127,8 @@ final class ConsulDataCenter {
     private URI uri(String path, String query) {
         String dataCenter = name.map(dc -> "dc=" + URLEncoder.encode(dc, StandardCharsets.UTF_8))
                 .orElse("");
-        String both = query + (query.isEmpty() || dataCenter.isEmpty() ? "" : "&") + dataCenter;
-        return settings.agent().resolve(path + (both.isEmpty() ? "" : "?" + both));
+        String fullQuery = query + (query.isEmpty() || dataCenter.isEmpty() ? "" : "&") + dataCenter;
+        return settings.agent().resolve(path + (fullQuery.isEmpty() ? "" : "?" + fullQuery));
     }
 
     /** Consul keys must not start with a slash. */
@@ -136,7 +142,7 @@ final class ConsulDataCenter {
                 .collect(Collectors.joining("/"));
     }
 
-    private static String decoded(JsonNode value) {
+    private static String decodeBase64(JsonNode value) {
         return value.isTextual()
                 ? new String(Base64.getDecoder().decode(value.textValue()), StandardCharsets.UTF_8)
                 : "";

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
 public record EtcdSettings(List<URI> endpoints, String user, Secret password, Optional<SSLContext> tls) {
 
     /** Why a client certificate with a Common Name may be refused, and the remedy. */
-    public static final String COMMON_NAME_LIMIT = "With authentication enabled, etcd's HTTP gateway refuses client"
+    public static final String COMMON_NAME_HINT = "With authentication enabled, etcd's HTTP gateway refuses client"
             + " certificates that have a Common Name (CN). Set EtcdCertFile to a certificate without a CN, and"
             + " log in with EtcdUser and EtcdPassword";
 

@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public final class EtcdStore implements KeyValueStore {
 
-    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    private static final JsonNodeFactory JSON_NODES = JsonNodeFactory.instance;
 
     /**
      * The current content of a publication's keys.
@@ -29,7 +29,7 @@ public final class EtcdStore implements KeyValueStore {
      * @param values the stored value of each key
      * @param stampRevision the revision of the write that set the stamp; 0 if there is no stamp
      */
-    private record Stored(Map<String, String> values, long stampRevision) {}
+    private record StoredKeys(Map<String, String> values, long stampRevision) {}
 
     private final EtcdGateway gateway;
 
@@ -45,40 +45,41 @@ public final class EtcdStore implements KeyValueStore {
     @Override
     public WriteOutcome write(Publication publication) throws StoreException {
         return CompareAndSet.retry(publication, () -> {
-            Stored stored = read(publication);
+            StoredKeys stored = read(publication);
             Optional<WriteOutcome> outcome = publication.outcomeWithoutWrite(stored.values());
-            return outcome.isPresent() ? outcome : transact(publication, stored);
+            return outcome.isPresent() ? outcome : writeInTransaction(publication, stored);
         });
     }
 
-    private Stored read(Publication publication) throws StoreException {
-        ObjectNode transaction = NODES.objectNode();
+    private StoredKeys read(Publication publication) throws StoreException {
+        ObjectNode transaction = JSON_NODES.objectNode();
         ArrayNode reads = transaction.putArray("success");
         for (String key : publication.keys()) {
-            reads.addObject().putObject("request_range").put("key", encoded(key));
+            reads.addObject().putObject("request_range").put("key", encodeBase64(key));
         }
         Map<String, String> values = new HashMap<>();
         long stampRevision = 0;
         for (JsonNode response : gateway.call("/v3/kv/txn", transaction).path("responses")) {
             for (JsonNode entry : response.path("response_range").path("kvs")) {
-                String key = decoded(entry.path("key"));
-                values.put(key, decoded(entry.path("value")));
+                String key = decodeBase64(entry.path("key"));
+                values.put(key, decodeBase64(entry.path("value")));
                 if (key.equals(publication.stampKey())) {
                     stampRevision = entry.path("mod_revision").asLong();
                 }
             }
         }
-        return new Stored(values, stampRevision);
+        return new StoredKeys(values, stampRevision);
     }
 
-    private Optional<WriteOutcome> transact(Publication publication, Stored stored) throws StoreException {
-        ObjectNode transaction = NODES.objectNode();
+    private Optional<WriteOutcome> writeInTransaction(Publication publication, StoredKeys stored)
+            throws StoreException {
+        ObjectNode transaction = JSON_NODES.objectNode();
         transaction
                 .putArray("compare")
                 .addObject()
                 .put("target", "MOD")
                 .put("result", "EQUAL")
-                .put("key", encoded(publication.stampKey()))
+                .put("key", encodeBase64(publication.stampKey()))
                 .put("mod_revision", String.valueOf(stored.stampRevision()));
         ArrayNode writes = transaction.putArray("success");
         put(writes, publication.stampKey(), publication.stamp().toString());
@@ -86,22 +87,25 @@ public final class EtcdStore implements KeyValueStore {
         publication.absentKeys().stream()
                 .filter(stored.values()::containsKey)
                 .forEach(key ->
-                        writes.addObject().putObject("request_delete_range").put("key", encoded(key)));
+                        writes.addObject().putObject("request_delete_range").put("key", encodeBase64(key)));
         boolean isWritten =
                 gateway.call("/v3/kv/txn", transaction).path("succeeded").asBoolean(false);
         return isWritten ? Optional.of(new WriteOutcome.Done()) : Optional.empty();
     }
 
     private static void put(ArrayNode writes, String key, String value) {
-        writes.addObject().putObject("request_put").put("key", encoded(key)).put("value", encoded(value));
+        writes.addObject()
+                .putObject("request_put")
+                .put("key", encodeBase64(key))
+                .put("value", encodeBase64(value));
     }
 
-    private static String encoded(String text) {
+    private static String encodeBase64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** etcd omits empty values from its responses. */
-    private static String decoded(JsonNode text) {
+    private static String decodeBase64(JsonNode text) {
         return new String(Base64.getDecoder().decode(text.asText("")), StandardCharsets.UTF_8);
     }
 

@@ -38,69 +38,69 @@ final class ZooKeeperSession {
     }
 
     /** Connects if necessary. For the writing thread only, because the first call may wait for DNS. */
-    CuratorFramework connected() throws KeeperException, InterruptedException {
-        CuratorFramework current = current();
-        if (current == null) {
-            current = start();
-            keep(current);
+    CuratorFramework connectedClient() throws KeeperException, InterruptedException {
+        CuratorFramework currentClient = currentClient();
+        if (currentClient == null) {
+            currentClient = startClient();
+            setClient(currentClient);
         }
-        if (!current.blockUntilConnected((int) REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!currentClient.blockUntilConnected((int) REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             throw new KeeperException.ConnectionLossException();
         }
-        return current;
+        return currentClient;
     }
 
     synchronized boolean isStarted() {
         return client != null;
     }
 
-    private synchronized @Nullable CuratorFramework current() {
+    private synchronized @Nullable CuratorFramework currentClient() {
         return client;
     }
 
-    private synchronized void keep(CuratorFramework started) throws InterruptedException {
-        client = started;
+    private synchronized void setClient(CuratorFramework newClient) throws InterruptedException {
+        client = newClient;
         if (isClosed) {
-            discard();
+            discardClient();
             throw new InterruptedException();
         }
     }
 
-    private CuratorFramework start() {
+    private CuratorFramework startClient() {
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty(ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT, Long.toString(REPLY_TIMEOUT.toMillis()));
         if (System.getProperty("java.security.auth.login.config") == null) {
             // Turn SASL off, because it would look the server's address up in DNS before every connect.
             config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         }
-        long session = Math.max(
+        long sessionTimeoutMillis = Math.max(
                 MIN_SESSION_TIMEOUT.toMillis(), SESSION_TIMEOUT_PER_SERVER.toMillis() * servers.split(",").length);
-        CuratorFramework started = CuratorFrameworkFactory.builder()
+        CuratorFramework newClient = CuratorFrameworkFactory.builder()
                 .connectString(servers)
                 // The ensemble tracker would replace a load balancer's address with the addresses of the ensemble's
                 // servers.
                 .ensembleTracker(false)
                 .zkClientConfig(config)
-                .sessionTimeoutMs((int) session)
+                .sessionTimeoutMs((int) sessionTimeoutMillis)
                 .connectionTimeoutMs((int) REPLY_TIMEOUT.toMillis())
                 .retryPolicy(new RetryNTimes(0, 0))
                 .build();
-        started.start();
-        return started;
+        newClient.start();
+        return newClient;
     }
 
     /** Closes the client in the background, because closing waits for the server. */
-    synchronized void discard() {
+    synchronized void discardClient() {
         if (client != null) {
-            Thread closing = new Thread(client::close, "zookeeper-close");
-            closing.setDaemon(true);
-            closing.start();
+            Thread closeThread = new Thread(client::close, "zookeeper-close");
+            closeThread.setDaemon(true);
+            closeThread.start();
             client = null;
         }
     }
 
     synchronized void close() {
         isClosed = true;
-        discard();
+        discardClient();
     }
 }

@@ -37,7 +37,7 @@ public final class ZooKeeperStore implements KeyValueStore {
      * @param values the stored value of each key
      * @param stampVersion the version of the stamp's znode; empty if there is no stamp
      */
-    private record Stored(Map<String, String> values, Optional<Integer> stampVersion) {}
+    private record StoredKeys(Map<String, String> values, Optional<Integer> stampVersion) {}
 
     private final ZooKeeperSession session;
 
@@ -58,7 +58,7 @@ public final class ZooKeeperStore implements KeyValueStore {
 
     private Optional<WriteOutcome> tryWrite(Publication publication) throws StoreException {
         try {
-            return attempt(publication);
+            return writeWithReconnect(publication);
         } catch (KeeperException.BadVersionException
                 | KeeperException.NodeExistsException
                 | KeeperException.NoNodeException concurrentWrite) {
@@ -74,26 +74,26 @@ public final class ZooKeeperStore implements KeyValueStore {
         }
     }
 
-    private Optional<WriteOutcome> attempt(Publication publication) throws Exception {
-        boolean isReused = session.isStarted();
+    private Optional<WriteOutcome> writeWithReconnect(Publication publication) throws Exception {
+        boolean isExistingSession = session.isStarted();
         try {
-            CuratorFramework client = session.connected();
-            Stored stored = read(client, publication);
+            CuratorFramework client = session.connectedClient();
+            StoredKeys stored = read(client, publication);
             Optional<WriteOutcome> outcome = publication.outcomeWithoutWrite(stored.values());
-            return outcome.isPresent() ? outcome : transact(client, publication, stored);
+            return outcome.isPresent() ? outcome : writeInTransaction(client, publication, stored);
         } catch (KeeperException e) {
             if (!CONNECTION_FAILURES.contains(e.code())) {
                 throw e;
             }
-            session.discard();
-            if (isReused) {
-                return attempt(publication);
+            session.discardClient();
+            if (isExistingSession) {
+                return writeWithReconnect(publication);
             }
             throw e;
         }
     }
 
-    private static Stored read(CuratorFramework client, Publication publication) throws Exception {
+    private static StoredKeys read(CuratorFramework client, Publication publication) throws Exception {
         Map<String, String> values = new HashMap<>();
         Optional<Integer> stampVersion = Optional.empty();
         for (String key : publication.keys()) {
@@ -104,15 +104,15 @@ public final class ZooKeeperStore implements KeyValueStore {
                 if (key.equals(publication.stampKey())) {
                     stampVersion = Optional.of(stat.getVersion());
                 }
-            } catch (KeeperException.NoNodeException absent) {
+            } catch (KeeperException.NoNodeException missingKey) {
                 // A missing key is left out of the values.
             }
         }
-        return new Stored(values, stampVersion);
+        return new StoredKeys(values, stampVersion);
     }
 
-    private static Optional<WriteOutcome> transact(CuratorFramework client, Publication publication, Stored stored)
-            throws Exception {
+    private static Optional<WriteOutcome> writeInTransaction(
+            CuratorFramework client, Publication publication, StoredKeys stored) throws Exception {
         String base = path(publication.base());
         String parent = base.substring(0, base.lastIndexOf('/'));
         if (!parent.isEmpty() && client.checkExists().forPath(parent) == null) {
@@ -123,10 +123,10 @@ public final class ZooKeeperStore implements KeyValueStore {
         for (Map.Entry<String, String> pair : publication.pairs().entrySet()) {
             operations.add(
                     stored.values().containsKey(pair.getKey())
-                            ? set(client, pair.getKey(), pair.getValue())
-                            : create(client, pair.getKey(), pair.getValue()));
+                            ? setOperation(client, pair.getKey(), pair.getValue())
+                            : createOperation(client, pair.getKey(), pair.getValue()));
         }
-        operations.add(stamp(client, publication, stored));
+        operations.add(stampOperation(client, publication, stored));
         for (String key : publication.absentKeys()) {
             if (stored.values().containsKey(key)) {
                 operations.add(client.transactionOp().delete().forPath(path(key)));
@@ -136,10 +136,11 @@ public final class ZooKeeperStore implements KeyValueStore {
         return Optional.of(new WriteOutcome.Done());
     }
 
-    private static CuratorOp stamp(CuratorFramework client, Publication publication, Stored stored) throws Exception {
+    private static CuratorOp stampOperation(CuratorFramework client, Publication publication, StoredKeys stored)
+            throws Exception {
         String text = publication.stamp().toString();
         if (stored.stampVersion().isEmpty()) {
-            return create(client, publication.stampKey(), text);
+            return createOperation(client, publication.stampKey(), text);
         }
         return client.transactionOp()
                 .setData()
@@ -147,11 +148,11 @@ public final class ZooKeeperStore implements KeyValueStore {
                 .forPath(path(publication.stampKey()), bytes(text));
     }
 
-    private static CuratorOp set(CuratorFramework client, String key, String value) throws Exception {
+    private static CuratorOp setOperation(CuratorFramework client, String key, String value) throws Exception {
         return client.transactionOp().setData().forPath(path(key), bytes(value));
     }
 
-    private static CuratorOp create(CuratorFramework client, String key, String value) throws Exception {
+    private static CuratorOp createOperation(CuratorFramework client, String key, String value) throws Exception {
         return client.transactionOp().create().forPath(path(key), bytes(value));
     }
 

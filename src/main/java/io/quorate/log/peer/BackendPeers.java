@@ -19,9 +19,11 @@ public record BackendPeers(String self, Supplier<NodeClusterStatus> status) impl
 
     @Override
     public List<PeerNode> nodes() {
-        Map<String, Boolean> isActive = new TreeMap<>(Map.of(self, true));
-        status.get().members().forEach(member -> isActive.merge(member.id(), member.active(), Boolean::logicalOr));
-        return isActive.entrySet().stream()
+        Map<String, Boolean> isActiveByNodeId = new TreeMap<>(Map.of(self, true));
+        status.get()
+                .members()
+                .forEach(member -> isActiveByNodeId.merge(member.id(), member.active(), Boolean::logicalOr));
+        return isActiveByNodeId.entrySet().stream()
                 .map(node -> PeerNode.voter(node.getKey(), Optional.empty(), node.getValue()))
                 .toList();
     }
@@ -33,7 +35,7 @@ public record BackendPeers(String self, Supplier<NodeClusterStatus> status) impl
     }
 
     @Override
-    public void serve(String topic, PeerChannel.Handler handler) {
+    public void registerHandler(String topic, PeerChannel.Handler handler) {
         // No request can arrive.
     }
 }

@@ -20,7 +20,7 @@ public record NoPeers(String self) implements PeerChannel {
     }
 
     @Override
-    public void serve(String topic, PeerChannel.Handler handler) {
+    public void registerHandler(String topic, PeerChannel.Handler handler) {
         // No request can arrive.
     }
 }

@@ -26,5 +26,5 @@ public interface PeerChannel {
     /** Sends a request at most once. Fails if no reply arrives in time. Requests and replies are smaller than 1 MiB. */
     CompletionStage<byte[]> ask(String node, String topic, byte[] request, Duration timeout);
 
-    void serve(String topic, Handler handler);
+    void registerHandler(String topic, Handler handler);
 }

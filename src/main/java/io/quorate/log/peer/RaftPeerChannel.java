@@ -51,17 +51,18 @@ public final class RaftPeerChannel implements PeerChannel {
 
     @Override
     public List<PeerNode> nodes() {
-        NodeClusterStatus current = status.get();
-        Map<String, AkkaMember> gossip = AkkaMember.byAddress(system);
-        long lastIndex = current.members().stream()
+        NodeClusterStatus currentStatus = status.get();
+        Map<String, AkkaMember> akkaMembers = AkkaMember.byAddress(system);
+        long lastIndex = currentStatus.members().stream()
                 .flatMap(member -> member.matchIndex().stream())
-                .reduce(current.lastIndex(), Math::max);
-        return current.members().stream()
-                .map(member -> describe(member, Optional.ofNullable(gossip.get(member.address())), lastIndex))
+                .reduce(currentStatus.lastIndex(), Math::max);
+        return currentStatus.members().stream()
+                .map(member -> toPeerNode(member, Optional.ofNullable(akkaMembers.get(member.address())), lastIndex))
                 .toList();
     }
 
-    private PeerNode describe(NodeClusterStatus.MemberStatus member, Optional<AkkaMember> gossip, long lastIndex) {
+    private PeerNode toPeerNode(
+            NodeClusterStatus.MemberStatus member, Optional<AkkaMember> akkaMember, long lastIndex) {
         Map<String, String> labels = member.labels();
         // A member that has never started has no version label, and is not assumed to run an old version.
         boolean isLegacy = !member.id().equals(self)
@@ -69,14 +70,15 @@ public final class RaftPeerChannel implements PeerChannel {
                 && !labels.containsKey(RaftNodeSettings.PEER_PROTOCOL);
         return new PeerNode(
                 member.id(),
-                gossip.flatMap(AkkaMember::dataCenter)
+                akkaMember
+                        .flatMap(AkkaMember::dataCenter)
                         .or(() -> Optional.ofNullable(labels.get(RaftNodeSettings.DATA_CENTER))),
                 member.voter(),
                 member.active(),
                 isLegacy,
-                gossip.map(AkkaMember::status),
-                gossip.flatMap(AkkaMember::reachable),
-                member.matchIndex().map(match -> lastIndex - match));
+                akkaMember.map(AkkaMember::status),
+                akkaMember.flatMap(AkkaMember::reachable),
+                member.matchIndex().map(matchIndex -> lastIndex - matchIndex));
     }
 
     @Override
@@ -85,7 +87,7 @@ public final class RaftPeerChannel implements PeerChannel {
     }
 
     @Override
-    public void serve(String topic, PeerChannel.Handler handler) {
-        messenger.serve(topic, handler::answer);
+    public void registerHandler(String topic, PeerChannel.Handler handler) {
+        messenger.registerHandler(topic, handler::answer);
     }
 }

@@ -4,7 +4,7 @@ import io.quorate.journal.shared.LogPosition;
 import io.quorate.journal.shared.SharedJournal;
 import io.quorate.journal.store.Encoded;
 import io.quorate.journal.store.EventRow;
-import io.quorate.log.Kept;
+import io.quorate.log.JournalState;
 import io.quorate.log.StateSerializer;
 import io.quorate.statemachine.ReplicatedState;
 import java.util.ArrayList;
@@ -18,15 +18,15 @@ final class AppliedLog {
     static final StateSerializer SERIALIZER = new StateSerializer();
 
     private final Consumer<ReplicatedState> listener;
-    private volatile Kept kept = Kept.EMPTY;
+    private volatile JournalState journalState = JournalState.EMPTY;
     private volatile LogPosition position = LogPosition.START;
 
     AppliedLog(Consumer<ReplicatedState> listener) {
         this.listener = listener;
     }
 
-    Kept kept() {
-        return kept;
+    JournalState journalState() {
+        return journalState;
     }
 
     LogPosition position() {
@@ -34,23 +34,23 @@ final class AppliedLog {
     }
 
     void apply(SharedJournal.Tail tail) {
-        Kept next = tail.isComplete()
+        JournalState nextState = tail.replacesState()
                 ? tail.snapshot()
-                        .map(loaded -> Kept.fromSnapshot(
-                                decode(loaded.state(), loaded.row().sequenceNr())))
-                        .orElse(Kept.EMPTY)
-                : kept;
+                        .map(snapshot -> JournalState.fromSnapshot(
+                                decode(snapshot.state(), snapshot.row().sequenceNr())))
+                        .orElse(JournalState.EMPTY)
+                : journalState;
         for (EventRow row : tail.entries()) {
-            next = next.with(decode(row.event(), row.sequenceNr()));
+            nextState = nextState.applyEvent(decode(row.event(), row.sequenceNr()));
         }
-        advance(next, tail.lease().end());
+        advance(nextState, tail.lease().logEnd());
     }
 
-    void advance(Kept next, LogPosition end) {
+    void advance(JournalState nextState, LogPosition end) {
         if (!end.equals(position)) {
-            kept = next;
+            journalState = nextState;
             position = end;
-            listener.accept(next.state());
+            listener.accept(nextState.state());
         }
     }
 
@@ -61,7 +61,7 @@ final class AppliedLog {
             Encoded encoded =
                     new Encoded(SERIALIZER.identifier(), SERIALIZER.manifest(event), SERIALIZER.toBinary(event));
             rows.add(new EventRow(
-                    SharedJournal.STREAM,
+                    SharedJournal.PERSISTENCE_ID,
                     position.index() + rows.size() + 1,
                     nowMillis,
                     "epoch-" + epoch,
@@ -72,9 +72,9 @@ final class AppliedLog {
         return rows;
     }
 
-    private static Object decode(Encoded stored, long index) {
+    private static Object decode(Encoded encoded, long index) {
         try {
-            return SERIALIZER.fromBinary(stored.bytes(), stored.manifest());
+            return SERIALIZER.fromBinary(encoded.bytes(), encoded.manifest());
         } catch (RuntimeException e) {
             throw new IllegalStateException(
                     "cannot read entry " + index + " of the backend's log: " + e.getMessage()

@@ -32,14 +32,14 @@ final class BackendLoop implements Runnable {
 
     /** Called on the log's thread. */
     interface Listener {
-        void applied(ReplicatedState state);
+        void onApplied(ReplicatedState state);
 
-        void roundEnded();
+        void onRoundEnded();
 
-        void rewound(SharedLog.Rewind rewind);
+        void onRewound(SharedLog.Rewind rewind);
     }
 
-    private record Transfer(String successor, CompletableFuture<Void> done) {}
+    private record Transfer(String successor, CompletableFuture<Void> completion) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(BackendLoop.class);
     private static final long POLL_MILLIS = 50;
@@ -49,7 +49,7 @@ final class BackendLoop implements Runnable {
 
     final Election election;
     final NodeRegistry nodes;
-    final AppliedLog applied;
+    final AppliedLog appliedLog;
     final ProposalQueue queue = new ProposalQueue();
     final CompletableFuture<Void> ready = new CompletableFuture<>();
 
@@ -62,16 +62,16 @@ final class BackendLoop implements Runnable {
     private final Forwarder forwarder;
     private final Listener listener;
     private final Duration maxReadAge;
-    private final Semaphore wakeUp = new Semaphore(0);
+    private final Semaphore wakeUpSignal = new Semaphore(0);
     private final AtomicReference<CompletableFuture<Void>> nextRead = new AtomicReference<>(new CompletableFuture<>());
     private final Queue<Transfer> transfers = new ConcurrentLinkedQueue<>();
 
     private volatile boolean isStopping;
-    private volatile boolean isRetiring;
+    private volatile boolean isLeadershipDisabled;
     private volatile Optional<String> failure = Optional.empty();
     private volatile Optional<String> writerConflict = Optional.empty();
-    private volatile long readAt = System.nanoTime();
-    private long heartbeatAt;
+    private volatile long lastReadNanos = System.nanoTime();
+    private long lastHeartbeatNanos;
     private int consecutiveFailures;
 
     BackendLoop(SharedStore store, NodeTable.Identity self, Duration lease, InstantSource clock, Listener listener) {
@@ -81,8 +81,8 @@ final class BackendLoop implements Runnable {
         this.journal = new SharedJournal(store);
         this.election = new Election(self.token(), lease);
         this.nodes = new NodeRegistry(self);
-        this.applied = new AppliedLog(listener::applied);
-        this.writer = new LeaderWriter(store, election, applied, queue, clock);
+        this.appliedLog = new AppliedLog(listener::onApplied);
+        this.writer = new LeaderWriter(store, election, appliedLog, queue, clock);
         this.forwarder = new Forwarder(store, queue, self.token());
     }
 
@@ -92,15 +92,15 @@ final class BackendLoop implements Runnable {
             store.open();
             while (!isStopping) {
                 attemptRound();
-                listener.roundEnded();
+                listener.onRoundEnded();
                 if (election.leader(System.nanoTime()).isPresent()
                         || writerConflict.isPresent()
                         || failure.isPresent()) {
                     ready.complete(null);
                 }
-                pause();
+                waitForNextRound();
             }
-            leave();
+            deregister();
             ended.complete(null);
         } catch (InterruptedException | RuntimeException e) {
             if (!(e instanceof JournalException)) {
@@ -112,32 +112,32 @@ final class BackendLoop implements Runnable {
             isStopping = true;
             writer.resign();
             store.close();
-            LogUnavailable stopped = new LogUnavailable(SharedLog.STOPPED);
-            forwarder.abandon(stopped);
-            queue.rejectAll(SharedLog.STOPPED);
-            ready.completeExceptionally(stopped);
-            ended.completeExceptionally(stopped);
-            listener.roundEnded();
+            LogUnavailable stoppedError = new LogUnavailable(SharedLog.STOPPED_MESSAGE);
+            forwarder.abandon(stoppedError);
+            queue.rejectAll(SharedLog.STOPPED_MESSAGE);
+            ready.completeExceptionally(stoppedError);
+            ended.completeExceptionally(stoppedError);
+            listener.onRoundEnded();
         }
     }
 
-    private void pause() throws InterruptedException {
+    private void waitForNextRound() throws InterruptedException {
         if (consecutiveFailures > 1) {
             Thread.sleep(RETRY_MILLIS);
-        } else if (consecutiveFailures == 0 && !(queue.size() > 0 && election.holds(System.nanoTime()))) {
-            boolean unused =
-                    wakeUp.tryAcquire(forwarder.isWaiting() ? REPLY_POLL_MILLIS : POLL_MILLIS, TimeUnit.MILLISECONDS);
+        } else if (consecutiveFailures == 0 && !(queue.size() > 0 && election.holdsEpoch(System.nanoTime()))) {
+            boolean unused = wakeUpSignal.tryAcquire(
+                    forwarder.isAwaitingReply() ? REPLY_POLL_MILLIS : POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
-        wakeUp.drainPermits();
+        wakeUpSignal.drainPermits();
     }
 
     private void attemptRound() {
         CompletableFuture<Void> barrier = nextRead.getAndSet(new CompletableFuture<>());
         try {
-            read();
+            readBackend();
             barrier.complete(null);
-            act();
-            failure.ifPresent(was -> LOG.info("The backend is available again [{}]", store.name()));
+            actOnLease();
+            failure.ifPresent(previousFailure -> LOG.info("The backend is available again [{}]", store.name()));
             failure = Optional.empty();
             consecutiveFailures = 0;
         } catch (JournalException e) {
@@ -151,19 +151,19 @@ final class BackendLoop implements Runnable {
             if (++consecutiveFailures == 2) {
                 LOG.warn("The backend is unavailable; retrying: {}", reason);
             }
-            failure = Optional.of(reason).filter(any -> consecutiveFailures > 1);
+            failure = Optional.of(reason).filter(failureReason -> consecutiveFailures > 1);
         }
     }
 
-    private void read() {
+    private void readBackend() {
         boolean isNewConnection = store.connect();
         if (isNewConnection) {
             forwarder.abandon(new IllegalStateException("the connection was replaced"));
         }
         // Write the heartbeat first. The write fails on a read-only replica, which keeps this node from reading that
         // replica's stale log.
-        if (isNewConnection || System.nanoTime() - heartbeatAt >= HEARTBEAT_NANOS) {
-            heartbeat();
+        if (isNewConnection || System.nanoTime() - lastHeartbeatNanos >= HEARTBEAT_NANOS) {
+            sendHeartbeat();
         }
         Optional<byte[]> reply = forwarder.poll(election.lease().epoch());
         Lease lease = store.run(LeaseTable::read);
@@ -171,65 +171,65 @@ final class BackendLoop implements Runnable {
             nodes.refresh(store);
         }
         election.observe(lease, store.server(), System.nanoTime());
-        if (!lease.end().equals(applied.position())) {
+        if (!lease.logEnd().equals(appliedLog.position())) {
             catchUp();
         }
-        readAt = System.nanoTime();
+        lastReadNanos = System.nanoTime();
         reply.ifPresent(forwarder::complete);
     }
 
-    private void heartbeat() {
-        nodes.announce(store, applied.position().index());
+    private void sendHeartbeat() {
+        nodes.writeHeartbeat(store, appliedLog.position().index());
         nodes.refresh(store);
-        if (election.holds(System.nanoTime())) {
+        if (election.holdsEpoch(System.nanoTime())) {
             nodes.removeObsolete(store);
         }
         checkOtherWriters();
-        heartbeatAt = System.nanoTime();
+        lastHeartbeatNanos = System.nanoTime();
     }
 
     private void checkOtherWriters() {
-        Optional<String> found = store.writerConflict();
-        if (!found.equals(writerConflict)) {
-            found.ifPresent(reason -> LOG.warn("This node cannot be the leader: {}", reason));
+        Optional<String> conflict = store.writerConflict();
+        if (!conflict.equals(writerConflict)) {
+            conflict.ifPresent(reason -> LOG.warn("This node cannot be the leader: {}", reason));
         }
-        writerConflict = found;
+        writerConflict = conflict;
     }
 
     private void catchUp() {
-        LogPosition before = applied.position();
-        SharedJournal.Tail tail = journal.readAfter(before);
+        LogPosition previousPosition = appliedLog.position();
+        SharedJournal.Tail tail = journal.readAfter(previousPosition);
         election.observe(tail.lease(), store.server(), System.nanoTime());
         if (tail.isDiverged()) {
             writer.resign();
         }
-        ReplicatedState previous = applied.kept().state();
-        applied.apply(tail);
+        ReplicatedState previousState = appliedLog.journalState().state();
+        appliedLog.apply(tail);
         if (tail.isDiverged()) {
-            listener.rewound(
-                    new SharedLog.Rewind(before.index(), applied.position().index(), previous));
+            listener.onRewound(new SharedLog.Rewind(
+                    previousPosition.index(), appliedLog.position().index(), previousState));
         }
     }
 
-    private void act() {
+    private void actOnLease() {
         long now = System.nanoTime();
         Optional<String> leader = election.leader(now);
         Optional<String> successor = requestedSuccessor(leader);
-        if (election.holds(now)) {
-            if (isRetiring || writerConflict.isPresent() || successor.isPresent()) {
+        if (election.holdsEpoch(now)) {
+            if (isLeadershipDisabled || writerConflict.isPresent() || successor.isPresent()) {
                 writer.release(successor.orElse(""));
             } else {
-                writer.serve();
+                writer.commitAndRenew();
             }
             return;
         }
         writer.resign();
-        if (!isRetiring && writerConflict.isEmpty() && election.mayAcquire(now)) {
+        if (!isLeadershipDisabled && writerConflict.isEmpty() && election.mayAcquire(now)) {
             checkOtherWriters();
             if (writerConflict.isEmpty()) {
                 writer.acquire();
             }
-        } else if (leader.isPresent() && !forwarder.isWaiting()) {
+        } else if (leader.isPresent() && !forwarder.isAwaitingReply()) {
             long epoch = election.lease().epoch();
             successor.ifPresentOrElse(
                     token -> forwarder.sendTransfer(epoch, token), () -> forwarder.sendChanges(epoch));
@@ -239,28 +239,29 @@ final class BackendLoop implements Runnable {
     private Optional<String> requestedSuccessor(Optional<String> leader) {
         transfers.stream()
                 .filter(transfer -> leader.equals(Optional.of(transfer.successor())))
-                .forEach(transfer -> transfer.done().complete(null));
-        transfers.removeIf(transfer -> transfer.done().isDone());
-        Transfer next = transfers.peek();
+                .forEach(transfer -> transfer.completion().complete(null));
+        transfers.removeIf(transfer -> transfer.completion().isDone());
+        Transfer nextTransfer = transfers.peek();
         // If the successor is down, there is no leader for one lease duration. Fail the transfer, because a second
         // attempt would cause the same gap again.
-        if (next != null
-                && next.successor().equals(election.lease().successor())
-                && !next.successor().equals(nodes.self().token())
-                && election.sinceChange(System.nanoTime()).toMillis()
-                        > election.lease().millis() * 4 / 5) {
-            next.done()
-                    .completeExceptionally(new LogUnavailable(
-                            "node " + nodes.nameOf(next.successor()) + " did not take the lease; check its health"));
+        if (nextTransfer != null
+                && nextTransfer.successor().equals(election.lease().successor())
+                && !nextTransfer.successor().equals(nodes.self().token())
+                && election.timeSinceLeaseChange(System.nanoTime()).toMillis()
+                        > election.lease().durationMillis() * 4 / 5) {
+            nextTransfer
+                    .completion()
+                    .completeExceptionally(new LogUnavailable("node " + nodes.nameOf(nextTransfer.successor())
+                            + " did not take the lease; check its health"));
             return Optional.empty();
         }
-        return Optional.ofNullable(next).map(Transfer::successor);
+        return Optional.ofNullable(nextTransfer).map(Transfer::successor);
     }
 
-    private void leave() {
+    private void deregister() {
         try {
             store.connect();
-            if (election.holds(System.nanoTime())) {
+            if (election.holdsEpoch(System.nanoTime())) {
                 writer.release("");
             }
             NodeTable.remove(store, nodes.self().token());
@@ -274,7 +275,7 @@ final class BackendLoop implements Runnable {
     // ---- callable from any thread ----
 
     void wake() {
-        wakeUp.release();
+        wakeUpSignal.release();
     }
 
     /** Completes after the next read of the backend that begins after this call. */
@@ -288,11 +289,11 @@ final class BackendLoop implements Runnable {
         Transfer transfer = new Transfer(token, new CompletableFuture<>());
         transfers.add(transfer);
         wake();
-        return transfer.done();
+        return transfer.completion();
     }
 
-    void retire() {
-        isRetiring = true;
+    void disableLeadership() {
+        isLeadershipDisabled = true;
         wake();
     }
 
@@ -311,9 +312,9 @@ final class BackendLoop implements Runnable {
 
     Optional<String> problem() {
         if (isStopping) {
-            return Optional.of(SharedLog.STOPPED);
+            return Optional.of(SharedLog.STOPPED_MESSAGE);
         }
-        if (failure.isEmpty() && System.nanoTime() - readAt > maxReadAge.toNanos()) {
+        if (failure.isEmpty() && System.nanoTime() - lastReadNanos > maxReadAge.toNanos()) {
             return Optional.of(store.name() + " is not responding; check the server and the network");
         }
         return failure.or(() -> writerConflict);

@@ -18,20 +18,20 @@ final class Compactor {
     private static final long SNAPSHOT_EVERY_BYTES = 16 * 1024 * 1024;
 
     private final SharedJournal journal;
-    private final AppliedLog applied;
+    private final AppliedLog appliedLog;
     private @Nullable SnapshotStream stream;
-    private long id;
+    private long snapshotId;
     private int nextChunk;
     private boolean isPublishing;
-    private boolean isForced;
+    private boolean isSnapshotForced;
     private boolean isDeleting;
-    private long deleteTo;
+    private long deleteUpToIndex;
     private long bytesSinceSnapshot;
     private volatile long snapshotIndex;
 
-    Compactor(SharedJournal journal, AppliedLog applied) {
+    Compactor(SharedJournal journal, AppliedLog appliedLog) {
         this.journal = journal;
-        this.applied = applied;
+        this.appliedLog = appliedLog;
     }
 
     /**
@@ -39,11 +39,11 @@ final class Compactor {
      *
      * @param snapshotNow whether the epoch starts with a snapshot
      */
-    void beginEpoch(long newestSnapshot, boolean snapshotNow) {
+    void beginEpoch(long newestSnapshotIndex, boolean snapshotNow) {
         cancel();
-        snapshotIndex = newestSnapshot;
-        isForced = snapshotNow && applied.position().index() > 0;
-        deleteTo = 0;
+        snapshotIndex = newestSnapshotIndex;
+        isSnapshotForced = snapshotNow && appliedLog.position().index() > 0;
+        deleteUpToIndex = 0;
         isDeleting = true;
     }
 
@@ -52,44 +52,45 @@ final class Compactor {
     }
 
     boolean hasWork() {
-        return stream != null || isDeleting || isDue();
+        return stream != null || isDeleting || isSnapshotDue();
     }
 
-    private boolean isDue() {
-        return isForced
-                || applied.position().index() - snapshotIndex >= SNAPSHOT_EVERY_ENTRIES
+    private boolean isSnapshotDue() {
+        return isSnapshotForced
+                || appliedLog.position().index() - snapshotIndex >= SNAPSHOT_EVERY_ENTRIES
                 || bytesSinceSnapshot
                         >= Math.max(
                                 SNAPSHOT_EVERY_BYTES,
-                                applied.kept().state().keyValues().bytes());
+                                appliedLog.journalState().state().keyValues().bytes());
     }
 
     /**
-     * Does the next piece of work inside the caller's transaction. The caller must then call {@link #committed} or
+     * Does the next piece of work inside the caller's transaction. The caller must then call {@link #onCommitted} or
      * {@link #cancel}.
      */
     void step(Session session, long epoch, long nowMillis) throws SQLException {
         if (stream != null) {
-            write(session, epoch, stream);
+            writeChunks(session, epoch, stream);
         } else if (isDeleting) {
-            isDeleting = journal.compact(session, epoch, deleteTo);
-        } else if (isDue()) {
-            id = journal.nextSnapshotId(session, nowMillis);
+            isDeleting = journal.compact(session, epoch, deleteUpToIndex);
+        } else if (isSnapshotDue()) {
+            snapshotId = journal.nextSnapshotId(session, nowMillis);
             nextChunk = 0;
-            stream = new SnapshotStream(applied.kept(), applied.position().index(), nowMillis);
+            stream = new SnapshotStream(
+                    appliedLog.journalState(), appliedLog.position().index(), nowMillis);
         }
     }
 
-    private void write(Session session, long epoch, SnapshotStream snapshot) throws SQLException {
+    private void writeChunks(Session session, long epoch, SnapshotStream snapshot) throws SQLException {
         for (byte[] chunk : snapshot.takeChunks()) {
-            journal.writeChunk(session, epoch, id, nextChunk++, chunk);
+            journal.writeChunk(session, epoch, snapshotId, nextChunk++, chunk);
         }
         Optional<SnapshotStream.Summary> summary = snapshot.summary();
         if (summary.isPresent()) {
             journal.publishSnapshot(
                     session,
                     epoch,
-                    id,
+                    snapshotId,
                     snapshot.row(),
                     summary.get().size(),
                     summary.get().checksum());
@@ -97,15 +98,15 @@ final class Compactor {
         }
     }
 
-    void committed(List<EventRow> appended) {
+    void onCommitted(List<EventRow> appendedRows) {
         if (isPublishing && stream != null) {
-            deleteTo = snapshotIndex;
+            deleteUpToIndex = snapshotIndex;
             snapshotIndex = stream.row().sequenceNr();
             bytesSinceSnapshot = 0;
-            isForced = false;
+            isSnapshotForced = false;
             cancel();
         }
-        bytesSinceSnapshot += appended.stream().mapToLong(EventRow::size).sum();
+        bytesSinceSnapshot += appendedRows.stream().mapToLong(EventRow::size).sum();
     }
 
     /** Abandons the snapshot in progress, if any. The next step deletes the chunks that belong to no snapshot. */

@@ -19,47 +19,48 @@ import java.util.function.UnaryOperator;
  */
 final class Election {
 
-    private final String token;
-    private final Duration duration;
+    private final String processToken;
+    private final Duration leaseDuration;
     private Lease lease = new Lease(0, 0, "", "", 0, 0, LogPosition.START);
     private String server = "";
-    private long changedAt;
+    private long leaseChangedAt;
     private long highestEpoch;
     private boolean isHolder;
     private boolean isHolderAlive;
-    private boolean isRewound;
+    private boolean isBackendRewound;
     private long renewalSentAt;
     private long renewedAt;
 
-    Election(String token, Duration duration) {
-        this.token = token;
-        this.duration = duration;
+    Election(String processToken, Duration leaseDuration) {
+        this.processToken = processToken;
+        this.leaseDuration = leaseDuration;
     }
 
     /**
      * Records the lease row as it was just read from the backend.
      *
-     * @param from the MySQL server that answered the read
+     * @param backendServer the MySQL server that answered the read
      * @param now the time, taken after the read
      */
-    synchronized void observe(Lease read, String from, long now) {
-        boolean isOtherServer = !from.equals(server);
-        if (!read.equals(lease) || isOtherServer) {
-            isRewound = read.isBefore(lease) || (isRewound && read.equals(lease));
-            isHolderAlive =
-                    !server.isEmpty() && lease.isBefore(read) && !read.holder().isEmpty();
+    synchronized void observe(Lease observedLease, String backendServer, long now) {
+        boolean isOtherServer = !backendServer.equals(server);
+        if (!observedLease.equals(lease) || isOtherServer) {
+            isBackendRewound = observedLease.isBefore(lease) || (isBackendRewound && observedLease.equals(lease));
+            isHolderAlive = !server.isEmpty()
+                    && lease.isBefore(observedLease)
+                    && !observedLease.holder().isEmpty();
             // Give up the epoch if the connection now leads to another MySQL server, where commits of this epoch may
             // still arrive by replication. A new epoch overrides those commits.
             isHolder &= !isOtherServer
-                    && !isRewound
-                    && !read.isBypassed()
-                    && read.epoch() == lease.epoch()
-                    && read.holder().equals(token);
-            changedAt = now;
+                    && !isBackendRewound
+                    && !observedLease.wasBypassedBySingleNode()
+                    && observedLease.epoch() == lease.epoch()
+                    && observedLease.holder().equals(processToken);
+            leaseChangedAt = now;
         }
-        lease = read;
-        server = from;
-        highestEpoch = Math.max(highestEpoch, Math.max(read.epoch(), read.ownerEpoch()));
+        lease = observedLease;
+        server = backendServer;
+        highestEpoch = Math.max(highestEpoch, Math.max(observedLease.epoch(), observedLease.ownerEpoch()));
     }
 
     synchronized Lease lease() {
@@ -67,11 +68,13 @@ final class Election {
     }
 
     synchronized boolean mayAcquire(long now) {
-        boolean isOwn = lease.holder().equals(token) && lease.epoch() == highestEpoch;
+        boolean isHeldByThisNode = lease.holder().equals(processToken) && lease.epoch() == highestEpoch;
         boolean isFree = lease.holder().isEmpty()
-                && !isRewound
-                && (lease.successor().isEmpty() || lease.successor().equals(token));
-        return isOwn || isFree || now - changedAt >= TimeUnit.MILLISECONDS.toNanos(lease.millis());
+                && !isBackendRewound
+                && (lease.successor().isEmpty() || lease.successor().equals(processToken));
+        return isHeldByThisNode
+                || isFree
+                || now - leaseChangedAt >= TimeUnit.MILLISECONDS.toNanos(lease.durationMillis());
     }
 
     /**
@@ -81,7 +84,7 @@ final class Election {
      */
     synchronized Lease nextLease(long wallMillis) {
         long epoch = Math.max(highestEpoch + 1, wallMillis);
-        return new Lease(epoch, 0, token, "", duration.toMillis(), epoch, lease.end());
+        return new Lease(epoch, 0, processToken, "", leaseDuration.toMillis(), epoch, lease.logEnd());
     }
 
     /**
@@ -89,14 +92,14 @@ final class Election {
      *
      * @param sentAt the time, taken before the transaction began
      */
-    synchronized void committed(Lease next, long sentAt, long now) {
-        isHolder = next.epoch() != lease.epoch() || holds(now);
-        lease = next;
-        highestEpoch = Math.max(highestEpoch, next.epoch());
-        isRewound = false;
+    synchronized void onLeaseCommitted(Lease newLease, long sentAt, long now) {
+        isHolder = newLease.epoch() != lease.epoch() || holdsEpoch(now);
+        lease = newLease;
+        highestEpoch = Math.max(highestEpoch, newLease.epoch());
+        isBackendRewound = false;
         renewalSentAt = sentAt;
         renewedAt = now;
-        changedAt = now;
+        leaseChangedAt = now;
     }
 
     /** Ends this node's epoch. Call before releasing the lease. */
@@ -108,17 +111,17 @@ final class Election {
      * Whether this node holds the current epoch and may renew its lease. The epoch ends after two lease durations
      * without a renewal. The node must then start a new epoch, which resumes the recoveries that the outage aborted.
      */
-    synchronized boolean holds(long now) {
-        isHolder &= now - renewedAt < 2 * duration.toNanos();
+    synchronized boolean holdsEpoch(long now) {
+        isHolder &= now - renewedAt < 2 * leaseDuration.toNanos();
         return isHolder;
     }
 
-    synchronized boolean leads(long now) {
-        return holds(now) && now - renewalSentAt < duration.toNanos() * 4 / 5;
+    synchronized boolean isLeader(long now) {
+        return holdsEpoch(now) && now - renewalSentAt < leaseDuration.toNanos() * 4 / 5;
     }
 
     synchronized boolean isRenewalDue(long now) {
-        return now - renewalSentAt >= duration.toNanos() / 5;
+        return now - renewalSentAt >= leaseDuration.toNanos() / 5;
     }
 
     /**
@@ -126,23 +129,23 @@ final class Election {
      * the lease.
      */
     synchronized Optional<String> leader(long now) {
-        boolean isKnown = lease.holder().equals(token)
-                ? holds(now)
-                : isHolderAlive && now - changedAt < TimeUnit.MILLISECONDS.toNanos(lease.millis());
-        return isKnown ? Optional.of(lease.holder()) : Optional.empty();
+        boolean isLeaderKnown = lease.holder().equals(processToken)
+                ? holdsEpoch(now)
+                : isHolderAlive && now - leaseChangedAt < TimeUnit.MILLISECONDS.toNanos(lease.durationMillis());
+        return isLeaderKnown ? Optional.of(lease.holder()) : Optional.empty();
     }
 
     synchronized Leadership leadership(LongSupplier clock, UnaryOperator<String> nameOfToken) {
         long now = clock.getAsLong();
-        return new Leadership(leads(now), lease.epoch(), leader(now).map(nameOfToken));
+        return new Leadership(isLeader(now), lease.epoch(), leader(now).map(nameOfToken));
     }
 
     /** The epoch that this node holds. */
     synchronized OptionalLong ownEpoch(long now) {
-        return holds(now) ? OptionalLong.of(lease.epoch()) : OptionalLong.empty();
+        return holdsEpoch(now) ? OptionalLong.of(lease.epoch()) : OptionalLong.empty();
     }
 
-    synchronized Duration sinceChange(long now) {
-        return Duration.ofNanos(Math.max(0, now - changedAt));
+    synchronized Duration timeSinceLeaseChange(long now) {
+        return Duration.ofNanos(Math.max(0, now - leaseChangedAt));
     }
 }

@@ -21,28 +21,29 @@ final class Forwarder {
 
     private final SharedStore store;
     private final ProposalQueue queue;
-    private final String token;
-    private List<Proposal> sent = List.of();
-    private boolean isWaiting;
-    private long number;
-    private long epoch;
+    private final String processToken;
+    private List<Proposal> sentProposals = List.of();
+    private boolean isAwaitingReply;
+    private long requestNumber;
+    private long requestEpoch;
 
-    Forwarder(SharedStore store, ProposalQueue queue, String token) {
+    Forwarder(SharedStore store, ProposalQueue queue, String processToken) {
         this.store = store;
         this.queue = queue;
-        this.token = token;
+        this.processToken = processToken;
     }
 
-    boolean isWaiting() {
-        return isWaiting;
+    boolean isAwaitingReply() {
+        return isAwaitingReply;
     }
 
     void sendChanges(long leaderEpoch) {
-        sent = queue.take(leaderEpoch);
-        if (!sent.isEmpty()) {
-            BinaryOut out = new BinaryOut(256).putInt(sent.size());
-            sent.forEach(proposal -> out.putBytes(proposal.valid().encoded())
-                    .putOptional(proposal.request().map(RequestId::text), BinaryOut::putText));
+        sentProposals = queue.take(leaderEpoch);
+        if (!sentProposals.isEmpty()) {
+            BinaryOut out = new BinaryOut(256).putInt(sentProposals.size());
+            sentProposals.forEach(
+                    proposal -> out.putBytes(proposal.validatedChange().encoded())
+                            .putOptional(proposal.request().map(RequestId::text), BinaryOut::putText));
             send(leaderEpoch, CHANGES, out);
         }
     }
@@ -52,10 +53,12 @@ final class Forwarder {
     }
 
     private void send(long leaderEpoch, String kind, BinaryOut content) {
-        epoch = leaderEpoch;
-        isWaiting = true;
+        requestEpoch = leaderEpoch;
+        isAwaitingReply = true;
         RequestTable.send(
-                store, new RequestTable.Request(token, ++number, epoch, new Encoded(0, kind, content.toArray())));
+                store,
+                new RequestTable.Request(
+                        processToken, ++requestNumber, requestEpoch, new Encoded(0, kind, content.toArray())));
     }
 
     /**
@@ -65,15 +68,15 @@ final class Forwarder {
      *     can follow
      */
     Optional<byte[]> poll(long knownEpoch) {
-        if (!isWaiting) {
+        if (!isAwaitingReply) {
             return Optional.empty();
         }
-        Optional<RequestTable.Reply> reply =
-                store.run(session -> RequestTable.reply(session, token)).filter(row -> row.number() == number);
+        Optional<RequestTable.Reply> reply = store.run(session -> RequestTable.readReply(session, processToken))
+                .filter(row -> row.number() == requestNumber);
         if (reply.isEmpty()) {
             abandon(new IllegalStateException("the request is no longer in journal_request"));
-        } else if (reply.get().result().isEmpty() && knownEpoch != epoch) {
-            queue.putBack(finish());
+        } else if (reply.get().result().isEmpty() && knownEpoch != requestEpoch) {
+            queue.putBack(takeSentProposals());
         }
         return reply.flatMap(RequestTable.Reply::result);
     }
@@ -84,17 +87,17 @@ final class Forwarder {
      */
     void complete(byte[] reply) {
         BinaryIn in = new BinaryIn(reply);
-        finish().forEach(proposal -> proposal.result().complete(in.getBytes()));
+        takeSentProposals().forEach(proposal -> proposal.result().complete(in.getBytes()));
     }
 
     void abandon(RuntimeException cause) {
-        ProposalQueue.abandon(finish(), cause);
+        ProposalQueue.abandon(takeSentProposals(), cause);
     }
 
-    private List<Proposal> finish() {
-        List<Proposal> batch = sent;
-        sent = List.of();
-        isWaiting = false;
+    private List<Proposal> takeSentProposals() {
+        List<Proposal> batch = sentProposals;
+        sentProposals = List.of();
+        isAwaitingReply = false;
         return batch;
     }
 
@@ -102,7 +105,7 @@ final class Forwarder {
      * Called on the leader. Returns the token of the node to which the request asks to transfer the lease; empty for
      * other requests.
      */
-    static Optional<String> successorIn(RequestTable.Request request) {
+    static Optional<String> requestedSuccessor(RequestTable.Request request) {
         return request.content().manifest().equals(TRANSFER)
                 ? Optional.of(new BinaryIn(request.content().bytes()).getText())
                 : Optional.empty();
@@ -112,7 +115,7 @@ final class Forwarder {
     static byte[] apply(RequestTable.Request request, ChangeBatch batch) {
         BinaryIn in = new BinaryIn(request.content().bytes());
         BinaryOut reply = new BinaryOut(256);
-        for (int left = in.getInt(); left > 0; left--) {
+        for (int remaining = in.getInt(); remaining > 0; remaining--) {
             Change change = StateCodec.decodeChange(in.getBytes().unsafeArray());
             reply.putBytes(batch.add(change, in.getOptional(BinaryIn::getText).map(RequestId::new)));
         }

@@ -23,35 +23,36 @@ final class LeaderWriter {
     private final SharedStore store;
     private final SharedJournal journal;
     private final Election election;
-    private final AppliedLog applied;
+    private final AppliedLog appliedLog;
     private final ProposalQueue queue;
     private final InstantSource clock;
     private final Compactor compactor;
 
-    LeaderWriter(SharedStore store, Election election, AppliedLog applied, ProposalQueue queue, InstantSource clock) {
+    LeaderWriter(
+            SharedStore store, Election election, AppliedLog appliedLog, ProposalQueue queue, InstantSource clock) {
         this.store = store;
         this.journal = new SharedJournal(store);
         this.election = election;
-        this.applied = applied;
+        this.appliedLog = appliedLog;
         this.queue = queue;
         this.clock = clock;
-        this.compactor = new Compactor(journal, applied);
+        this.compactor = new Compactor(journal, appliedLog);
     }
 
     void acquire() {
-        Lease next = election.nextLease(clock.millis());
+        Lease nextLease = election.nextLease(clock.millis());
         long sentAt = System.nanoTime();
-        boolean won = store.write(session -> {
-            if (!LeaseTable.acquire(session, election.lease(), next)) {
+        boolean isAcquired = store.write(session -> {
+            if (!LeaseTable.acquire(session, election.lease(), nextLease)) {
                 return false;
             }
             // With statement-based replication, start the epoch with a snapshot, which overwrites any diverged history
             // on the backend's co-primary.
-            compactor.beginEpoch(journal.beginEpoch(session, next), store.logsStatements());
+            compactor.beginEpoch(journal.beginEpoch(session, nextLease), store.logsStatements());
             return true;
         });
-        if (won) {
-            election.committed(next, sentAt, System.nanoTime());
+        if (isAcquired) {
+            election.onLeaseCommitted(nextLease, sentAt, System.nanoTime());
         }
     }
 
@@ -71,68 +72,68 @@ final class LeaderWriter {
     }
 
     /** Commits the waiting changes of all nodes, and renews the lease. */
-    void serve() {
+    void commitAndRenew() {
         long epoch = election.lease().epoch();
-        List<RequestTable.Request> requests = store.run(session -> RequestTable.unanswered(session, epoch));
+        List<RequestTable.Request> requests = store.run(session -> RequestTable.unansweredRequests(session, epoch));
         Optional<String> successor = requests.stream()
-                .flatMap(request -> Forwarder.successorIn(request).stream())
+                .flatMap(request -> Forwarder.requestedSuccessor(request).stream())
                 .findFirst();
         if (successor.isPresent()) {
             release(successor.get());
             return;
         }
-        List<Proposal> ownProposals = queue.take(epoch);
-        if (ownProposals.isEmpty()
+        List<Proposal> localProposals = queue.take(epoch);
+        if (localProposals.isEmpty()
                 && requests.isEmpty()
                 && !compactor.hasWork()
                 && !election.isRenewalDue(System.nanoTime())) {
             return;
         }
         try {
-            if (!commit(epoch, ownProposals, requests)) {
-                queue.putBack(ownProposals);
+            if (!commit(epoch, localProposals, requests)) {
+                queue.putBack(localProposals);
             }
         } catch (JournalException e) {
             compactor.cancel();
             if (store.mayHaveCommitted()) {
-                ProposalQueue.abandon(ownProposals, e);
+                ProposalQueue.abandon(localProposals, e);
             } else {
-                queue.putBack(ownProposals);
+                queue.putBack(localProposals);
             }
             throw e;
         }
     }
 
     /** Returns false, having written nothing, if the lease has changed. */
-    private boolean commit(long epoch, List<Proposal> ownProposals, List<RequestTable.Request> requests) {
+    private boolean commit(long epoch, List<Proposal> localProposals, List<RequestTable.Request> requests) {
         long nowMillis = clock.millis();
-        ChangeBatch batch = new ChangeBatch(applied.kept(), nowMillis);
-        List<Bytes> results = ownProposals.stream()
-                .map(proposal -> batch.add(proposal.valid().change(), proposal.request()))
+        ChangeBatch batch = new ChangeBatch(appliedLog.journalState(), nowMillis);
+        List<Bytes> results = localProposals.stream()
+                .map(proposal -> batch.add(proposal.validatedChange().change(), proposal.request()))
                 .toList();
         List<byte[]> replies = requests.stream()
                 .map(request -> Forwarder.apply(request, batch))
                 .toList();
-        List<EventRow> rows = applied.rowsFor(batch.events(), epoch, nowMillis);
-        Lease next = election.lease().renewed(applied.position().after(rows));
+        List<EventRow> rows = appliedLog.rowsFor(batch.events(), epoch, nowMillis);
+        Lease nextLease = election.lease().renewed(appliedLog.position().after(rows));
         long sentAt = System.nanoTime();
         boolean isWritten = store.write(session -> {
-            if (!LeaseTable.advance(session, next)) {
+            if (!LeaseTable.advance(session, nextLease)) {
                 return false;
             }
             journal.append(session, epoch, rows);
             compactor.step(session, epoch, nowMillis);
             for (int i = 0; i < requests.size(); i++) {
-                RequestTable.answer(session, requests.get(i), replies.get(i));
+                RequestTable.writeReply(session, requests.get(i), replies.get(i));
             }
             return true;
         });
         if (isWritten) {
-            election.committed(next, sentAt, System.nanoTime());
-            compactor.committed(rows);
-            applied.advance(batch.state(), next.end());
-            for (int i = 0; i < ownProposals.size(); i++) {
-                ownProposals.get(i).result().complete(results.get(i));
+            election.onLeaseCommitted(nextLease, sentAt, System.nanoTime());
+            compactor.onCommitted(rows);
+            appliedLog.advance(batch.state(), nextLease.logEnd());
+            for (int i = 0; i < localProposals.size(); i++) {
+                localProposals.get(i).result().complete(results.get(i));
             }
         }
         return isWritten;

@@ -19,7 +19,7 @@ final class NodeRegistry {
     private static final Duration FORGET_AFTER = Duration.ofHours(1);
 
     private final Identity self;
-    private volatile List<Heartbeat> all = List.of();
+    private volatile List<Heartbeat> heartbeats = List.of();
 
     private volatile List<String> problems = List.of();
 
@@ -32,21 +32,21 @@ final class NodeRegistry {
     }
 
     /** Sets the codes of the failed health checks that the next heartbeats announce. */
-    void report(List<String> codes) {
+    void setHealthProblems(List<String> codes) {
         problems = List.copyOf(codes);
     }
 
-    void announce(SharedStore store, long appliedIndex) {
-        NodeTable.announce(store, self, appliedIndex, problems);
+    void writeHeartbeat(SharedStore store, long appliedIndex) {
+        NodeTable.writeHeartbeat(store, self, appliedIndex, problems);
     }
 
     void refresh(SharedStore store) {
-        all = store.run(NodeTable::read);
+        heartbeats = store.run(NodeTable::read);
     }
 
     /** Deletes the row of at most one process that has been down for a long time or was replaced by a restart. */
     void removeObsolete(SharedStore store) {
-        all.stream()
+        heartbeats.stream()
                 .filter(row -> !row.isActive() && (row.age().compareTo(FORGET_AFTER) > 0 || isReplaced(row)))
                 .findFirst()
                 .ifPresent(row -> NodeTable.remove(store, row.node().token()));
@@ -54,18 +54,18 @@ final class NodeRegistry {
 
     private boolean isReplaced(Heartbeat row) {
         return !row.node().equals(self)
-                && all.stream()
+                && heartbeats.stream()
                         .anyMatch(other -> other.age().compareTo(row.age()) < 0
                                 && other.node().name().equals(row.node().name())
                                 && other.node().uri().equals(row.node().uri()));
     }
 
     List<Heartbeat> members() {
-        return all.stream().filter(row -> !isReplaced(row)).toList();
+        return heartbeats.stream().filter(row -> !isReplaced(row)).toList();
     }
 
     /** The active nodes, the one with the most recent heartbeat first. */
-    Stream<Identity> active() {
+    Stream<Identity> activeNodes() {
         return members().stream()
                 .filter(Heartbeat::isActive)
                 .sorted(Comparator.comparing(Heartbeat::age))
@@ -73,7 +73,7 @@ final class NodeRegistry {
     }
 
     Optional<Identity> byToken(String token) {
-        return all.stream()
+        return heartbeats.stream()
                 .map(Heartbeat::node)
                 .filter(node -> node.token().equals(token))
                 .findFirst();

@@ -23,39 +23,42 @@ final class ProposalQueue {
 
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private static final int BATCH_CHANGES = 200;
-    private static final int BATCH_BYTES = 512 * 1024;
+    private static final int MAX_BATCH_CHANGES = 200;
+    private static final int MAX_BATCH_BYTES = 512 * 1024;
 
     /**
      * A change that waits to be written.
      *
      * @param epoch set if this node proposed as the leader; the change is then written in that epoch or not at all
-     * @param isTaken set while the change may be on its way to the backend. The timeout also sets it, so that a change
+     * @param isClaimed set while the change may be on its way to the backend. The timeout also sets it, so that a change
      *     that has timed out is not sent afterwards
      */
     record Proposal(
-            ValidatedChange valid,
+            ValidatedChange validatedChange,
             Optional<RequestId> request,
             OptionalLong epoch,
-            AtomicBoolean isTaken,
+            AtomicBoolean isClaimed,
             CompletableFuture<Bytes> result) {}
 
-    private final Deque<Proposal> waiting = new ConcurrentLinkedDeque<>();
+    private final Deque<Proposal> proposals = new ConcurrentLinkedDeque<>();
 
-    CompletionStage<Bytes> add(ValidatedChange valid, Optional<RequestId> request, OptionalLong epoch) {
-        Proposal proposal = new Proposal(valid, request, epoch, new AtomicBoolean(), new CompletableFuture<>());
-        waiting.add(proposal);
+    CompletionStage<Bytes> add(ValidatedChange validatedChange, Optional<RequestId> request, OptionalLong epoch) {
+        Proposal proposal =
+                new Proposal(validatedChange, request, epoch, new AtomicBoolean(), new CompletableFuture<>());
+        proposals.add(proposal);
         return proposal.result()
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        failure instanceof TimeoutException ? timedOut(proposal, failure) : failure));
+                        failure instanceof TimeoutException ? handleTimeout(proposal, failure) : failure));
     }
 
-    private RuntimeException timedOut(Proposal proposal, Throwable timeout) {
+    private RuntimeException handleTimeout(Proposal proposal, Throwable timeout) {
         String message = "the change was not committed within " + TIMEOUT.toSeconds()
                 + " s; check the backend database and the leader";
-        waiting.removeIf(queued -> queued.result().isDone());
-        return proposal.isTaken().getAndSet(true) ? new OutcomeUnknown(message, timeout) : new LogUnavailable(message);
+        proposals.removeIf(queuedProposal -> queuedProposal.result().isDone());
+        return proposal.isClaimed().getAndSet(true)
+                ? new OutcomeUnknown(message, timeout)
+                : new LogUnavailable(message);
     }
 
     /**
@@ -66,17 +69,17 @@ final class ProposalQueue {
     List<Proposal> take(long epoch) {
         List<Proposal> batch = new ArrayList<>();
         long bytes = 0;
-        for (Proposal next = waiting.poll(); next != null; next = waiting.poll()) {
-            bytes += next.valid().encoded().size();
-            if (batch.size() == BATCH_CHANGES || (!batch.isEmpty() && bytes > BATCH_BYTES)) {
-                waiting.addFirst(next);
+        for (Proposal next = proposals.poll(); next != null; next = proposals.poll()) {
+            bytes += next.validatedChange().encoded().size();
+            if (batch.size() == MAX_BATCH_CHANGES || (!batch.isEmpty() && bytes > MAX_BATCH_BYTES)) {
+                proposals.addFirst(next);
                 break;
             }
             if (next.epoch().orElse(epoch) != epoch) {
                 next.result()
                         .completeExceptionally(
                                 new LogUnavailable("leadership changed before the change was written; retry"));
-            } else if (!next.result().isDone() && !next.isTaken().getAndSet(true)) {
+            } else if (!next.result().isDone() && !next.isClaimed().getAndSet(true)) {
                 batch.add(next);
             }
         }
@@ -86,8 +89,8 @@ final class ProposalQueue {
     /** Returns a batch to the front of the queue. Use only for a batch that certainly was not written. */
     void putBack(List<Proposal> batch) {
         for (int i = batch.size() - 1; i >= 0; i--) {
-            batch.get(i).isTaken().set(false);
-            waiting.addFirst(batch.get(i));
+            batch.get(i).isClaimed().set(false);
+            proposals.addFirst(batch.get(i));
         }
     }
 
@@ -99,12 +102,12 @@ final class ProposalQueue {
     }
 
     void rejectAll(String reason) {
-        for (Proposal next = waiting.poll(); next != null; next = waiting.poll()) {
+        for (Proposal next = proposals.poll(); next != null; next = proposals.poll()) {
             next.result().completeExceptionally(new LogUnavailable(reason));
         }
     }
 
     int size() {
-        return waiting.size();
+        return proposals.size();
     }
 }

@@ -36,12 +36,12 @@ final class SharedBackendCluster implements NodeCluster {
     public NodeClusterStatus status() {
         long now = System.nanoTime();
         Lease lease = loop.election.lease();
-        boolean holds = loop.election.holds(now);
+        boolean holdsLease = loop.election.holdsEpoch(now);
         Optional<Identity> leader = loop.election.leader(now).flatMap(loop.nodes::byToken);
         return new NodeClusterStatus(
                 Optional.empty(),
                 loop.nodes.self().name(),
-                holds ? "Leader" : "Follower",
+                holdsLease ? "Leader" : "Follower",
                 lease.epoch(),
                 leader.map(Identity::name),
                 leader.flatMap(SharedBackendCluster::uri),
@@ -49,13 +49,13 @@ final class SharedBackendCluster implements NodeCluster {
                 loop.nodes.members().stream().map(row -> member(row, leader)).toList(),
                 0,
                 0,
-                lease.end().index(),
+                lease.logEnd().index(),
                 lease.epoch(),
-                lease.end().index(),
-                loop.applied.position().index(),
+                lease.logEnd().index(),
+                loop.appliedLog.position().index(),
                 loop.snapshotIndex(),
                 0,
-                leader.map(known -> holds ? Duration.ZERO : loop.election.sinceChange(now)),
+                leader.map(leaderIdentity -> holdsLease ? Duration.ZERO : loop.election.timeSinceLeaseChange(now)),
                 loop.queue.size(),
                 Optional.empty(),
                 Optional.empty());
@@ -89,13 +89,13 @@ final class SharedBackendCluster implements NodeCluster {
     }
 
     @Override
-    public boolean leadsNow() {
+    public boolean holdsLeaderLease() {
         return loop.election.leadership(System::nanoTime, token -> token).isLeader();
     }
 
     @Override
     public CompletionStage<Void> readBarrier() {
-        return whileHealthy(
+        return runIfHealthy(
                 loop::nextRead, timeout -> new LogUnavailable("the backend database did not answer in time"));
     }
 
@@ -104,24 +104,26 @@ final class SharedBackendCluster implements NodeCluster {
      * that case this node's own name always refers to this node.
      */
     @Override
-    public CompletionStage<String> transfer(Optional<String> to) {
+    public CompletionStage<String> transferLeadership(Optional<String> to) {
         Identity self = loop.nodes.self();
         String holder = loop.election.lease().holder();
-        Optional<Identity> successor = Stream.concat(Stream.of(self), loop.nodes.active())
+        Optional<Identity> successor = Stream.concat(Stream.of(self), loop.nodes.activeNodes())
                 .filter(node -> to.map(name -> name.equals(node.name()) || name.equals(node.token()))
                         .orElseGet(() -> !node.token().equals(holder)))
                 .findFirst();
         if (successor.isEmpty() && to.isPresent()) {
-            return CompletableFuture.failedFuture(new IllegalArgumentException("there is no active node named " + to.get()));
+            return CompletableFuture.failedFuture(
+                    new IllegalArgumentException("there is no active node named " + to.get()));
         }
-        Identity next = successor.orElse(self);
-        return whileHealthy(
-                        () -> loop.transferTo(next.token()),
-                        timeout -> new OutcomeUnknown("node " + next.name() + " has not taken the lease yet", timeout))
-                .thenApply(done -> next.name());
+        Identity targetNode = successor.orElse(self);
+        return runIfHealthy(
+                        () -> loop.transferTo(targetNode.token()),
+                        timeout -> new OutcomeUnknown(
+                                "node " + targetNode.name() + " has not taken the lease yet", timeout))
+                .thenApply(done -> targetNode.name());
     }
 
-    private CompletionStage<Void> whileHealthy(
+    private CompletionStage<Void> runIfHealthy(
             Supplier<CompletableFuture<Void>> work, UnaryOperator<Throwable> onTimeout) {
         Optional<String> problem = loop.problem();
         if (problem.isPresent()) {
@@ -135,30 +137,30 @@ final class SharedBackendCluster implements NodeCluster {
 
     @Override
     public CompletionStage<Void> add(String id, String address, Map<String, String> labels) {
-        return needsRaft();
+        return failBecauseRaftIsRequired();
     }
 
     @Override
     public CompletionStage<Void> promote(String id) {
-        return needsRaft();
+        return failBecauseRaftIsRequired();
     }
 
     @Override
     public CompletionStage<Void> remove(String id) {
-        return needsRaft();
+        return failBecauseRaftIsRequired();
     }
 
     @Override
-    public CompletionStage<Void> prefer(String id, int priority) {
-        return needsRaft();
+    public CompletionStage<Void> setPriority(String id, int priority) {
+        return failBecauseRaftIsRequired();
     }
 
     @Override
-    public CompletionStage<Long> snapshot() {
-        return needsRaft();
+    public CompletionStage<Long> takeSnapshot() {
+        return failBecauseRaftIsRequired();
     }
 
-    private static <T> CompletionStage<T> needsRaft() {
+    private static <T> CompletionStage<T> failBecauseRaftIsRequired() {
         return CompletableFuture.failedFuture(new IllegalArgumentException(
                 "this request needs Raft; nodes of a shared backend join and leave by starting and stopping"));
     }

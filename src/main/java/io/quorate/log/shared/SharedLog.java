@@ -42,7 +42,7 @@ public final class SharedLog implements ReplicatedLog {
      */
     public record Rewind(long appliedIndex, long backendIndex, ReplicatedState lostState) {}
 
-    static final String STOPPED = "the log of this node is not running";
+    static final String STOPPED_MESSAGE = "the log of this node is not running";
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedLog.class);
 
@@ -82,9 +82,9 @@ public final class SharedLog implements ReplicatedLog {
     }
 
     /** Gives up leadership permanently, if another node can take it. */
-    public void retire() {
-        if (loop.nodes.active().anyMatch(node -> !node.equals(loop.nodes.self()))) {
-            loop.retire();
+    public void giveUpLeadership() {
+        if (loop.nodes.activeNodes().anyMatch(node -> !node.equals(loop.nodes.self()))) {
+            loop.disableLeadership();
         }
     }
 
@@ -100,8 +100,8 @@ public final class SharedLog implements ReplicatedLog {
     }
 
     /** Tells the other nodes the codes of the health checks that this node fails. */
-    public void report(List<String> problems) {
-        loop.nodes.report(problems);
+    public void setHealthProblems(List<String> problems) {
+        loop.nodes.setHealthProblems(problems);
     }
 
     public NodeCluster nodeCluster() {
@@ -123,26 +123,26 @@ public final class SharedLog implements ReplicatedLog {
         return pipeline.proposeForClient(change, requestId);
     }
 
-    private CompletionStage<Bytes> commit(ValidatedChange valid, Optional<RequestId> request) {
-        if (valid.encoded().size() > store.maxPayloadBytes()) {
+    private CompletionStage<Bytes> commit(ValidatedChange validatedChange, Optional<RequestId> request) {
+        if (validatedChange.encoded().size() > store.maxPayloadBytes()) {
             throw new ChangeRejected(
                     ChangeRejected.Reason.TOO_LARGE,
-                    "the change is " + valid.encoded().size() + " bytes and the backend accepts at most "
+                    "the change is " + validatedChange.encoded().size() + " bytes and the backend accepts at most "
                             + store.maxPayloadBytes()
                             + "; split it, or raise max_allowed_packet and MySQLOrchestratorMaxAllowedPacket");
         }
-        if (!supports(valid.change().format())) {
+        if (!supports(validatedChange.change().format())) {
             return CompletableFuture.failedFuture(new LogUnavailable(
-                    "this change needs log format " + valid.change().format() + "; upgrade all nodes first"));
+                    "this change needs log format " + validatedChange.change().format() + "; upgrade all nodes first"));
         }
         OptionalLong epoch = loop.election.ownEpoch(System.nanoTime());
         Optional<String> problem = problem();
         if (epoch.isEmpty() && problem.isPresent()) {
             return CompletableFuture.failedFuture(new LogUnavailable(problem.get()));
         }
-        CompletionStage<Bytes> result = loop.queue.add(valid, request, epoch);
+        CompletionStage<Bytes> result = loop.queue.add(validatedChange, request, epoch);
         if (loop.isStopping()) {
-            loop.queue.rejectAll(STOPPED);
+            loop.queue.rejectAll(STOPPED_MESSAGE);
         }
         loop.wake();
         return result;
@@ -150,12 +150,12 @@ public final class SharedLog implements ReplicatedLog {
 
     @Override
     public boolean supports(int format) {
-        return format <= Formats.CURRENT && loop.nodes.active().allMatch(node -> format <= node.format());
+        return format <= Formats.CURRENT && loop.nodes.activeNodes().allMatch(node -> format <= node.logFormat());
     }
 
     @Override
     public ReplicatedState state() {
-        return loop.applied.kept().state();
+        return loop.appliedLog.journalState().state();
     }
 
     /**
@@ -180,13 +180,14 @@ public final class SharedLog implements ReplicatedLog {
     @Override
     public Subscription followLeadership(Consumer<Leadership> listener) {
         Subscription subscription = onLeadership(listener);
-        listener.accept(elected());
+        listener.accept(electionResult());
         return subscription;
     }
 
-    private Leadership elected() {
-        Leadership seen = leadership();
-        return new Leadership(loop.election.holds(System.nanoTime()), seen.epoch(), seen.leader());
+    private Leadership electionResult() {
+        Leadership currentLeadership = leadership();
+        return new Leadership(
+                loop.election.holdsEpoch(System.nanoTime()), currentLeadership.epoch(), currentLeadership.leader());
     }
 
     public Subscription onRewind(Consumer<Rewind> listener) {
@@ -194,16 +195,16 @@ public final class SharedLog implements ReplicatedLog {
     }
 
     private static <T> Subscription subscribe(List<Consumer<T>> listeners, Consumer<T> listener) {
-        Consumer<T> guarded = new GuardedListener<>(listener);
-        listeners.add(guarded);
-        return () -> listeners.remove(guarded);
+        Consumer<T> guardedListener = new GuardedListener<>(listener);
+        listeners.add(guardedListener);
+        return () -> listeners.remove(guardedListener);
     }
 
     private final class Notifier implements BackendLoop.Listener {
-        private Leadership announced = Leadership.NONE;
+        private Leadership announcedLeadership = Leadership.NONE;
 
         @Override
-        public void applied(ReplicatedState state) {
+        public void onApplied(ReplicatedState state) {
             stateListeners.forEach(listener -> listener.accept(state));
         }
 
@@ -212,20 +213,22 @@ public final class SharedLog implements ReplicatedLog {
          * lease does not count as a change.
          */
         @Override
-        public void roundEnded() {
-            Leadership now = elected();
-            if (!now.equals(announced)) {
-                announced = now;
+        public void onRoundEnded() {
+            Leadership currentLeadership = electionResult();
+            if (!currentLeadership.equals(announcedLeadership)) {
+                announcedLeadership = currentLeadership;
                 LOG.info(
                         "Leader of epoch {}: {}",
-                        now.epoch(),
-                        now.isLeader() ? "this node" : now.leader().orElse("none"));
-                leadershipListeners.forEach(listener -> listener.accept(now));
+                        currentLeadership.epoch(),
+                        currentLeadership.isLeader()
+                                ? "this node"
+                                : currentLeadership.leader().orElse("none"));
+                leadershipListeners.forEach(listener -> listener.accept(currentLeadership));
             }
         }
 
         @Override
-        public void rewound(Rewind rewind) {
+        public void onRewound(Rewind rewind) {
             rewindListeners.forEach(listener -> listener.accept(rewind));
         }
     }

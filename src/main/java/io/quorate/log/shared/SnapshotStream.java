@@ -5,7 +5,7 @@ import io.quorate.journal.shared.SharedJournal;
 import io.quorate.journal.store.Checksum;
 import io.quorate.journal.store.SnapshotRow;
 import io.quorate.journal.store.SnapshotTable;
-import io.quorate.log.Kept;
+import io.quorate.log.JournalState;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -27,16 +27,16 @@ final class SnapshotStream {
 
     record Summary(int size, long checksum) {}
 
-    private static final int CHUNKS_AHEAD = 4;
+    private static final int MAX_BUFFERED_CHUNKS = 4;
 
     private final SnapshotRow row;
-    private final BlockingQueue<byte[]> chunks = new ArrayBlockingQueue<>(CHUNKS_AHEAD);
+    private final BlockingQueue<byte[]> chunks = new ArrayBlockingQueue<>(MAX_BUFFERED_CHUNKS);
     private final CompletableFuture<Summary> summary;
     private volatile boolean isCancelled;
 
-    SnapshotStream(Kept state, long index, long nowMillis) {
+    SnapshotStream(JournalState state, long index, long nowMillis) {
         row = new SnapshotRow(
-                SharedJournal.STREAM,
+                SharedJournal.PERSISTENCE_ID,
                 index,
                 nowMillis,
                 AppliedLog.SERIALIZER.identifier(),
@@ -54,9 +54,9 @@ final class SnapshotStream {
     }
 
     List<byte[]> takeChunks() {
-        List<byte[]> ready = new ArrayList<>();
-        chunks.drainTo(ready);
-        return ready;
+        List<byte[]> readyChunks = new ArrayList<>();
+        chunks.drainTo(readyChunks);
+        return readyChunks;
     }
 
     /** The size and checksum of the snapshot; empty until all chunks were taken. */

@@ -42,20 +42,26 @@ public final class ErrantGtids {
      * source. Such a transaction may simply be newer than the source's probe, so it counts as errant only if it is in
      * {@code executedBeforeSourceProbe}.
      *
-     * @param local the servers whose transactions cannot arrive through the source, such as the replica itself
-     * @param earlier the transactions that the replica is known to have executed before the source's probe began
+     * @param localWriters the servers whose transactions cannot arrive through the source, such as the replica itself
+     * @param executedBeforeSourceProbe the transactions that the replica is known to have executed before the source's probe began
      */
     public static Optional<GtidSet> confirmed(
-            GtidSet replicaExecuted, GtidSet source, Lineage lineage, Lineage local, Optional<GtidSet> earlier) {
-        Lineage upstream = source.fold(
-                oracle -> lineage.withUuids(oracle.without(local.uuids()).sourceUuids()),
+            GtidSet replicaExecuted,
+            GtidSet source,
+            Lineage lineage,
+            Lineage localWriters,
+            Optional<GtidSet> executedBeforeSourceProbe) {
+        Lineage upstreamWriters = source.fold(
+                oracle -> lineage.withUuids(oracle.without(localWriters.uuids()).sourceUuids()),
                 mariaDb -> lineage.withServerIds(mariaDb.lastGtids().stream()
                         .map(MariaDbGtid::server)
-                        .filter(id -> !local.serverIds().contains(id))
+                        .filter(id -> !localWriters.serverIds().contains(id))
                         .toList()));
-        Optional<GtidSet> proven = earlier.filter(replicaExecuted::contains).flatMap(set -> of(set, source, lineage));
-        return of(replicaExecuted, source, upstream)
-                .map(certain -> proven.map(certain::union).orElse(certain));
+        Optional<GtidSet> confirmedErrant =
+                executedBeforeSourceProbe.filter(replicaExecuted::contains).flatMap(set -> of(set, source, lineage));
+        return of(replicaExecuted, source, upstreamWriters)
+                .map(definitelyErrant ->
+                        confirmedErrant.map(definitelyErrant::union).orElse(definitelyErrant));
     }
 
     private static Optional<GtidSet> ofOracle(OracleGtidSet replicaExecuted, GtidSet source, Lineage lineage) {

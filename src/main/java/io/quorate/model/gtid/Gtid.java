@@ -9,7 +9,8 @@ public record Gtid(GtidSource source, long sequence) {
 
     public Gtid {
         if (sequence < 1 || sequence > GtidSet.MAX_SEQUENCE) {
-            throw new IllegalArgumentException("GTID sequence number %d is outside the range 1 to 2^63-2".formatted(sequence));
+            throw new IllegalArgumentException(
+                    "GTID sequence number %d is outside the range 1 to 2^63-2".formatted(sequence));
         }
     }
 

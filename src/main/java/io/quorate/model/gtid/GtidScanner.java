@@ -12,7 +12,7 @@ final class GtidScanner {
 
     GtidScanner(String text) {
         this.text = text;
-        skipBlanks();
+        skipWhitespace();
     }
 
     boolean isAtEnd() {
@@ -25,7 +25,7 @@ final class GtidScanner {
             return false;
         }
         position++;
-        skipBlanks();
+        skipWhitespace();
         return true;
     }
 
@@ -44,38 +44,38 @@ final class GtidScanner {
     }
 
     /** Reads a number between {@code min} and {@code max}, inclusive. */
-    long number(long min, long max, String what) {
+    long readNumber(long min, long max, String description) {
         int start = position;
         long value = 0;
         while (isAtDigit()) {
             int digit = text.charAt(position) - '0';
             if (value > (max - digit) / 10) {
-                throw new GtidSyntaxException(text, start, what + " of at most " + max);
+                throw new GtidSyntaxException(text, start, description + " of at most " + max);
             }
             value = value * 10 + digit;
             position++;
         }
         if (position == start || value < min) {
-            throw new GtidSyntaxException(text, start, what + " of at least " + min);
+            throw new GtidSyntaxException(text, start, description + " of at least " + min);
         }
-        skipBlanks();
+        skipWhitespace();
         return value;
     }
 
     /** Reads a 36-character UUID in upper or lower case. */
-    UUID uuid() {
+    UUID readUuid() {
         if (position + UUID_LENGTH > text.length()) {
             throw error("a UUID of 36 characters");
         }
-        long high = hex(0, 8) << 32 | hex(9, 13) << 16 | hex(14, 18);
-        long low = hex(19, 23) << 48 | hex(24, 36);
+        long high = readHex(0, 8) << 32 | readHex(9, 13) << 16 | readHex(14, 18);
+        long low = readHex(19, 23) << 48 | readHex(24, 36);
         for (int dash : new int[] {8, 13, 18, 23}) {
             if (text.charAt(position + dash) != '-') {
                 throw new GtidSyntaxException(text, position + dash, "'-' within a UUID");
             }
         }
         position += UUID_LENGTH;
-        skipBlanks();
+        skipWhitespace();
         return new UUID(high, low);
     }
 
@@ -89,7 +89,7 @@ final class GtidScanner {
             throw new GtidSyntaxException(text, start, "a tag of at most 32 characters");
         }
         String tag = text.substring(start, position);
-        skipBlanks();
+        skipWhitespace();
         return GtidSource.lowerCase(tag);
     }
 
@@ -97,7 +97,7 @@ final class GtidScanner {
         return new GtidSyntaxException(text, position, expected);
     }
 
-    private long hex(int from, int to) {
+    private long readHex(int from, int to) {
         long value = 0;
         for (int i = position + from; i < position + to; i++) {
             char c = text.charAt(i);
@@ -110,7 +110,7 @@ final class GtidScanner {
         return value;
     }
 
-    private void skipBlanks() {
+    private void skipWhitespace() {
         while (!isAtEnd() && text.charAt(position) <= ' ') {
             position++;
         }

@@ -23,8 +23,8 @@ public sealed interface GtidSet permits OracleGtidSet, MariaDbGtidSet {
      * @throws GtidSyntaxException if the text is in neither format
      */
     static GtidSet parse(String text) {
-        boolean oracle = text.isBlank() || text.indexOf(':') >= 0;
-        return oracle ? OracleGtidSet.parse(text) : MariaDbGtidSet.parse(text);
+        boolean isMySqlFormat = text.isBlank() || text.indexOf(':') >= 0;
+        return isMySqlFormat ? OracleGtidSet.parse(text) : MariaDbGtidSet.parse(text);
     }
 
     boolean isEmpty();
@@ -52,7 +52,7 @@ public sealed interface GtidSet permits OracleGtidSet, MariaDbGtidSet {
     long count();
 
     /** How many transactions of this set are not in {@code other}, counted as {@link #count()} does. */
-    long countBeyond(GtidSet other);
+    long countNotIn(GtidSet other);
 
     /** Applies the function for this set's flavor. */
     <T> T fold(Function<OracleGtidSet, T> oracle, Function<MariaDbGtidSet, T> mariaDb);

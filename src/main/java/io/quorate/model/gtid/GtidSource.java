@@ -16,15 +16,18 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
     static final int MAX_TAG_LENGTH = 32;
 
     private static final Comparator<UUID> BY_BYTES = (a, b) -> {
-        int high = Long.compareUnsigned(a.getMostSignificantBits(), b.getMostSignificantBits());
-        return high != 0 ? high : Long.compareUnsigned(a.getLeastSignificantBits(), b.getLeastSignificantBits());
+        int highBitsOrder = Long.compareUnsigned(a.getMostSignificantBits(), b.getMostSignificantBits());
+        return highBitsOrder != 0
+                ? highBitsOrder
+                : Long.compareUnsigned(a.getLeastSignificantBits(), b.getLeastSignificantBits());
     };
 
     public GtidSource {
         tag = lowerCase(tag);
-        if (!isTagOrNone(tag)) {
+        if (!isEmptyOrValidTag(tag)) {
             throw new IllegalArgumentException(
-                    "invalid GTID tag '%s': use at most 32 letters, digits or underscores, and do not start with a digit".formatted(tag));
+                    "invalid GTID tag '%s': use at most 32 letters, digits or underscores, and do not start with a digit"
+                            .formatted(tag));
         }
     }
 
@@ -41,7 +44,7 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
         }
         try {
             GtidScanner scanner = new GtidScanner(text);
-            UUID uuid = scanner.uuid();
+            UUID uuid = scanner.readUuid();
             return scanner.isAtEnd() ? Optional.of(uuid) : Optional.empty();
         } catch (GtidSyntaxException e) {
             return Optional.empty();
@@ -54,8 +57,8 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
 
     @Override
     public int compareTo(GtidSource other) {
-        int byUuid = BY_BYTES.compare(uuid, other.uuid);
-        return byUuid != 0 ? byUuid : tag.compareTo(other.tag);
+        int uuidOrder = BY_BYTES.compare(uuid, other.uuid);
+        return uuidOrder != 0 ? uuidOrder : tag.compareTo(other.tag);
     }
 
     /** {@code uuid} or {@code uuid:tag}. */
@@ -68,9 +71,9 @@ public record GtidSource(UUID uuid, String tag) implements Comparable<GtidSource
         return tag.toLowerCase(Locale.ROOT);
     }
 
-    private static boolean isTagOrNone(String tag) {
-        boolean startsWell = tag.isEmpty() || GtidScanner.isTagStart(tag.charAt(0));
-        return startsWell
+    private static boolean isEmptyOrValidTag(String tag) {
+        boolean hasValidFirstCharacter = tag.isEmpty() || GtidScanner.isTagStart(tag.charAt(0));
+        return hasValidFirstCharacter
                 && tag.length() <= MAX_TAG_LENGTH
                 && tag.chars().allMatch(c -> GtidScanner.isTagStart((char) c) || GtidScanner.isDigit((char) c));
     }

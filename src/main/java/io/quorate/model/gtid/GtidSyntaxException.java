@@ -9,7 +9,7 @@ public final class GtidSyntaxException extends IllegalArgumentException {
 
     GtidSyntaxException(String text, int position, String expected) {
         super("invalid GTID set at character %d: expected %s, found %s"
-                .formatted(position + 1, expected, found(text, position)));
+                .formatted(position + 1, expected, excerptAt(text, position)));
         this.position = position;
     }
 
@@ -18,7 +18,7 @@ public final class GtidSyntaxException extends IllegalArgumentException {
         return position;
     }
 
-    private static String found(String text, int position) {
+    private static String excerptAt(String text, int position) {
         if (position >= text.length()) {
             return "the end of the text";
         }

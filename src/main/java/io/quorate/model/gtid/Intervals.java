@@ -49,14 +49,14 @@ final class Intervals {
     }
 
     boolean contains(Intervals other) {
-        int own = 0;
+        int index = 0;
         for (int i = 0; i < other.size(); i++) {
-            while (own < size() && last(own) < other.first(i)) {
-                own++;
+            while (index < size() && last(index) < other.first(i)) {
+                index++;
             }
             // This set's intervals never touch each other, so the other interval must lie within a single interval of
             // this set.
-            if (own == size() || first(own) > other.first(i) || last(own) < other.last(i)) {
+            if (index == size() || first(index) > other.first(i) || last(index) < other.last(i)) {
                 return false;
             }
         }
@@ -65,50 +65,55 @@ final class Intervals {
 
     Intervals union(Intervals other) {
         long[] pairs = new long[bounds.length + other.bounds.length];
-        int a = 0;
-        int b = 0;
+        int thisIndex = 0;
+        int otherIndex = 0;
         for (int i = 0; i < pairs.length; i += 2) {
-            boolean own = b == other.size() || (a < size() && first(a) <= other.first(b));
-            Intervals from = own ? this : other;
-            int next = own ? a++ : b++;
-            pairs[i] = from.first(next);
-            pairs[i + 1] = from.last(next);
+            boolean isFromThis =
+                    otherIndex == other.size() || (thisIndex < size() && first(thisIndex) <= other.first(otherIndex));
+            Intervals source = isFromThis ? this : other;
+            int nextIndex = isFromThis ? thisIndex++ : otherIndex++;
+            pairs[i] = source.first(nextIndex);
+            pairs[i + 1] = source.last(nextIndex);
         }
         return merge(pairs);
     }
 
     Intervals intersect(Intervals other) {
         Collector common = new Collector(bounds.length + other.bounds.length);
-        int a = 0;
-        int b = 0;
-        while (a < size() && b < other.size()) {
-            common.add(Math.max(first(a), other.first(b)), Math.min(last(a), other.last(b)));
-            if (last(a) < other.last(b)) {
-                a++;
+        int thisIndex = 0;
+        int otherIndex = 0;
+        while (thisIndex < size() && otherIndex < other.size()) {
+            common.add(
+                    Math.max(first(thisIndex), other.first(otherIndex)),
+                    Math.min(last(thisIndex), other.last(otherIndex)));
+            if (last(thisIndex) < other.last(otherIndex)) {
+                thisIndex++;
             } else {
-                b++;
+                otherIndex++;
             }
         }
         return common.intervals();
     }
 
     Intervals subtract(Intervals other) {
-        Collector rest = new Collector(bounds.length + other.bounds.length);
-        int b = 0;
-        for (int a = 0; a < size(); a++) {
-            long from = first(a);
-            while (b < other.size() && other.last(b) < from) {
-                b++;
+        Collector remainder = new Collector(bounds.length + other.bounds.length);
+        int otherIndex = 0;
+        for (int thisIndex = 0; thisIndex < size(); thisIndex++) {
+            long from = first(thisIndex);
+            while (otherIndex < other.size() && other.last(otherIndex) < from) {
+                otherIndex++;
             }
             // The last subtracted interval may extend into this set's next interval, so otherIndex stays on it.
-            for (int hole = b; hole < other.size() && other.first(hole) <= last(a); hole++) {
-                rest.add(from, other.first(hole) - 1);
-                from = Math.max(from, other.last(hole) + 1);
-                b = hole;
+            for (int subtractedIndex = otherIndex;
+                    subtractedIndex < other.size() && other.first(subtractedIndex) <= last(thisIndex);
+                    subtractedIndex++) {
+                remainder.add(from, other.first(subtractedIndex) - 1);
+                from = Math.max(from, other.last(subtractedIndex) + 1);
+                otherIndex = subtractedIndex;
             }
-            rest.add(from, last(a));
+            remainder.add(from, last(thisIndex));
         }
-        return rest.intervals();
+        return remainder.intervals();
     }
 
     /** Appends {@code :first-last} or {@code :number} for each interval. */

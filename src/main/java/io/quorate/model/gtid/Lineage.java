@@ -27,16 +27,16 @@ public record Lineage(Set<UUID> uuids, Set<Long> serverIds) {
      * Adds UUIDs: an ancestor's server UUID, {@code group_replication_group_name}, or
      * {@code group_replication_view_change_uuid} unless it is {@code AUTOMATIC}. A co-primary also adds its own UUID.
      */
-    public Lineage withUuids(Collection<UUID> added) {
-        Set<UUID> all = new HashSet<>(uuids);
-        all.addAll(added);
-        return new Lineage(all, serverIds);
+    public Lineage withUuids(Collection<UUID> additionalUuids) {
+        Set<UUID> combined = new HashSet<>(uuids);
+        combined.addAll(additionalUuids);
+        return new Lineage(combined, serverIds);
     }
 
     /** Adds the server IDs of ancestors. A co-primary also adds its own ID. */
-    public Lineage withServerIds(Collection<Long> added) {
-        Set<Long> all = new HashSet<>(serverIds);
-        all.addAll(added);
-        return new Lineage(uuids, all);
+    public Lineage withServerIds(Collection<Long> additionalIds) {
+        Set<Long> combined = new HashSet<>(serverIds);
+        combined.addAll(additionalIds);
+        return new Lineage(uuids, combined);
     }
 }

@@ -23,7 +23,8 @@ public record MariaDbGtid(long domain, long server, long sequence) implements Co
                     "MariaDB GTID: domain ID %d and server ID %d must be from 0 to 2^32-1".formatted(domain, server));
         }
         if (sequence < 1 || sequence > GtidSet.MAX_SEQUENCE) {
-            throw new IllegalArgumentException("MariaDB GTID: sequence number %d must be from 1 to 2^63-2".formatted(sequence));
+            throw new IllegalArgumentException(
+                    "MariaDB GTID: sequence number %d must be from 1 to 2^63-2".formatted(sequence));
         }
     }
 

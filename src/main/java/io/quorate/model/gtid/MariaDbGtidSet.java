@@ -48,7 +48,7 @@ public final class MariaDbGtidSet implements GtidSet {
         List<MariaDbGtid> gtids = new ArrayList<>();
         while (!scanner.isAtEnd()) {
             if (!scanner.skip(',')) {
-                gtids.add(gtid(scanner));
+                gtids.add(readGtid(scanner));
                 if (!scanner.isAtEnd()) {
                     scanner.require(',');
                 }
@@ -102,12 +102,12 @@ public final class MariaDbGtidSet implements GtidSet {
      * {@link #subtract}: only an equal or later GTID with the same domain and server ID is proof, because a higher
      * position proves nothing after a split brain. Both sets must be binary log states.
      */
-    public MariaDbGtidSet missingByWriter(MariaDbGtidSet other) {
+    public MariaDbGtidSet missingByServerId(MariaDbGtidSet other) {
         return of(other.lastGtids().stream()
                 .filter(gtid -> lastGtids().stream()
-                        .noneMatch(own -> own.domain() == gtid.domain()
-                                && own.server() == gtid.server()
-                                && own.sequence() >= gtid.sequence()))
+                        .noneMatch(ownGtid -> ownGtid.domain() == gtid.domain()
+                                && ownGtid.server() == gtid.server()
+                                && ownGtid.sequence() >= gtid.sequence()))
                 .toList());
     }
 
@@ -118,9 +118,9 @@ public final class MariaDbGtidSet implements GtidSet {
 
     /** The earliest position that is at or after both. */
     public MariaDbGtidSet union(MariaDbGtidSet other) {
-        TreeMap<Long, MariaDbDomain> united = new TreeMap<>(domains);
-        other.domains.forEach((domain, otherDomain) -> united.merge(domain, otherDomain, MariaDbDomain::union));
-        return new MariaDbGtidSet(united);
+        TreeMap<Long, MariaDbDomain> merged = new TreeMap<>(domains);
+        other.domains.forEach((domain, otherDomain) -> merged.merge(domain, otherDomain, MariaDbDomain::union));
+        return new MariaDbGtidSet(merged);
     }
 
     @Override
@@ -131,15 +131,15 @@ public final class MariaDbGtidSet implements GtidSet {
     }
 
     /** Removes the GTIDs with the given server IDs. */
-    public MariaDbGtidSet withoutServers(Set<Long> servers) {
+    public MariaDbGtidSet withoutServers(Set<Long> serverIds) {
         return of(lastGtids().stream()
-                .filter(gtid -> !servers.contains(gtid.server()))
+                .filter(gtid -> !serverIds.contains(gtid.server()))
                 .toList());
     }
 
     /** The last GTID of each domain and server ID, ordered by domain and sequence number. */
     public List<MariaDbGtid> lastGtids() {
-        return domains.values().stream().flatMap(d -> d.heads().stream()).toList();
+        return domains.values().stream().flatMap(d -> d.lastGtids().stream()).toList();
     }
 
     /** The last transaction of a domain; empty if it has none. */
@@ -149,7 +149,7 @@ public final class MariaDbGtidSet implements GtidSet {
 
     /** The last transaction that a server wrote in a domain; empty if this set has no such GTID. */
     public Optional<MariaDbGtid> lastOf(long domain, long server) {
-        return Optional.ofNullable(domains.get(domain)).flatMap(found -> found.lastOf(server));
+        return Optional.ofNullable(domains.get(domain)).flatMap(domainState -> domainState.lastOf(server));
     }
 
     public Set<Long> domainIds() {
@@ -167,7 +167,7 @@ public final class MariaDbGtidSet implements GtidSet {
     }
 
     @Override
-    public long countBeyond(GtidSet other) {
+    public long countNotIn(GtidSet other) {
         if (!(other instanceof MariaDbGtidSet that)) {
             return count();
         }
@@ -197,16 +197,16 @@ public final class MariaDbGtidSet implements GtidSet {
         return lastGtids().stream().map(MariaDbGtid::toString).collect(Collectors.joining(","));
     }
 
-    private static MariaDbGtid gtid(GtidScanner scanner) {
-        long domain = scanner.number(0, MariaDbGtid.MAX_ID, "a domain id");
+    private static MariaDbGtid readGtid(GtidScanner scanner) {
+        long domain = scanner.readNumber(0, MariaDbGtid.MAX_ID, "a domain id");
         scanner.require('-');
-        long server = scanner.number(0, MariaDbGtid.MAX_ID, "a server id");
+        long server = scanner.readNumber(0, MariaDbGtid.MAX_ID, "a server id");
         scanner.require('-');
-        return new MariaDbGtid(domain, server, scanner.number(1, MAX_SEQUENCE, "a sequence number"));
+        return new MariaDbGtid(domain, server, scanner.readNumber(1, MAX_SEQUENCE, "a sequence number"));
     }
 
-    private static long countBeyond(MariaDbDomain own, @Nullable MariaDbDomain otherDomain) {
-        return otherDomain == null ? own.last().sequence() : own.countBeyond(otherDomain);
+    private static long countBeyond(MariaDbDomain ownDomain, @Nullable MariaDbDomain otherDomain) {
+        return otherDomain == null ? ownDomain.last().sequence() : ownDomain.countBeyond(otherDomain);
     }
 
     private GtidSet unionWithOtherFlavor(GtidSet other) {

@@ -11,10 +11,10 @@ import java.util.UUID;
  */
 final class OracleGtidParser {
 
-    private static final int COMMON_INTERVALS = 8;
+    private static final int INITIAL_INTERVAL_CAPACITY = 8;
 
     private final GtidScanner scanner;
-    private final Map<GtidSource, Pairs> builders = new HashMap<>();
+    private final Map<GtidSource, IntervalsBuilder> builders = new HashMap<>();
 
     private OracleGtidParser(String text) {
         this.scanner = new GtidScanner(text);
@@ -40,7 +40,7 @@ final class OracleGtidParser {
     }
 
     private void readEntry() {
-        UUID uuid = scanner.uuid();
+        UUID uuid = scanner.readUuid();
         GtidSource source = GtidSource.of(uuid);
         scanner.require(':');
         do {
@@ -56,17 +56,17 @@ final class OracleGtidParser {
         if (!scanner.isAtDigit()) {
             throw scanner.error("a sequence number or a tag");
         }
-        long first = scanner.number(1, GtidSet.MAX_SEQUENCE, "a sequence number");
+        long first = scanner.readNumber(1, GtidSet.MAX_SEQUENCE, "a sequence number");
         long last = first;
         if (scanner.skip('-')) {
-            last = scanner.number(first, GtidSet.MAX_SEQUENCE, "the last number of an interval,");
+            last = scanner.readNumber(first, GtidSet.MAX_SEQUENCE, "the last number of an interval,");
         }
-        builders.computeIfAbsent(source, none -> new Pairs()).add(first, last);
+        builders.computeIfAbsent(source, unused -> new IntervalsBuilder()).add(first, last);
     }
 
-    private static final class Pairs {
+    private static final class IntervalsBuilder {
 
-        private long[] bounds = new long[2 * COMMON_INTERVALS];
+        private long[] bounds = new long[2 * INITIAL_INTERVAL_CAPACITY];
         private int length;
 
         void add(long first, long last) {

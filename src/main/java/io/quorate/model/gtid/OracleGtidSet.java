@@ -58,9 +58,9 @@ public final class OracleGtidSet implements GtidSet {
     }
 
     private static OracleGtidSet of(Map<GtidSource, Intervals> intervals) {
-        TreeMap<GtidSource, Intervals> kept = new TreeMap<>(intervals);
-        kept.values().removeIf(Intervals::isEmpty);
-        return kept.isEmpty() ? EMPTY : new OracleGtidSet(kept);
+        TreeMap<GtidSource, Intervals> nonEmptyIntervals = new TreeMap<>(intervals);
+        nonEmptyIntervals.values().removeIf(Intervals::isEmpty);
+        return nonEmptyIntervals.isEmpty() ? EMPTY : new OracleGtidSet(nonEmptyIntervals);
     }
 
     @Override
@@ -72,7 +72,7 @@ public final class OracleGtidSet implements GtidSet {
     public boolean contains(GtidSet other) {
         if (other instanceof OracleGtidSet that) {
             for (Map.Entry<GtidSource, Intervals> otherIntervals : that.intervals.entrySet()) {
-                if (!numbers(otherIntervals.getKey()).contains(otherIntervals.getValue())) {
+                if (!intervalsOf(otherIntervals.getKey()).contains(otherIntervals.getValue())) {
                     return false;
                 }
             }
@@ -82,7 +82,7 @@ public final class OracleGtidSet implements GtidSet {
     }
 
     public boolean contains(Gtid gtid) {
-        return numbers(gtid.source()).contains(Intervals.of(gtid.sequence(), gtid.sequence()));
+        return intervalsOf(gtid.source()).contains(Intervals.of(gtid.sequence(), gtid.sequence()));
     }
 
     @Override
@@ -91,9 +91,9 @@ public final class OracleGtidSet implements GtidSet {
     }
 
     public OracleGtidSet union(OracleGtidSet other) {
-        TreeMap<GtidSource, Intervals> united = new TreeMap<>(intervals);
-        other.intervals.forEach((source, otherIntervals) -> united.merge(source, otherIntervals, Intervals::union));
-        return of(united);
+        TreeMap<GtidSource, Intervals> merged = new TreeMap<>(intervals);
+        other.intervals.forEach((source, otherIntervals) -> merged.merge(source, otherIntervals, Intervals::union));
+        return of(merged);
     }
 
     @Override
@@ -111,14 +111,15 @@ public final class OracleGtidSet implements GtidSet {
      */
     public OracleGtidSet holes() {
         TreeMap<GtidSource, Intervals> holes = new TreeMap<>();
-        intervals.forEach((source, own) ->
-                holes.put(source, Intervals.of(1, own.last(own.size() - 1)).subtract(own)));
+        intervals.forEach((source, ownIntervals) -> holes.put(
+                source,
+                Intervals.of(1, ownIntervals.last(ownIntervals.size() - 1)).subtract(ownIntervals)));
         return of(holes);
     }
 
     /** Removes the GTIDs with any of these UUIDs, whatever their tag. */
     public OracleGtidSet without(Set<UUID> uuids) {
-        return filter(u -> !uuids.contains(u));
+        return filter(uuid -> !uuids.contains(uuid));
     }
 
     /** Keeps only the GTIDs with one of these UUIDs, whatever their tag. */
@@ -142,17 +143,17 @@ public final class OracleGtidSet implements GtidSet {
     }
 
     @Override
-    public long countBeyond(GtidSet other) {
+    public long countNotIn(GtidSet other) {
         return subtract(other).count();
     }
 
     /** Lists the individual GTIDs in the server's sort order; empty if there are more than {@code limit}. */
-    public Optional<List<Gtid>> explode(int limit) {
+    public Optional<List<Gtid>> toGtidList(int limit) {
         if (count() > limit) {
             return Optional.empty();
         }
         List<Gtid> gtids = new ArrayList<>();
-        intervals.forEach((source, own) -> addGtids(source, own, gtids));
+        intervals.forEach((source, ownIntervals) -> addGtids(source, ownIntervals, gtids));
         return Optional.of(List.copyOf(gtids));
     }
 
@@ -191,20 +192,21 @@ public final class OracleGtidSet implements GtidSet {
         return text.toString();
     }
 
-    private Intervals numbers(GtidSource source) {
+    private Intervals intervalsOf(GtidSource source) {
         return intervals.getOrDefault(source, Intervals.NONE);
     }
 
     private OracleGtidSet combine(OracleGtidSet other, BinaryOperator<Intervals> operation) {
         TreeMap<GtidSource, Intervals> combined = new TreeMap<>();
-        intervals.forEach((source, own) -> combined.put(source, operation.apply(own, other.numbers(source))));
+        intervals.forEach((source, ownIntervals) ->
+                combined.put(source, operation.apply(ownIntervals, other.intervalsOf(source))));
         return of(combined);
     }
 
-    private OracleGtidSet filter(Predicate<UUID> kept) {
-        TreeMap<GtidSource, Intervals> rest = new TreeMap<>(intervals);
-        rest.keySet().removeIf(source -> !kept.test(source.uuid()));
-        return of(rest);
+    private OracleGtidSet filter(Predicate<UUID> shouldKeep) {
+        TreeMap<GtidSource, Intervals> remaining = new TreeMap<>(intervals);
+        remaining.keySet().removeIf(source -> !shouldKeep.test(source.uuid()));
+        return of(remaining);
     }
 
     private GtidSet unionWithOtherFlavor(GtidSet other) {
@@ -218,10 +220,10 @@ public final class OracleGtidSet implements GtidSet {
                 "cannot merge a MySQL GTID set with a MariaDB GTID set: " + toLine() + " and " + other);
     }
 
-    private static void addGtids(GtidSource source, Intervals intervals, List<Gtid> into) {
+    private static void addGtids(GtidSource source, Intervals intervals, List<Gtid> result) {
         for (int i = 0; i < intervals.size(); i++) {
             for (long n = intervals.first(i); n <= intervals.last(i); n++) {
-                into.add(new Gtid(source, n));
+                result.add(new Gtid(source, n));
             }
         }
     }

@@ -12,7 +12,8 @@ public final class UnreplicatedTransactions {
      */
     public static GtidSet of(GtidSet executed, GtidSet otherExecuted) {
         return executed.fold(
-                oracle -> oracle.subtract(otherExecuted),
-                own -> otherExecuted.fold(oracle -> own, otherState -> otherState.missingByWriter(own)));
+                oracleSet -> oracleSet.subtract(otherExecuted),
+                mariaDbState -> otherExecuted.fold(
+                        oracleSet -> mariaDbState, otherState -> otherState.missingByServerId(mariaDbState)));
     }
 }

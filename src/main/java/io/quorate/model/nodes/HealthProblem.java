@@ -51,7 +51,7 @@ public record HealthProblem(Code code, String message) {
         }
 
         /** Empty for a code that only a later Quorate version knows. */
-        public static Optional<Code> named(String apiName) {
+        public static Optional<Code> fromApiName(String apiName) {
             return Stream.of(values())
                     .filter(code -> code.apiName().equals(apiName))
                     .findFirst();

@@ -16,26 +16,26 @@ import java.util.Set;
 /**
  * One node's view of how the nodes vote on failures and share the probing of servers.
  *
- * @param votedCodes the analysis codes whose recovery needs a vote; empty when the leader decides alone
- * @param servers the number of known servers
+ * @param codesRequiringVote the analysis codes whose recovery needs a vote; empty when the leader decides alone
+ * @param serverCount the number of known servers
  * @param tallies the leader's current votes
- * @param refuted how many votes refuted a failure while this process was the leader
- * @param overdue how many votes timed out while this process was the leader
+ * @param refutedVoteCount how many votes refuted a failure while this process was the leader
+ * @param overdueVoteCount how many votes timed out while this process was the leader
  * @param isOverloaded whether this node is behind with its probes
- * @param unreached with shared probing, the servers that the leader failed to reach at its last attempt
+ * @param unreachableFromLeader with shared probing, the servers that the leader failed to reach at its last attempt
  */
 public record NodesReport(
-        String self,
+        String localNodeId,
         Optional<String> leader,
-        Set<String> votedCodes,
+        Set<String> codesRequiringVote,
         boolean sharesProbes,
-        int servers,
+        int serverCount,
         List<Entry> nodes,
         List<Tally> tallies,
-        long refuted,
-        long overdue,
+        long refutedVoteCount,
+        long overdueVoteCount,
         boolean isOverloaded,
-        Set<InstanceKey> unreached) {
+        Set<InstanceKey> unreachableFromLeader) {
 
     /** For a node that monitors no servers. */
     public static final NodesReport NONE =
@@ -44,24 +44,24 @@ public record NodesReport(
     /**
      * The status of one node.
      *
-     * @param probedServers the number of servers assigned to the node; empty if the node does not answer
+     * @param probedServerCount the number of servers assigned to the node; empty if the node does not answer
      * @param isImpaired whether the node cannot reach most servers while a majority of the nodes can
      * @param clockSkew how far the node's wall clock is ahead of the local node's; empty if unknown
-     * @param countsOtherTime whether the node's {@link io.quorate.model.NodeClock} differs widely from the local node's
+     * @param hasNodeClockMismatch whether the node's {@link io.quorate.model.NodeClock} differs widely from the local node's
      */
     public record Entry(
             PeerNode node,
-            Optional<Integer> probedServers,
+            Optional<Integer> probedServerCount,
             boolean isImpaired,
             Optional<Duration> clockSkew,
-            boolean countsOtherTime) {
+            boolean hasNodeClockMismatch) {
 
         /** Well above the error with which clock skew is measured. */
         private static final Duration SKEW_WARNING_THRESHOLD = Duration.ofSeconds(5);
 
         /** A node whose clocks are unknown. */
-        public Entry(PeerNode node, Optional<Integer> probedServers, boolean isImpaired) {
-            this(node, probedServers, isImpaired, Optional.empty(), false);
+        public Entry(PeerNode node, Optional<Integer> probedServerCount, boolean isImpaired) {
+            this(node, probedServerCount, isImpaired, Optional.empty(), false);
         }
 
         /** Whether its wall clock differs from this node's by enough for a warning. */
@@ -72,22 +72,22 @@ public record NodesReport(
         }
 
         public boolean canVote() {
-            return node.isVoter() && probedServers.isPresent() && !isImpaired;
+            return node.isVoter() && probedServerCount.isPresent() && !isImpaired;
         }
     }
 
     public NodesReport {
-        votedCodes = Set.copyOf(votedCodes);
+        codesRequiringVote = Set.copyOf(codesRequiringVote);
         nodes = List.copyOf(nodes);
         tallies = List.copyOf(tallies);
-        unreached = Collections.unmodifiableSet(new HashSet<>(unreached));
+        unreachableFromLeader = Collections.unmodifiableSet(new HashSet<>(unreachableFromLeader));
     }
 
     /**
      * Returns the topology as a recovery on the leader would find it: a replica that the leader cannot reach is marked
      * unreachable, even if other nodes reach it.
      */
-    public Topology asReachedByLeader(Topology topology, Instant now) {
+    public Topology fromLeaderPerspective(Topology topology, Instant now) {
         if (topology.members().stream().noneMatch(this::isReachedOnlyByOthers)) {
             return topology;
         }
@@ -104,7 +104,7 @@ public record NodesReport(
     }
 
     private boolean isReachedOnlyByOthers(Member member) {
-        return member.isLastCheckValid() && member.depth() > 0 && unreached.contains(member.key());
+        return member.isLastCheckValid() && member.depth() > 0 && unreachableFromLeader.contains(member.key());
     }
 
     public Optional<Tally> tally(InstanceKey server) {
@@ -118,12 +118,12 @@ public record NodesReport(
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (isOverloaded) {
-            warnings.add("Node " + self
+            warnings.add("Node " + localNodeId
                     + " is overloaded: probes start late, so server data may be stale. The delay does not count as a server failure."
                     + " Add CPU, or raise InstancePollSeconds or DiscoveryMaxConcurrency.");
         }
         for (Entry entry : nodes) {
-            if (entry.node().isLegacy() && entry.node().isVoter() && !votedCodes.isEmpty()) {
+            if (entry.node().isLegacy() && entry.node().isVoter() && !codesRequiringVote.isEmpty()) {
                 warnings.add(
                         "Node " + entry.node().id()
                                 + " runs a version that cannot vote on failures. Until it is upgraded, the other nodes decide without it.");
@@ -135,11 +135,11 @@ public record NodesReport(
             if (entry.isSkewed()) {
                 warnings.add("The wall clock of node " + entry.node().id() + " is "
                         + (entry.clockSkew().orElseThrow().isNegative() ? "behind" : "ahead of") + " that of node "
-                        + self
+                        + localNodeId
                         + ", so they show different times. Check the time synchronization of both hosts.");
             }
-            if (entry.countsOtherTime()) {
-                warnings.add("Nodes " + entry.node().id() + " and " + self
+            if (entry.hasNodeClockMismatch()) {
+                warnings.add("Nodes " + entry.node().id() + " and " + localNodeId
                         + " have internal clocks that differ widely, so they disagree on when downtimes and recovery blocks end."
                         + " If this warning persists, synchronize the clocks and restart the nodes.");
             }

@@ -1,5 +1,6 @@
 package io.quorate.model.nodes;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.model.InstanceKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,21 +15,24 @@ import java.util.UUID;
  * of a node reassigns only that node's servers.
  *
  * @param dataCenters the data center of each participating node; an empty string for a node without a data center
- * @param fallback for each data center, the other data centers whose nodes take over its servers, in order of
+ * @param fallbackDataCenters for each data center, the other data centers whose nodes take over its servers, in order of
  *     preference
  */
 public record ProbePlan(
-        Map<String, String> dataCenters, int sourceOwners, int replicaOwners, Map<String, List<String>> fallback) {
+        Map<String, String> dataCenters,
+        @JsonProperty("sourceOwners") int ownersPerSource,
+        @JsonProperty("replicaOwners") int ownersPerReplica,
+        @JsonProperty("fallback") Map<String, List<String>> fallbackDataCenters) {
 
     /** Every node probes every server. */
     public static final ProbePlan UNDIVIDED = new ProbePlan(Map.of(), 1, 1, Map.of());
 
     public ProbePlan {
         dataCenters = Map.copyOf(dataCenters);
-        fallback = Map.copyOf(fallback);
+        fallbackDataCenters = Map.copyOf(fallbackDataCenters);
     }
 
-    public boolean assigns(String node, InstanceKey server, String dataCenter, boolean isSource) {
+    public boolean isOwner(String node, InstanceKey server, String dataCenter, boolean isSource) {
         return dataCenters.isEmpty() || owners(server, dataCenter, isSource).contains(node);
     }
 
@@ -37,28 +41,31 @@ public record ProbePlan(
      * different data center from the first, if possible.
      */
     public List<String> owners(InstanceKey server, String dataCenter, boolean isSource) {
-        List<String> ranked = new ArrayList<>(dataCenters.keySet());
-        ranked.sort(Comparator.<String>comparingInt(node -> distance(dataCenter, locationOf(node)))
+        List<String> rankedNodes = new ArrayList<>(dataCenters.keySet());
+        rankedNodes.sort(Comparator.<String>comparingInt(node -> distance(dataCenter, dataCenterOf(node)))
                 .thenComparingLong(node -> hash(server + "/" + node))
                 .thenComparing(Comparator.naturalOrder()));
-        for (int i = 1; isSource && i < ranked.size(); i++) {
-            if (!locationOf(ranked.get(i)).equals(locationOf(ranked.get(0)))) {
-                ranked.add(1, ranked.remove(i));
+        for (int i = 1; isSource && i < rankedNodes.size(); i++) {
+            if (!dataCenterOf(rankedNodes.get(i)).equals(dataCenterOf(rankedNodes.get(0)))) {
+                rankedNodes.add(1, rankedNodes.remove(i));
                 break;
             }
         }
-        return ranked.stream().limit(isSource ? sourceOwners : replicaOwners).toList();
+        return rankedNodes.stream()
+                .limit(isSource ? ownersPerSource : ownersPerReplica)
+                .toList();
     }
 
-    private String locationOf(String node) {
+    private String dataCenterOf(String node) {
         return dataCenters.getOrDefault(node, "");
     }
 
-    private int distance(String ofServer, String ofNode) {
-        if (ofServer.isEmpty() || ofServer.equals(ofNode)) {
+    private int distance(String serverDataCenter, String nodeDataCenter) {
+        if (serverDataCenter.isEmpty() || serverDataCenter.equals(nodeDataCenter)) {
             return 0;
         }
-        int position = fallback.getOrDefault(ofServer, List.of()).indexOf(ofNode);
+        int position =
+                fallbackDataCenters.getOrDefault(serverDataCenter, List.of()).indexOf(nodeDataCenter);
         return position < 0 ? Integer.MAX_VALUE : position + 1;
     }
 

@@ -35,7 +35,7 @@ public record ServiceHealth(List<MemberHealth> members, boolean needsMajority) {
         return members.stream().filter(MemberHealth::isLeader).findFirst();
     }
 
-    public int voters() {
+    public int voterCount() {
         return (int) members.stream().filter(MemberHealth::isVoter).count();
     }
 
@@ -54,9 +54,9 @@ public record ServiceHealth(List<MemberHealth> members, boolean needsMajority) {
     }
 
     private int spareNodes() {
-        int working =
+        int healthyVoters =
                 (int) members.stream().filter(MemberHealth::countsForQuorum).count();
-        int quorum = needsMajority ? voters() / 2 + 1 : 1;
-        return Math.min(working - quorum, failoverCapableNodes() - 1);
+        int quorum = needsMajority ? voterCount() / 2 + 1 : 1;
+        return Math.min(healthyVoters - quorum, failoverCapableNodes() - 1);
     }
 }

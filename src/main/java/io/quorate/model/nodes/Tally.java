@@ -24,26 +24,26 @@ public record Tally(InstanceKey server, Instant since, List<Vote> votes, boolean
         votes = List.copyOf(votes);
     }
 
-    public int voters() {
-        return (int) votes.stream().filter(Vote::counts).count();
+    public int voterCount() {
+        return (int) votes.stream().filter(Vote::countsTowardMajority).count();
     }
 
     /** The number of votes needed to confirm a failure: a majority of all voters, including voters that are down. */
-    public int needed() {
-        return voters() / 2 + 1;
+    public int requiredVotes() {
+        return voterCount() / 2 + 1;
     }
 
     public int count(Vote.State state) {
         return (int) votes.stream()
-                .filter(vote -> vote.counts() && vote.state() == state)
+                .filter(vote -> vote.countsTowardMajority() && vote.state() == state)
                 .count();
     }
 
     public Verdict verdict() {
-        if (count(Vote.State.FAILED) >= needed() || isConfirmedDuringUpgrade()) {
+        if (count(Vote.State.FAILED) >= requiredVotes() || isConfirmedDuringUpgrade()) {
             return Verdict.CONFIRMED;
         }
-        return count(Vote.State.REACHED) > Math.max(0, voters() - needed()) ? Verdict.REFUTED : Verdict.OPEN;
+        return count(Vote.State.REACHED) > Math.max(0, voterCount() - requiredVotes()) ? Verdict.REFUTED : Verdict.OPEN;
     }
 
     /**
@@ -53,7 +53,7 @@ public record Tally(InstanceKey server, Instant since, List<Vote> votes, boolean
     private boolean isConfirmedDuringUpgrade() {
         return count(Vote.State.FAILED) > 0
                 && count(Vote.State.REACHED) + count(Vote.State.PENDING) == 0
-                && count(Vote.State.FAILED) + count(Vote.State.UNSUPPORTED) >= needed();
+                && count(Vote.State.FAILED) + count(Vote.State.UNSUPPORTED) >= requiredVotes();
     }
 
     /**
@@ -65,7 +65,8 @@ public record Tally(InstanceKey server, Instant since, List<Vote> votes, boolean
             case REFUTED -> "failure refuted by vote";
             case OPEN -> isOverdue ? "NoAgreement" : "vote in progress";
         };
-        return result + ": " + count(Vote.State.FAILED) + " of " + voters() + " nodes cannot reach " + server + ", "
-                + needed() + " needed (" + votes.stream().map(Vote::describe).collect(Collectors.joining("; ")) + ")";
+        return result + ": " + count(Vote.State.FAILED) + " of " + voterCount() + " nodes cannot reach " + server + ", "
+                + requiredVotes() + " needed ("
+                + votes.stream().map(Vote::describe).collect(Collectors.joining("; ")) + ")";
     }
 }

@@ -1,14 +1,20 @@
 package io.quorate.model.nodes;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Optional;
 
 /**
  * One node's vote on whether it can reach a server that is suspected to have failed.
  *
- * @param counts whether the vote counts toward the majority; false for a Raft learner
+ * @param countsTowardMajority whether the vote counts toward the majority; false for a Raft learner
  * @param detail the node's error, or the reason why it did not vote; may be empty
  */
-public record Vote(String node, Optional<String> dataCenter, boolean counts, State state, String detail) {
+public record Vote(
+        String node,
+        Optional<String> dataCenter,
+        @JsonProperty("counts") boolean countsTowardMajority,
+        State state,
+        String detail) {
 
     /** The result of the node's latest attempt. */
     public enum State {
@@ -33,7 +39,7 @@ public record Vote(String node, Optional<String> dataCenter, boolean counts, Sta
     public String describe() {
         return node
                 + dataCenter.map(name -> " in " + name).orElse("")
-                + (counts ? " " : " (learner) ")
+                + (countsTowardMajority ? " " : " (learner) ")
                 + state.description;
     }
 }

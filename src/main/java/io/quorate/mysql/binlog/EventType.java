@@ -11,9 +11,9 @@ final class EventType {
     static final int FORMAT_DESCRIPTION = 15;
     static final int XID = 16;
     static final int TABLE_MAP = 19;
-    static final int WRITE_ROWS_1 = 23;
-    static final int UPDATE_ROWS_1 = 24;
-    static final int DELETE_ROWS_1 = 25;
+    static final int WRITE_ROWS_V1 = 23;
+    static final int UPDATE_ROWS_V1 = 24;
+    static final int DELETE_ROWS_V1 = 25;
     static final int ROWS_QUERY = 29;
     static final int WRITE_ROWS = 30;
     static final int UPDATE_ROWS = 31;
@@ -22,7 +22,7 @@ final class EventType {
     static final int ANONYMOUS_GTID = 34;
     static final int XA_PREPARE = 38;
     static final int PARTIAL_UPDATE_ROWS = 39;
-    static final int PAYLOAD = 40;
+    static final int TRANSACTION_PAYLOAD = 40;
 
     /** MySQL 8.3 and later. The event has a different format and is not decoded. */
     static final int TAGGED_GTID = 42;

@@ -31,7 +31,8 @@ public final class RawEvent {
      */
     public RawEvent(byte[] bytes, boolean fileHasChecksums) {
         if (bytes.length < HEADER_BYTES) {
-            throw new IllegalArgumentException("a binlog event of " + bytes.length + " bytes is shorter than its header");
+            throw new IllegalArgumentException(
+                    "a binlog event of " + bytes.length + " bytes is shorter than its header");
         }
         this.bytes = bytes;
         this.hasChecksum = fileHasChecksums && buffer().getInt(END_POSITION_OFFSET) != 0;
@@ -88,9 +89,9 @@ public final class RawEvent {
         return Base64.getEncoder().encodeToString(bytes);
     }
 
-    static String readString(ByteBuffer from, int length) {
+    static String readString(ByteBuffer source, int length) {
         byte[] text = new byte[length];
-        from.get(text);
+        source.get(text);
         return new String(text, StandardCharsets.UTF_8);
     }
 }

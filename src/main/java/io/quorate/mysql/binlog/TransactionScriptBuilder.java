@@ -29,10 +29,10 @@ final class TransactionScriptBuilder {
     private static final int SCHEMA_LENGTH_OFFSET = 8;
 
     private static final int STATUS_LENGTH_OFFSET = 11;
-    private static final int QUERY_HEADER = 13;
+    private static final int QUERY_HEADER_BYTES = 13;
     private static final int FLAGS2_CODE = 0;
     private static final int SQL_MODE_CODE = 1;
-    private static final int TABLE_ID_AND_FLAGS = 8;
+    private static final int TABLE_ID_AND_FLAGS_BYTES = 8;
     private static final int ROW_FLAGS_OFFSET = 6;
     private static final int STATEMENT_END_FLAG = 1;
 
@@ -41,10 +41,10 @@ final class TransactionScriptBuilder {
     private final BinlogCoordinates coordinates;
     private final List<String> statements = new ArrayList<>();
     private final List<String> comments = new ArrayList<>();
-    private final StringBuilder rows = new StringBuilder();
+    private final StringBuilder encodedRowEvents = new StringBuilder();
     private Optional<String> failure = Optional.empty();
     private boolean isInTransaction;
-    private long bytes;
+    private long sizeInBytes;
 
     TransactionScriptBuilder(Gtid gtid, Instant timestamp, BinlogCoordinates coordinates) {
         this.gtid = gtid;
@@ -52,8 +52,8 @@ final class TransactionScriptBuilder {
         this.coordinates = coordinates;
     }
 
-    long bytes() {
-        return bytes;
+    long sizeInBytes() {
+        return sizeInBytes;
     }
 
     TransactionScript build() {
@@ -63,30 +63,30 @@ final class TransactionScriptBuilder {
 
     /** @return whether this event ends the transaction */
     boolean accept(RawEvent event, String formatDescription) {
-        bytes += event.size();
-        if (bytes > MAX_BYTES) {
+        sizeInBytes += event.size();
+        if (sizeInBytes > MAX_BYTES) {
             fail("the transaction is larger than " + (MAX_BYTES >> 20) + " MB");
         }
         switch (event.type()) {
             case EventType.QUERY -> {
-                return query(event, formatDescription);
+                return acceptQueryEvent(event, formatDescription);
             }
             case EventType.XID -> {
                 statements.add("COMMIT");
                 return true;
             }
             case EventType.TABLE_MAP -> {
-                comments.add(table(event.body()));
+                comments.add(readTableName(event.body()));
                 appendEvent(event);
             }
-            case EventType.WRITE_ROWS, EventType.WRITE_ROWS_1 -> addRowsEvent(event, "rows inserted");
-            case EventType.UPDATE_ROWS, EventType.UPDATE_ROWS_1, EventType.PARTIAL_UPDATE_ROWS ->
+            case EventType.WRITE_ROWS, EventType.WRITE_ROWS_V1 -> addRowsEvent(event, "rows inserted");
+            case EventType.UPDATE_ROWS, EventType.UPDATE_ROWS_V1, EventType.PARTIAL_UPDATE_ROWS ->
                 addRowsEvent(event, "rows changed");
-            case EventType.DELETE_ROWS, EventType.DELETE_ROWS_1 -> addRowsEvent(event, "rows deleted");
+            case EventType.DELETE_ROWS, EventType.DELETE_ROWS_V1 -> addRowsEvent(event, "rows deleted");
             case EventType.ROWS_QUERY -> {
                 ByteBuffer body = event.body();
                 body.get();
-                comments.add("original statement: " + oneLine(RawEvent.readString(body, body.remaining())));
+                comments.add("original statement: " + toSingleLine(RawEvent.readString(body, body.remaining())));
             }
             case EventType.INT_VARIABLE -> {
                 ByteBuffer body = event.body();
@@ -98,7 +98,8 @@ final class TransactionScriptBuilder {
                 statements.add("SET RAND_SEED1 = " + body.getLong() + ", RAND_SEED2 = " + body.getLong());
             }
             case EventType.USER_VARIABLE -> fail("the transaction uses user-defined variables");
-            case EventType.PAYLOAD -> fail("the transaction is compressed (binlog_transaction_compression)");
+            case EventType.TRANSACTION_PAYLOAD ->
+                fail("the transaction is compressed (binlog_transaction_compression)");
             case EventType.XA_PREPARE -> {
                 fail("the transaction is a prepared XA transaction");
                 return true;
@@ -115,12 +116,12 @@ final class TransactionScriptBuilder {
         failure = failure.or(() -> Optional.of(reason));
         statements.clear();
         comments.clear();
-        rows.setLength(0);
+        encodedRowEvents.setLength(0);
     }
 
     private void appendEvent(RawEvent event) {
         if (failure.isEmpty()) {
-            rows.append(event.toBase64()).append('\n');
+            encodedRowEvents.append(event.toBase64()).append('\n');
         }
     }
 
@@ -128,8 +129,8 @@ final class TransactionScriptBuilder {
         appendEvent(event);
         comments.add(comment);
         if ((event.body().getShort(ROW_FLAGS_OFFSET) & STATEMENT_END_FLAG) != 0) {
-            addStatement("BINLOG '\n" + rows + "'");
-            rows.setLength(0);
+            addStatement("BINLOG '\n" + encodedRowEvents + "'");
+            encodedRowEvents.setLength(0);
         }
     }
 
@@ -140,27 +141,27 @@ final class TransactionScriptBuilder {
         comments.clear();
     }
 
-    private static String table(ByteBuffer body) {
-        body.position(TABLE_ID_AND_FLAGS);
+    private static String readTableName(ByteBuffer body) {
+        body.position(TABLE_ID_AND_FLAGS_BYTES);
         String schema = RawEvent.readString(body, body.get() & 0xff);
         body.get();
         return quoteIdentifier(schema) + "." + quoteIdentifier(RawEvent.readString(body, body.get() & 0xff));
     }
 
     private static String quoteIdentifier(String text) {
-        return "`" + oneLine(text).replace("`", "``") + "`";
+        return "`" + toSingleLine(text).replace("`", "``") + "`";
     }
 
-    private static String oneLine(String text) {
+    private static String toSingleLine(String text) {
         return text.replaceAll("\\s+", " ").strip();
     }
 
-    private boolean query(RawEvent event, String formatDescription) {
+    private boolean acceptQueryEvent(RawEvent event, String formatDescription) {
         ByteBuffer body = event.body();
         int schemaLength = body.get(SCHEMA_LENGTH_OFFSET) & 0xff;
         int statusLength = Short.toUnsignedInt(body.getShort(STATUS_LENGTH_OFFSET));
         Optional<Long> mode = sqlMode(body, statusLength);
-        body.position(QUERY_HEADER + statusLength);
+        body.position(QUERY_HEADER_BYTES + statusLength);
         String schema = RawEvent.readString(body, schemaLength);
         body.get();
         String text = RawEvent.readString(body, body.remaining());
@@ -201,7 +202,7 @@ final class TransactionScriptBuilder {
      */
     private static Optional<Long> sqlMode(ByteBuffer body, int statusLength) {
         ByteBuffer status = body.duplicate().order(body.order());
-        status.position(QUERY_HEADER).limit(QUERY_HEADER + statusLength);
+        status.position(QUERY_HEADER_BYTES).limit(QUERY_HEADER_BYTES + statusLength);
         if (status.hasRemaining() && status.get(status.position()) == FLAGS2_CODE) {
             status.position(status.position() + 1 + Integer.BYTES);
         }

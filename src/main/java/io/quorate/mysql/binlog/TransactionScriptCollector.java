@@ -20,33 +20,33 @@ public final class TransactionScriptCollector {
     private static final long PAGE_BYTES = 4L << 20;
 
     private final int maxTransactions;
-    private final List<TransactionScript> found = new ArrayList<>();
-    private OracleGtidSet remaining;
+    private final List<TransactionScript> scripts = new ArrayList<>();
+    private OracleGtidSet remainingGtids;
     private String file;
     private String formatDescription = "";
     private long bytesRead;
     private @Nullable TransactionScriptBuilder builder;
-    private Optional<BinlogCoordinates> next = Optional.empty();
+    private Optional<BinlogCoordinates> nextPageStart = Optional.empty();
 
     /**
-     * @param wanted the GTIDs of the transactions to collect
+     * @param wantedGtids the GTIDs of the transactions to collect
      * @param file the binary log file in which the stream starts
      * @param maxTransactions the maximum number of transactions in a page
      */
-    public TransactionScriptCollector(OracleGtidSet wanted, String file, int maxTransactions) {
-        this.remaining = wanted;
+    public TransactionScriptCollector(OracleGtidSet wantedGtids, String file, int maxTransactions) {
+        this.remainingGtids = wantedGtids;
         this.file = file;
         this.maxTransactions = maxTransactions;
     }
 
     /** The collected transactions, in binary log order. */
-    public List<TransactionScript> found() {
-        return List.copyOf(found);
+    public List<TransactionScript> scripts() {
+        return List.copyOf(scripts);
     }
 
     /** The start of the next page; empty if all wanted transactions were found or the log has ended. */
-    public Optional<BinlogCoordinates> next() {
-        return next;
+    public Optional<BinlogCoordinates> nextPageStart() {
+        return nextPageStart;
     }
 
     /** @return false if the page is full or all wanted transactions were found */
@@ -59,30 +59,30 @@ public final class TransactionScriptCollector {
             }
             case EventType.FORMAT_DESCRIPTION -> formatDescription = event.toBase64();
             case EventType.GTID -> {
-                return begin(event);
+                return beginTransaction(event);
             }
             case EventType.ANONYMOUS_GTID, EventType.TAGGED_GTID -> finishCurrent();
             default -> {
-                TransactionScriptBuilder current = builder;
-                if (current != null && current.accept(event, formatDescription)) {
-                    finish(current);
+                TransactionScriptBuilder currentBuilder = builder;
+                if (currentBuilder != null && currentBuilder.accept(event, formatDescription)) {
+                    finish(currentBuilder);
                 }
             }
         }
         return true;
     }
 
-    private boolean begin(RawEvent event) {
+    private boolean beginTransaction(RawEvent event) {
         finishCurrent();
-        if (remaining.isEmpty()) {
+        if (remainingGtids.isEmpty()) {
             return false;
         }
-        if (found.size() >= maxTransactions || bytesRead > PAGE_BYTES) {
-            next = Optional.of(BinlogCoordinates.binary(file, event.startPosition()));
+        if (scripts.size() >= maxTransactions || bytesRead > PAGE_BYTES) {
+            nextPageStart = Optional.of(BinlogCoordinates.binary(file, event.startPosition()));
             return false;
         }
         Gtid gtid = gtid(event.body());
-        if (remaining.contains(gtid)) {
+        if (remainingGtids.contains(gtid)) {
             builder = new TransactionScriptBuilder(
                     gtid, event.timestamp(), BinlogCoordinates.binary(file, event.startPosition()));
         }
@@ -90,17 +90,17 @@ public final class TransactionScriptCollector {
     }
 
     private void finishCurrent() {
-        TransactionScriptBuilder current = builder;
-        if (current != null) {
-            finish(current);
+        TransactionScriptBuilder currentBuilder = builder;
+        if (currentBuilder != null) {
+            finish(currentBuilder);
         }
     }
 
-    private void finish(TransactionScriptBuilder ended) {
-        TransactionScript script = ended.build();
-        found.add(script);
-        bytesRead += ended.bytes();
-        remaining = remaining.subtract(OracleGtidSet.of(script.gtid()));
+    private void finish(TransactionScriptBuilder completedBuilder) {
+        TransactionScript script = completedBuilder.build();
+        scripts.add(script);
+        bytesRead += completedBuilder.sizeInBytes();
+        remainingGtids = remainingGtids.subtract(OracleGtidSet.of(script.gtid()));
         builder = null;
     }
 

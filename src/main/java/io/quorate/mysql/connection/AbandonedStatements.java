@@ -21,41 +21,42 @@ final class AbandonedStatements {
 
     private static final int COMPARED_CHARACTERS = 100;
 
-    private final Map<Long, List<String>> byConnection = new ConcurrentHashMap<>();
+    private final Map<Long, List<String>> batchesByConnectionId = new ConcurrentHashMap<>();
 
     void add(long connectionId, List<String> batch) {
-        byConnection.put(connectionId, List.copyOf(batch));
+        batchesByConnectionId.put(connectionId, List.copyOf(batch));
     }
 
     /**
      * The abandoned statements that are still running, listed once for each connection that runs them. Queries the
      * server only while some statements may still be running.
      */
-    List<String> running(Session session) throws SQLException {
-        Map<Long, List<String>> ended = new HashMap<>(byConnection);
-        List<String> running = new ArrayList<>();
-        for (Row thread : threads(session, ended.keySet())) {
-            List<String> batch = ended.remove(thread.numberOrZero("id"));
+    List<String> stillRunning(Session session) throws SQLException {
+        Map<Long, List<String>> endedBatches = new HashMap<>(batchesByConnectionId);
+        List<String> stillRunning = new ArrayList<>();
+        for (Row thread : queryActiveThreads(session, endedBatches.keySet())) {
+            List<String> batch = endedBatches.remove(thread.numberOrZero("id"));
             if (batch != null) {
-                running.addAll(current(batch, thread.textOrEmpty("info").strip()));
+                stillRunning.addAll(
+                        matchingStatements(batch, thread.textOrEmpty("info").strip()));
             }
         }
-        ended.forEach(byConnection::remove);
-        return running;
+        endedBatches.forEach(batchesByConnectionId::remove);
+        return stillRunning;
     }
 
     /**
      * The statements of the batch that match what the process list shows. If none matches, the whole batch is returned,
      * because inside a stored routine the process list shows the routine's statement.
      */
-    private static List<String> current(List<String> batch, String info) {
+    private static List<String> matchingStatements(List<String> batch, String info) {
         List<String> matching = batch.stream()
                 .filter(sql -> info.regionMatches(0, sql, 0, Math.min(sql.length(), COMPARED_CHARACTERS)))
                 .toList();
         return matching.isEmpty() ? batch : matching;
     }
 
-    private static List<Row> threads(Session session, Set<Long> ids) throws SQLException {
+    private static List<Row> queryActiveThreads(Session session, Set<Long> ids) throws SQLException {
         if (ids.isEmpty()) {
             return List.of();
         }

@@ -55,22 +55,22 @@ public final class ConnectionFactory {
 
     private volatile MySqlSettings settings;
     private final Accounts accounts;
-    private final NameService names;
-    private final LastKnownAddresses lastKnown;
+    private final NameService nameService;
+    private final LastKnownAddresses lastKnownAddresses;
     private volatile TlsContext tls;
     private final Driver driver;
     private final TlsRequirements tlsRequirements = new TlsRequirements(System::nanoTime);
 
     private final Map<InstanceKey, AdminInterface> adminInterfaces = new ConcurrentHashMap<>();
-    private final Map<InstanceKey, AbandonedStatements> abandoned = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, AbandonedStatements> abandonedStatements = new ConcurrentHashMap<>();
     private final Logins logins = new Logins();
     private final TlsBackoff tlsBackoff = new TlsBackoff(System::nanoTime);
 
-    public ConnectionFactory(MySqlSettings settings, Accounts accounts, NameService names, TlsContext tls) {
+    public ConnectionFactory(MySqlSettings settings, Accounts accounts, NameService nameService, TlsContext tls) {
         this.settings = settings;
         this.accounts = accounts;
-        this.names = names;
-        this.lastKnown = new LastKnownAddresses(names);
+        this.nameService = nameService;
+        this.lastKnownAddresses = new LastKnownAddresses(nameService);
         this.tls = tls;
         try {
             this.driver = new NonRegisteringDriver();
@@ -85,39 +85,42 @@ public final class ConnectionFactory {
      * @param readTimeout applies after the login
      * @param deadline its duration applies to each reply rather than to the whole login, which takes about ten round
      *     trips
-     * @param pending receives a handle that interrupts the wait
+     * @param pendingIoListener receives a handle that interrupts the wait
      */
-    public ServerConnection open(InstanceKey key, Duration readTimeout, Deadline deadline, Consumer<PendingIo> pending)
+    public ServerConnection open(
+            InstanceKey key, Duration readTimeout, Deadline deadline, Consumer<PendingIo> pendingIoListener)
             throws SQLException, IOException {
-        return lastKnown.open(
-                key, deadline.remaining(), resolved -> openAt(resolved, key, readTimeout, deadline, pending));
+        return lastKnownAddresses.open(
+                key,
+                deadline.remaining(),
+                resolvedAddresses -> openAt(resolvedAddresses, key, readTimeout, deadline, pendingIoListener));
     }
 
     /** Applies reloaded settings to new connections. The TLS files are read again too. */
-    public void configure(MySqlSettings reloaded) {
-        tls = new TlsContext(reloaded.tls());
-        if (!reloaded.tls().equals(settings.tls())) {
+    public void configure(MySqlSettings newSettings) {
+        tls = new TlsContext(newSettings.tls());
+        if (!newSettings.tls().equals(settings.tls())) {
             tlsBackoff.reset();
         }
-        settings = reloaded;
+        settings = newSettings;
     }
 
-    public LastKnownAddresses lastKnown() {
-        return lastKnown;
+    public LastKnownAddresses lastKnownAddresses() {
+        return lastKnownAddresses;
     }
 
     private ServerConnection openAt(
-            List<InetAddress> resolved,
+            List<InetAddress> resolvedAddresses,
             InstanceKey key,
             Duration readTimeout,
             Deadline deadline,
-            Consumer<PendingIo> pending)
+            Consumer<PendingIo> pendingIoListener)
             throws SQLException, IOException {
         List<Accounts.Account> candidates = accounts.forServer(key);
         for (Accounts.Account account : candidates.subList(0, candidates.size() - 1)) {
             try {
                 return openWithAdminFallback(
-                        new Attempt(key, account, resolved, readTimeout, deadline, pending, false));
+                        new Attempt(key, account, resolvedAddresses, readTimeout, deadline, pendingIoListener, false));
             } catch (SQLException e) {
                 if (!SqlErrors.isAccessDenied(e)) {
                     throw e;
@@ -125,7 +128,13 @@ public final class ConnectionFactory {
             }
         }
         return openWithAdminFallback(new Attempt(
-                key, candidates.get(candidates.size() - 1), resolved, readTimeout, deadline, pending, false));
+                key,
+                candidates.get(candidates.size() - 1),
+                resolvedAddresses,
+                readTimeout,
+                deadline,
+                pendingIoListener,
+                false));
     }
 
     private ServerConnection openWithAdminFallback(Attempt attempt) throws SQLException, IOException {
@@ -149,17 +158,17 @@ public final class ConnectionFactory {
     private ServerConnection openAdminInterface(Attempt original, AdminInterface admin, SQLException tooManyConnections)
             throws SQLException {
         try {
-            Duration left = original.deadline().limit();
+            Duration timeout = original.deadline().limit();
             List<InetAddress> addresses = admin.host().isEmpty()
                     ? original.addresses()
-                    : withoutRemoteLoopback(names.addresses(admin.host(), left), original.addresses());
+                    : withoutRemoteLoopback(nameService.addresses(admin.host(), timeout), original.addresses());
             return open(new Attempt(
                     new InstanceKey(original.key().host(), admin.port()),
                     original.account(),
                     addresses,
                     original.readTimeout(),
-                    Deadline.in(left.dividedBy(2)),
-                    original.pending(),
+                    Deadline.in(timeout.dividedBy(2)),
+                    original.pendingIoListener(),
                     true));
         } catch (SQLException | IOException e) {
             tooManyConnections.addSuppressed(e);
@@ -168,18 +177,19 @@ public final class ConnectionFactory {
     }
 
     /** Drops a remote server's loopback addresses, which would lead to a server on this host. */
-    private static List<InetAddress> withoutRemoteLoopback(List<InetAddress> adminAddresses, List<InetAddress> server) {
-        boolean isServerLocal = server.stream().anyMatch(InetAddress::isLoopbackAddress);
+    private static List<InetAddress> withoutRemoteLoopback(
+            List<InetAddress> adminAddresses, List<InetAddress> serverAddresses) {
+        boolean isServerLocal = serverAddresses.stream().anyMatch(InetAddress::isLoopbackAddress);
         return adminAddresses.stream()
-                .filter(admin -> isServerLocal || !admin.isLoopbackAddress())
+                .filter(adminAddress -> isServerLocal || !adminAddress.isLoopbackAddress())
                 .toList();
     }
 
     private ServerConnection open(Attempt attempt) throws SQLException, IOException {
         return switch (settings.tls().use()) {
-            case NEVER -> attempt(attempt, false);
-            case ALWAYS -> attempt(attempt, true);
-            case IF_REQUIRED -> openMixed(attempt);
+            case NEVER -> connect(attempt, false);
+            case ALWAYS -> connect(attempt, true);
+            case IF_REQUIRED -> openWithTlsFallback(attempt);
         };
     }
 
@@ -189,47 +199,47 @@ public final class ConnectionFactory {
             List<InetAddress> addresses,
             Duration readTimeout,
             Deadline deadline,
-            Consumer<PendingIo> pending,
+            Consumer<PendingIo> pendingIoListener,
             boolean isAdminInterface) {}
 
     /**
      * Tries an unencrypted login, then an encrypted one if access was denied. The need for TLS is cached only after a
      * successful login, because a failure may only mean that the server is down.
      */
-    private ServerConnection openMixed(Attempt attempt) throws SQLException, IOException {
+    private ServerConnection openWithTlsFallback(Attempt attempt) throws SQLException, IOException {
         if (tlsRequirements.contains(attempt.key(), settings.options().tlsRequirementTtl())) {
             return openWithKnownTls(attempt);
         }
         try {
-            return attempt(attempt, false);
-        } catch (SQLException plain) {
-            if (!SqlErrors.isAccessDenied(plain)) {
-                throw plain;
+            return connect(attempt, false);
+        } catch (SQLException plaintextError) {
+            if (!SqlErrors.isAccessDenied(plaintextError)) {
+                throw plaintextError;
             }
             try {
-                ServerConnection connection = attempt(attempt, true);
+                ServerConnection connection = connect(attempt, true);
                 tlsRequirements.add(attempt.key());
                 return connection;
-            } catch (SQLException | IOException encrypted) {
-                if (plain.getErrorCode() == SECURE_TRANSPORT_REQUIRED) {
-                    throw encrypted;
+            } catch (SQLException | IOException tlsError) {
+                if (plaintextError.getErrorCode() == SECURE_TRANSPORT_REQUIRED) {
+                    throw tlsError;
                 }
-                plain.addSuppressed(encrypted);
-                throw plain;
+                plaintextError.addSuppressed(tlsError);
+                throw plaintextError;
             }
         }
     }
 
     private ServerConnection openWithKnownTls(Attempt attempt) throws SQLException, IOException {
         try {
-            return attempt(attempt, true);
+            return connect(attempt, true);
         } catch (SQLException e) {
             tlsRequirements.remove(attempt.key());
             throw e;
         }
     }
 
-    private ServerConnection attempt(Attempt attempt, boolean encrypted) throws SQLException, IOException {
+    private ServerConnection connect(Attempt attempt, boolean encrypted) throws SQLException, IOException {
         InstanceKey key = attempt.key();
         if (encrypted) {
             tlsBackoff.check(key);
@@ -237,7 +247,7 @@ public final class ConnectionFactory {
         Duration timeout =
                 Deadline.shorter(attempt.deadline().limit(), settings.limits().connect());
         // With several addresses, shorten the timeout so that the next address is tried before the caller gives up.
-        int stepMillis = (int) Math.max(
+        int connectTimeoutMillis = (int) Math.max(
                 1,
                 Math.min(
                         Integer.MAX_VALUE,
@@ -247,14 +257,18 @@ public final class ConnectionFactory {
                 attempt.key().host(),
                 attempt.key().port(),
                 attempt.addresses(),
-                stepMillis,
+                connectTimeoutMillis,
                 trust,
                 settings.bindAddress());
         Logins.Target target = new Logins.Target(key, Set.copyOf(attempt.addresses()), attempt.account(), encrypted);
-        ServerConnection connection = names instanceof InMemoryNetwork
+        ServerConnection connection = nameService instanceof InMemoryNetwork
                 ? logIn(attempt, transport, encrypted)
                 : logins.open(
-                        target, transport, () -> logIn(attempt, transport, encrypted), timeout, attempt.pending());
+                        target,
+                        transport,
+                        () -> logIn(attempt, transport, encrypted),
+                        timeout,
+                        attempt.pendingIoListener());
         connection.setReadTimeout(attempt.readTimeout());
         return connection;
     }
@@ -264,25 +278,25 @@ public final class ConnectionFactory {
         try {
             Connection connection = TransportSocketFactory.connect(
                     driver, URL, properties(attempt.account(), encrypted), sockets(key, transport));
-            tlsBackoff.succeeded(key);
+            tlsBackoff.recordSuccess(key);
             return new ServerConnection(
                     connection,
                     transport,
-                    abandoned.computeIfAbsent(key, k -> new AbandonedStatements()),
+                    abandonedStatements.computeIfAbsent(key, k -> new AbandonedStatements()),
                     attempt.isAdminInterface(),
                     settings.options().isObserveOnly());
         } catch (SQLException e) {
-            boolean isWithoutTls =
-                    encrypted && e.getErrorCode() == 0 && !SqlErrors.isNetwork(e) && !SqlErrors.isAccessDenied(e);
-            SQLException failure = isWithoutTls ? new SQLException(new SSLException(e.getMessage(), e)) : e;
-            SqlErrors.tlsRejection(failure).ifPresent(reason -> tlsBackoff.failed(key, reason));
+            boolean isTlsFailure =
+                    encrypted && e.getErrorCode() == 0 && !SqlErrors.isNetworkError(e) && !SqlErrors.isAccessDenied(e);
+            SQLException failure = isTlsFailure ? new SQLException(new SSLException(e.getMessage(), e)) : e;
+            SqlErrors.tlsHandshakeError(failure).ifPresent(reason -> tlsBackoff.recordFailure(key, reason));
             throw failure;
         }
     }
 
     private TransportSocketFactory.Sockets sockets(InstanceKey key, SocketTransport transport) {
         return new TransportSocketFactory.Sockets(
-                names instanceof InMemoryNetwork network ? () -> network.connect(key) : transport::raw,
+                nameService instanceof InMemoryNetwork network ? () -> network.connect(key) : transport::rawSocket,
                 transport::encrypt);
     }
 

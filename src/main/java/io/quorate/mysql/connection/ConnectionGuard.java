@@ -39,7 +39,7 @@ public final class ConnectionGuard {
     private volatile Duration readTimeout;
     private volatile Duration lifetime;
     private final ReentrantLock lock = new ReentrantLock(true);
-    private volatile @Nullable PendingIo pending;
+    private volatile @Nullable PendingIo pendingIo;
 
     private volatile boolean isCancelled;
     private @Nullable ServerConnection connection;
@@ -56,21 +56,21 @@ public final class ConnectionGuard {
 
     /** Work to run on the connection. */
     public interface Call<T> {
-        T on(ServerConnection connection, Deadline deadline) throws SQLException, ServerException;
+        T run(ServerConnection connection, Deadline deadline) throws SQLException, ServerException;
 
         /** Invoked before the call runs on a new connection. */
-        default void reconnected() {}
+        default void onReconnect() {}
 
         /**
          * Extra time before the watchdog aborts the call. A call that enforces its own timeout uses this, so that a
          * pause of this process does not make it fail.
          */
-        default Duration grace() {
+        default Duration gracePeriod() {
             return Duration.ZERO;
         }
 
         /** Whether the server had already returned its variables when the call failed. */
-        default boolean isPartial() {
+        default boolean hasPartialResult() {
             return false;
         }
     }
@@ -95,7 +95,7 @@ public final class ConnectionGuard {
         acquireLock(deadline);
         isCancelled = false;
         try {
-            return attempt(call, deadline.remaining(), timeout);
+            return runWithRetry(call, deadline.remaining(), timeout);
         } finally {
             lock.unlock();
         }
@@ -123,9 +123,9 @@ public final class ConnectionGuard {
 
     /** How long the current call has been waiting for the server; empty without a call. */
     public Optional<Duration> replyWaitTime() {
-        PendingIo current = pending;
-        return lock.isLocked() && current != null
-                ? Optional.of(current.replyWaitTime().get())
+        PendingIo currentIo = pendingIo;
+        return lock.isLocked() && currentIo != null
+                ? Optional.of(currentIo.replyWaitTime().get())
                 : Optional.empty();
     }
 
@@ -142,18 +142,19 @@ public final class ConnectionGuard {
         }
     }
 
-    private <T> T attempt(Call<T> call, Duration remaining, Duration timeout) throws ServerException {
+    private <T> T runWithRetry(Call<T> call, Duration remaining, Duration timeout) throws ServerException {
         closeIfExpired();
         while (true) {
             boolean isReused = connection != null;
-            ServerConnection open = connected(call, remaining);
-            Deadline deadline = Deadline.in(remaining.plus(open.roundTrip().multipliedBy(ROUND_TRIPS_PER_CALL)));
-            Watchdog.Guard guard = watchdog.guard(deadline.remaining().plus(call.grace()), open::abort);
+            ServerConnection openConnection = ensureConnected(call, remaining);
+            Deadline deadline =
+                    Deadline.in(remaining.plus(openConnection.roundTrip().multipliedBy(ROUND_TRIPS_PER_CALL)));
+            Watchdog.Guard guard = watchdog.guard(deadline.remaining().plus(call.gracePeriod()), openConnection::abort);
             try (guard) {
-                return use(call, open, deadline);
+                return runCall(call, openConnection, deadline);
             } catch (ServerException e) {
                 if (guard.hasFired()) {
-                    throw SqlErrors.timeout(key, timeout, e, call.isPartial());
+                    throw SqlErrors.timeout(key, timeout, e, call.hasPartialResult());
                 }
                 boolean isStale = isReused
                         && connection == null
@@ -166,85 +167,86 @@ public final class ConnectionGuard {
         }
     }
 
-    private ServerConnection connected(Call<?> call, Duration timeout) throws ServerException {
-        ServerConnection open = connection;
-        if (open != null) {
-            open.setReadTimeout(readTimeout);
-            return open;
+    private ServerConnection ensureConnected(Call<?> call, Duration timeout) throws ServerException {
+        ServerConnection openConnection = connection;
+        if (openConnection != null) {
+            openConnection.setReadTimeout(readTimeout);
+            return openConnection;
         }
-        pending = null;
-        call.reconnected();
+        pendingIo = null;
+        call.onReconnect();
         try {
-            open = factory.open(key, readTimeout, Deadline.in(timeout), this::setPending);
-            connection = open;
-            setPending(open.pendingIo());
+            openConnection = factory.open(key, readTimeout, Deadline.in(timeout), this::setPendingIo);
+            connection = openConnection;
+            setPendingIo(openConnection.pendingIo());
 
-            return open;
+            return openConnection;
         } catch (SQLException | IOException | RuntimeException e) {
-            drop();
-            throw exception(e, call);
+            discardConnection();
+            throw toServerException(e, call);
         }
     }
 
-    private void setPending(PendingIo next) {
-        pending = next;
+    private void setPendingIo(PendingIo newPendingIo) {
+        pendingIo = newPendingIo;
         if (isCancelled) {
             abort();
         }
     }
 
-    private <T> T use(Call<T> call, ServerConnection open, Deadline deadline) throws ServerException {
+    private <T> T runCall(Call<T> call, ServerConnection openConnection, Deadline deadline) throws ServerException {
         try {
-            T result = call.on(open, deadline);
-            open.endTransaction();
+            T result = call.run(openConnection, deadline);
+            openConnection.endTransaction();
             return result;
         } catch (SQLException e) {
             if (!SqlErrors.leavesConnectionUsable(e)) {
-                drop();
+                discardConnection();
             }
-            throw exception(e, call);
+            throw toServerException(e, call);
         } catch (IllegalArgumentException e) {
             // A name that cannot be quoted, or a positioning mode that this flavor lacks. The connection is still
             // usable.
-            throw exception(e, call);
+            throw toServerException(e, call);
         } catch (RuntimeException e) {
             // The driver can throw unchecked exceptions when another thread closes its socket.
-            drop();
-            throw exception(e, call);
+            discardConnection();
+            throw toServerException(e, call);
         }
     }
 
     /** A cancelled call counts as a server timeout, because the caller cancels only after waiting long enough. */
-    private ServerException exception(Exception error, Call<?> call) {
+    private ServerException toServerException(Exception error, Call<?> call) {
         if (isCancelled) {
             String message = key + " had not answered when the call was cancelled";
             return new ServerException(
-                    new ProbeFailure(ProbeFailure.Kind.TIMEOUT, message, call.isPartial()), 0, error);
+                    new ProbeFailure(ProbeFailure.Kind.TIMEOUT, message, call.hasPartialResult()), 0, error);
         }
-        return SqlErrors.exception(key, error, call.isPartial());
+        return SqlErrors.toServerException(key, error, call.hasPartialResult());
     }
 
     private void closeIfExpired() {
-        ServerConnection open = connection;
-        if (open == null) {
+        ServerConnection openConnection = connection;
+        if (openConnection == null) {
             return;
         }
-        boolean isAdminExpired = open.usesAdminInterface() && open.isOlderThan(ADMIN_CONNECTION_LIFETIME);
-        if (isAdminExpired || (!lifetime.isZero() && open.isOlderThan(lifetime))) {
-            open.close();
+        boolean isAdminExpired =
+                openConnection.usesAdminInterface() && openConnection.isOlderThan(ADMIN_CONNECTION_LIFETIME);
+        if (isAdminExpired || (!lifetime.isZero() && openConnection.isOlderThan(lifetime))) {
+            openConnection.close();
             connection = null;
         }
     }
 
-    private void drop() {
+    private void discardConnection() {
         abort();
         connection = null;
     }
 
     private void abort() {
-        PendingIo inUse = pending;
-        if (inUse != null) {
-            inUse.interrupt().run();
+        PendingIo currentIo = pendingIo;
+        if (currentIo != null) {
+            currentIo.interrupt().run();
         }
     }
 
@@ -257,9 +259,9 @@ public final class ConnectionGuard {
         }
         Watchdog.Guard guard = watchdog.guard(CLOSE_TIMEOUT, this::abort);
         try {
-            ServerConnection open = connection;
-            if (open != null) {
-                open.close();
+            ServerConnection openConnection = connection;
+            if (openConnection != null) {
+                openConnection.close();
             }
         } finally {
             guard.close();

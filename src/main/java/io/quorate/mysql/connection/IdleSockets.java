@@ -24,7 +24,7 @@ final class IdleSockets {
 
     static final IdleSockets SHARED = new IdleSockets();
 
-    private final Queue<TimedSocket> added = new ConcurrentLinkedQueue<>();
+    private final Queue<TimedSocket> socketsToRegister = new ConcurrentLinkedQueue<>();
     private final Selector selector;
     private volatile boolean isAsleep;
 
@@ -40,7 +40,7 @@ final class IdleSockets {
     }
 
     void add(TimedSocket socket) {
-        added.add(socket);
+        socketsToRegister.add(socket);
         if (isAsleep) {
             wake();
         }
@@ -54,15 +54,15 @@ final class IdleSockets {
         while (selector.isOpen()) {
             try {
                 isAsleep = selector.keys().isEmpty();
-                selector.select(isAsleep && added.isEmpty() ? 0 : BATCH_MILLIS);
+                selector.select(isAsleep && socketsToRegister.isEmpty() ? 0 : BATCH_MILLIS);
                 for (SelectionKey key : selector.selectedKeys()) {
                     if (key.isValid()) {
                         ((TimedSocket) key.attachment()).notifyListener();
                     }
                 }
                 selector.selectedKeys().clear();
-                for (int left = added.size(); left > 0; left--) {
-                    register(added.remove());
+                for (int remaining = socketsToRegister.size(); remaining > 0; remaining--) {
+                    register(socketsToRegister.remove());
                 }
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 // Keep running, because all later logins depend on this loop. An OutOfMemoryError here means that a
@@ -76,9 +76,9 @@ final class IdleSockets {
     private void register(TimedSocket socket) {
         try {
             if (!socket.register(selector)) {
-                added.add(socket);
+                socketsToRegister.add(socket);
             }
-        } catch (IOException | CancelledKeyException closed) {
+        } catch (IOException | CancelledKeyException e) {
             socket.notifyListener();
         }
     }

@@ -23,85 +23,93 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class LastKnownAddresses {
 
-    private static final String IDENTITY = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('server_id', 'server_uuid')";
+    private static final String IDENTITY_QUERY =
+            "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('server_id', 'server_uuid')";
 
     /** The longest wait for DNS when there is an address to fall back to. */
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
 
-    private final NameService names;
+    private final NameService nameService;
     private final Map<InstanceKey, List<String>> addresses = new ConcurrentHashMap<>();
-    private final Map<InstanceKey, String> ids = new ConcurrentHashMap<>();
-    private final Set<InstanceKey> unresolved = ConcurrentHashMap.newKeySet();
+    private final Map<InstanceKey, String> identities = new ConcurrentHashMap<>();
+    private final Set<InstanceKey> unresolvedServers = ConcurrentHashMap.newKeySet();
 
     /** Logs in at one of the addresses. */
     interface Connector {
         ServerConnection open(List<InetAddress> addresses) throws SQLException, IOException;
     }
 
-    LastKnownAddresses(NameService names) {
-        this.names = names;
+    LastKnownAddresses(NameService nameService) {
+        this.nameService = nameService;
     }
 
     ServerConnection open(InstanceKey key, Duration timeout, Connector connector) throws SQLException, IOException {
-        boolean hasFallback = ids.containsKey(key) && !of(key).isEmpty();
-        List<InetAddress> found;
+        boolean hasFallback = identities.containsKey(key) && !addressesOf(key).isEmpty();
+        List<InetAddress> resolvedAddresses;
         try {
-            found = names.addresses(
+            resolvedAddresses = nameService.addresses(
                     key.host(), hasFallback ? Collections.min(List.of(timeout.dividedBy(2), LOOKUP_TIMEOUT)) : timeout);
         } catch (UnknownHostException | SocketTimeoutException e) {
             if (!hasFallback) {
                 throw e;
             }
-            unresolved.add(key);
-            return verified(key, connector.open(parse(of(key))));
+            unresolvedServers.add(key);
+            return verifyIdentity(key, connector.open(parse(addressesOf(key))));
         }
-        unresolved.remove(key);
-        ServerConnection connection = connector.open(found);
+        unresolvedServers.remove(key);
+        ServerConnection connection = connector.open(resolvedAddresses);
         addresses.put(
-                key, found.stream().map(InetAddress::getHostAddress).sorted().toList());
+                key,
+                resolvedAddresses.stream()
+                        .map(InetAddress::getHostAddress)
+                        .sorted()
+                        .toList());
         return connection;
     }
 
-    private ServerConnection verified(InstanceKey key, ServerConnection connection) throws SQLException, IOException {
-        boolean isSame = false;
+    private ServerConnection verifyIdentity(InstanceKey key, ServerConnection connection)
+            throws SQLException, IOException {
+        boolean isSameServer = false;
         try {
-            isSame = connection.query(IDENTITY).stream()
-                    .anyMatch(row -> row.textOrEmpty("value").equals(ids.get(key)));
+            isSameServer = connection.query(IDENTITY_QUERY).stream()
+                    .anyMatch(row -> row.textOrEmpty("value").equals(identities.get(key)));
         } finally {
-            if (!isSame) {
+            if (!isSameServer) {
                 connection.close();
             }
         }
-        if (!isSame) {
-            throw new ConnectException("the host name does not resolve, and a different server now uses its last known address " + of(key));
+        if (!isSameServer) {
+            throw new ConnectException(
+                    "the host name does not resolve, and a different server now uses its last known address "
+                            + addressesOf(key));
         }
         return connection;
     }
 
     private static List<InetAddress> parse(List<String> literals) throws UnknownHostException {
-        List<InetAddress> parsed = new ArrayList<>();
+        List<InetAddress> parsedAddresses = new ArrayList<>();
         for (String literal : literals) {
-            parsed.add(InetAddress.getByName(literal));
+            parsedAddresses.add(InetAddress.getByName(literal));
         }
-        return parsed;
+        return parsedAddresses;
     }
 
     /** The addresses that the name resolved to at the latest successful login. */
-    public List<String> of(InstanceKey key) {
+    public List<String> addressesOf(InstanceKey key) {
         return addresses.getOrDefault(key, List.of());
     }
 
     public boolean isUnresolved(InstanceKey key) {
-        return unresolved.contains(key);
+        return unresolvedServers.contains(key);
     }
 
     public void setIdentity(InstanceKey key, String id) {
-        ids.put(key, id);
+        identities.put(key, id);
     }
 
     /** Restores a stored identity and addresses, unless this process already has newer ones. */
-    public void restore(InstanceKey key, String id, List<String> stored) {
-        ids.putIfAbsent(key, id);
-        addresses.putIfAbsent(key, stored);
+    public void restore(InstanceKey key, String id, List<String> storedAddresses) {
+        identities.putIfAbsent(key, id);
+        addresses.putIfAbsent(key, storedAddresses);
     }
 }

@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  */
 final class Logins {
 
-    private static final Duration FIRST_RETRY = Duration.ofSeconds(2);
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(2);
     private static final int RETRY_FACTOR = 4;
     private static final Duration UNCLAIMED_LIFETIME = Duration.ofSeconds(10);
 
@@ -52,7 +52,7 @@ final class Logins {
      */
     private static final Duration MAX_LOCAL_DELAY = Duration.ofMinutes(2);
 
-    private final Executor threads =
+    private final Executor executor =
             new ThreadPoolExecutor(0, Integer.MAX_VALUE, 5, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                 Thread thread = new Thread(task, "mysql-login");
                 thread.setDaemon(true);
@@ -60,7 +60,7 @@ final class Logins {
             });
 
     /** The logins that no caller is waiting for. Each list is ordered oldest first. */
-    private final Map<Target, List<Login>> unclaimed = new HashMap<>();
+    private final Map<Target, List<Login>> unclaimedLogins = new HashMap<>();
 
     private final Duration maxSlowServerWait;
     private final Duration maxLocalDelay;
@@ -90,24 +90,24 @@ final class Logins {
     /**
      * @param transport unconnected; {@code handshake} uses it if a new login is needed
      * @param timeout for each reply of the server
-     * @param pending receives a handle that interrupts the wait
+     * @param pendingIoListener receives a handle that interrupts the wait
      */
     ServerConnection open(
             Target target,
             SocketTransport transport,
             Handshake handshake,
             Duration timeout,
-            Consumer<PendingIo> pending)
+            Consumer<PendingIo> pendingIoListener)
             throws SQLException, IOException {
-        Optional<Login> earlier = claim(target);
-        if (earlier.isPresent()) {
+        Optional<Login> earlierLogin = claim(target);
+        if (earlierLogin.isPresent()) {
             try {
-                ServerConnection connection = await(target, earlier.get(), timeout, pending);
-                pending.accept(connection.pendingIo());
+                ServerConnection connection = await(target, earlierLogin.get(), timeout, pendingIoListener);
+                pendingIoListener.accept(connection.pendingIo());
                 connection.ping(timeout);
                 return connection;
             } catch (SQLException e) {
-                earlier.get().transport().abort();
+                earlierLogin.get().transport().abort();
                 // Start a new login if the earlier connection merely broke, because that says nothing about the
                 // server's present state.
                 if (SqlErrors.isAccessDenied(e)
@@ -117,7 +117,7 @@ final class Logins {
                 }
             }
         }
-        return await(target, start(transport, handshake), timeout, pending);
+        return await(target, start(transport, handshake), timeout, pendingIoListener);
     }
 
     /**
@@ -126,9 +126,9 @@ final class Logins {
      */
     private Login start(SocketTransport transport, Handshake handshake) {
         Login login = new Login(transport, new CompletableFuture<>(), System.nanoTime(), new AtomicBoolean());
-        threads.execute(() -> {
+        executor.execute(() -> {
             try {
-                transport.connect().awaitInput(() -> threads.execute(() -> finish(login, handshake)));
+                transport.connect().awaitInput(() -> executor.execute(() -> finish(login, handshake)));
             } catch (IOException | RuntimeException e) {
                 fail(login, e);
             }
@@ -149,24 +149,24 @@ final class Logins {
         login.result().completeExceptionally(error);
     }
 
-    private ServerConnection await(Target target, Login login, Duration timeout, Consumer<PendingIo> pending)
+    private ServerConnection await(Target target, Login login, Duration timeout, Consumer<PendingIo> pendingIoListener)
             throws SQLException, IOException {
-        long since = System.nanoTime();
-        Supplier<Duration> replyWaitTime =
-                () -> Deadline.shorter(login.transport().replyWaitTime(), Duration.ofNanos(System.nanoTime() - since));
+        long waitStartNanos = System.nanoTime();
+        Supplier<Duration> replyWaitTime = () -> Deadline.shorter(
+                login.transport().replyWaitTime(), Duration.ofNanos(System.nanoTime() - waitStartNanos));
         CompletableFuture<Boolean> interrupt = new CompletableFuture<>();
-        pending.accept(new PendingIo(() -> interrupt.complete(true), replyWaitTime));
-        CompletableFuture<Object> either = CompletableFuture.anyOf(login.result(), interrupt);
+        pendingIoListener.accept(new PendingIo(() -> interrupt.complete(true), replyWaitTime));
+        CompletableFuture<Object> loginOrInterrupt = CompletableFuture.anyOf(login.result(), interrupt);
         try {
-            awaitDone(either, replyWaitTime, timeout);
+            awaitDone(loginOrInterrupt, replyWaitTime, timeout);
             if (login.result().isDone() && !interrupt.isDone()) {
                 return login.result().get();
             }
-        } catch (SocketTimeoutException | SQLException overdue) {
+        } catch (SocketTimeoutException | SQLException timeoutError) {
             release(target, login);
-            throw overdue;
+            throw timeoutError;
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof SQLException sql ? sql : new SQLException(e.getCause());
+            throw e.getCause() instanceof SQLException sqlError ? sqlError : new SQLException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -186,24 +186,25 @@ final class Logins {
     private void awaitDone(CompletableFuture<?> login, Supplier<Duration> replyWaitTime, Duration timeout)
             throws InterruptedException, ExecutionException, SocketTimeoutException, SQLException {
         Deadline localDeadline = Deadline.in(timeout.plus(maxLocalDelay));
-        Duration spentByServer = Duration.ZERO;
-        Duration left = timeout;
-        while (!isDoneWithin(login, left)) {
-            Duration waited = replyWaitTime.get();
-            if (!waited.isZero()) {
-                spentByServer = spentByServer.plus(left);
-                if (waited.compareTo(timeout) >= 0) {
-                    throw new SocketTimeoutException("no reply to the login for " + waited.toMillis() + " ms");
-                }
-                if (spentByServer.compareTo(timeout.plus(maxSlowServerWait)) >= 0) {
+        Duration totalServerWait = Duration.ZERO;
+        Duration nextWait = timeout;
+        while (!isDoneWithin(login, nextWait)) {
+            Duration currentReplyWait = replyWaitTime.get();
+            if (!currentReplyWait.isZero()) {
+                totalServerWait = totalServerWait.plus(nextWait);
+                if (currentReplyWait.compareTo(timeout) >= 0) {
                     throw new SocketTimeoutException(
-                            "the server replies too slowly to finish a login in " + spentByServer.toMillis() + " ms");
+                            "no reply to the login for " + currentReplyWait.toMillis() + " ms");
+                }
+                if (totalServerWait.compareTo(timeout.plus(maxSlowServerWait)) >= 0) {
+                    throw new SocketTimeoutException(
+                            "the server replies too slowly to finish a login in " + totalServerWait.toMillis() + " ms");
                 }
             } else if (localDeadline.isOver()) {
                 throw new SQLException("this Quorate node did not finish its part of the login in "
                         + localDeadline.limit().toSeconds() + " s; check the node's CPU and memory");
             }
-            left = timeout.minus(waited).plusMillis(1);
+            nextWait = timeout.minus(currentReplyWait).plusMillis(1);
         }
     }
 
@@ -218,19 +219,19 @@ final class Logins {
     }
 
     private synchronized Optional<Login> claim(Target target) {
-        List<Login> logins = unclaimed.getOrDefault(target, List.of());
+        List<Login> logins = unclaimedLogins.getOrDefault(target, List.of());
         if (logins.isEmpty()) {
             return Optional.empty();
         }
-        Login newest = logins.get(logins.size() - 1);
-        double retryAfter = FIRST_RETRY.toNanos() * Math.pow(RETRY_FACTOR, logins.size() - 1);
-        boolean isRetryDue = (double) (System.nanoTime() - newest.startedAt()) > retryAfter;
-        Optional<Login> chosen = logins.stream()
+        Login newestLogin = logins.get(logins.size() - 1);
+        double retryAfter = FIRST_RETRY_DELAY.toNanos() * Math.pow(RETRY_FACTOR, logins.size() - 1);
+        boolean isRetryDue = (double) (System.nanoTime() - newestLogin.startedAt()) > retryAfter;
+        Optional<Login> chosenLogin = logins.stream()
                 .filter(login -> login.result().isDone())
                 .findFirst()
-                .or(() -> isRetryDue ? Optional.empty() : Optional.of(newest));
-        chosen.ifPresent(login -> remove(target, login));
-        return chosen;
+                .or(() -> isRetryDue ? Optional.empty() : Optional.of(newestLogin));
+        chosenLogin.ifPresent(login -> remove(target, login));
+        return chosenLogin;
     }
 
     private synchronized void release(Target target, Login login) {
@@ -239,7 +240,7 @@ final class Logins {
             login.transport().abort();
             return;
         }
-        List<Login> logins = unclaimed.computeIfAbsent(target, t -> new ArrayList<>());
+        List<Login> logins = unclaimedLogins.computeIfAbsent(target, t -> new ArrayList<>());
         logins.add(login);
         logins.sort(Comparator.comparingLong(Login::startedAt));
         if (!login.wasReleased().getAndSet(true)) {
@@ -252,17 +253,17 @@ final class Logins {
                                 }
                             },
                             CompletableFuture.delayedExecutor(
-                                    UNCLAIMED_LIFETIME.toMillis(), TimeUnit.MILLISECONDS, threads));
+                                    UNCLAIMED_LIFETIME.toMillis(), TimeUnit.MILLISECONDS, executor));
         }
     }
 
     private synchronized boolean remove(Target target, Login login) {
-        List<Login> logins = unclaimed.get(target);
+        List<Login> logins = unclaimedLogins.get(target);
         if (logins == null || !logins.remove(login)) {
             return false;
         }
         if (logins.isEmpty()) {
-            unclaimed.remove(target);
+            unclaimedLogins.remove(target);
         }
         return true;
     }

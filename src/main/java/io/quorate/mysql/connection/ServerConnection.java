@@ -39,8 +39,8 @@ public final class ServerConnection implements Session {
     private final Connection connection;
     private final Statement statement;
     private final SocketTransport transport;
-    private final AbandonedStatements abandoned;
-    private final ServerSession state;
+    private final AbandonedStatements abandonedStatements;
+    private final ServerSession serverSession;
     private final long connectionId;
     private final boolean usesAdminInterface;
     private final boolean isObserveOnly;
@@ -54,22 +54,22 @@ public final class ServerConnection implements Session {
     ServerConnection(
             Connection connection,
             SocketTransport transport,
-            AbandonedStatements abandoned,
+            AbandonedStatements abandonedStatements,
             boolean usesAdminInterface,
             boolean isObserveOnly)
             throws SQLException {
         this.isObserveOnly = isObserveOnly;
         this.usesAdminInterface = usesAdminInterface;
-        this.abandoned = abandoned;
+        this.abandonedStatements = abandonedStatements;
         this.connection = connection;
         this.transport = transport;
         this.statement = connection.createStatement();
         JdbcConnection driver = connection.unwrap(JdbcConnection.class);
-        this.state = driver.getSession().getServerSession();
+        this.serverSession = driver.getSession().getServerSession();
         this.connectionId = driver.getSession().getThreadId();
-        String full = String.join(SEPARATOR, SessionSetup.monitoredStatements(connection, isObserveOnly));
-        this.sessionSetup = setUp(full) ? full : SessionSetup.MINIMAL;
-        if (!sessionSetup.equals(full)) {
+        String fullSetup = String.join(SEPARATOR, SessionSetup.statementsForMonitoredServer(connection, isObserveOnly));
+        this.sessionSetup = setUp(fullSetup) ? fullSetup : SessionSetup.MINIMAL_SETUP_SQL;
+        if (!sessionSetup.equals(fullSetup)) {
             setUp(sessionSetup);
             if (isObserveOnly) {
                 setUp(ReadOnlySql.SESSION_SETUP);
@@ -102,7 +102,7 @@ public final class ServerConnection implements Session {
 
     /** Rolls back a transaction that a configured query left open. Otherwise sends nothing. */
     void endTransaction() throws SQLException {
-        if (state.inTransactionOnServer()) {
+        if (serverSession.inTransactionOnServer()) {
             setUp("ROLLBACK AND NO CHAIN" + SEPARATOR + sessionSetup);
         }
     }
@@ -130,7 +130,7 @@ public final class ServerConnection implements Session {
 
     @Override
     public List<String> blockedStatements() throws SQLException {
-        return abandoned.running(this);
+        return abandonedStatements.stillRunning(this);
     }
 
     /** Changes only the local socket; nothing is sent to the server. */
@@ -164,7 +164,8 @@ public final class ServerConnection implements Session {
     public List<List<Row>> queryAll(List<String> statements) throws SQLException {
         List<List<Row>> results = executeBatch(statements);
         if (results.size() != statements.size()) {
-            String message = "the server returned %d results for %d statements".formatted(results.size(), statements.size());
+            String message =
+                    "the server returned %d results for %d statements".formatted(results.size(), statements.size());
             throw new SQLException(message, "HY000", RESULT_COUNT_MISMATCH);
         }
         return results;
@@ -190,7 +191,7 @@ public final class ServerConnection implements Session {
             return results;
         } catch (SQLException | RuntimeException e) {
             if (!(e instanceof SQLException sql && SqlErrors.leavesConnectionUsable(sql))) {
-                abandoned.add(connectionId, statements);
+                abandonedStatements.add(connectionId, statements);
             }
             throw e;
         }
@@ -201,35 +202,35 @@ public final class ServerConnection implements Session {
         List<List<Row>> results = new ArrayList<>();
         boolean isResultSet = statement.execute(sql);
         while (isResultSet || statement.getUpdateCount() != -1) {
-            results.add(isResultSet ? rows() : List.of());
+            results.add(isResultSet ? readRows() : List.of());
             isResultSet = statement.getMoreResults();
         }
         return results;
     }
 
-    private List<Row> rows() throws SQLException {
+    private List<Row> readRows() throws SQLException {
         try (ResultSet rows = statement.getResultSet()) {
-            ResultSetMetaData header = rows.getMetaData();
-            int width = header.getColumnCount();
-            Map<String, Integer> columns = new HashMap<>(width * 2);
-            for (int i = 0; i < width; i++) {
-                columns.putIfAbsent(label(header, i + 1), i);
+            ResultSetMetaData metadata = rows.getMetaData();
+            int columnCount = metadata.getColumnCount();
+            Map<String, Integer> columns = new HashMap<>(columnCount * 2);
+            for (int i = 0; i < columnCount; i++) {
+                columns.putIfAbsent(label(metadata, i + 1), i);
             }
-            List<Row> all = new ArrayList<>();
+            List<Row> result = new ArrayList<>();
             while (rows.next()) {
-                @Nullable String[] values = new String[width];
-                for (int i = 0; i < width; i++) {
+                @Nullable String[] values = new String[columnCount];
+                for (int i = 0; i < columnCount; i++) {
                     values[i] = rows.getString(i + 1);
                 }
-                all.add(new Row(columns, values));
+                result.add(new Row(columns, values));
             }
-            return all;
+            return result;
         }
     }
 
     /** MariaDB gives no label to a column that selects an empty string. */
-    private static String label(ResultSetMetaData header, int column) throws SQLException {
-        String label = header.getColumnLabel(column);
+    private static String label(ResultSetMetaData metadata, int column) throws SQLException {
+        String label = metadata.getColumnLabel(column);
         return label == null ? "" : label.toLowerCase(Locale.ROOT);
     }
 

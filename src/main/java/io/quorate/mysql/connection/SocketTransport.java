@@ -64,24 +64,24 @@ final class SocketTransport {
     }
 
     private TimedSocket connect(InetAddress address) throws IOException {
-        TimedSocket opened = new TimedSocket();
-        setSocket(opened);
-        opened.channel.socket().setTcpNoDelay(true);
-        opened.channel.socket().setKeepAlive(true);
+        TimedSocket newSocket = new TimedSocket();
+        setSocket(newSocket);
+        newSocket.channel.socket().setTcpNoDelay(true);
+        newSocket.channel.socket().setKeepAlive(true);
         if (bindAddress.isPresent() && bindAddress.get().getAddress().length == address.getAddress().length) {
-            opened.bind(new InetSocketAddress(bindAddress.get(), 0));
+            newSocket.bind(new InetSocketAddress(bindAddress.get(), 0));
         }
-        opened.connect(new InetSocketAddress(address, port), connectTimeoutMillis);
-        return opened;
+        newSocket.connect(new InetSocketAddress(address, port), connectTimeoutMillis);
+        return newSocket;
     }
 
-    private synchronized void setSocket(TimedSocket opened) throws IOException {
+    private synchronized void setSocket(TimedSocket newSocket) throws IOException {
         if (socket != null) {
             socket.close();
         }
-        socket = opened;
+        socket = newSocket;
         if (isAborted) {
-            opened.close();
+            newSocket.close();
             throw new SocketException("Connection aborted");
         }
     }
@@ -89,17 +89,17 @@ final class SocketTransport {
     /** Starts TLS on the open connection, once the server has agreed to encrypt. */
     Socket encrypt() throws IOException {
         Trust tls = trust.orElseThrow(() -> new SocketException("TLS was not requested"));
-        SSLSocket encrypted = (SSLSocket) tls.context().getSocketFactory().createSocket(raw(), host, port, true);
-        SSLParameters parameters = encrypted.getSSLParameters();
+        SSLSocket tlsSocket = (SSLSocket) tls.context().getSocketFactory().createSocket(rawSocket(), host, port, true);
+        SSLParameters parameters = tlsSocket.getSSLParameters();
         if (tls.verifiesHostname()) {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
         }
-        encrypted.setSSLParameters(parameters);
-        encrypted.startHandshake();
-        return encrypted;
+        tlsSocket.setSSLParameters(parameters);
+        tlsSocket.startHandshake();
+        return tlsSocket;
     }
 
-    synchronized TimedSocket raw() throws SocketException {
+    synchronized TimedSocket rawSocket() throws SocketException {
         if (socket == null) {
             throw new SocketException("Not connected");
         }
@@ -131,7 +131,7 @@ final class SocketTransport {
             socket.channel.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, MAX_KEEPALIVES);
             socket.channel.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 1);
             socket.channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 1);
-        } catch (IOException closed) {
+        } catch (IOException e) {
             // The socket is already closed, and the thread that reads from it gets the error.
         }
     }

@@ -45,7 +45,7 @@ final class TimedSocket extends ChannelSocket {
     private boolean hasInput() {
         try {
             return channel.isConnected() && channel.socket().getInputStream().available() > 0;
-        } catch (IOException closed) {
+        } catch (IOException e) {
             return false;
         }
     }
@@ -96,24 +96,24 @@ final class TimedSocket extends ChannelSocket {
 
     private Optional<Runnable> unwatch() {
         synchronized (watchLock) {
-            Optional<Runnable> former = Optional.ofNullable(listener);
+            Optional<Runnable> removedListener = Optional.ofNullable(listener);
             listener = null;
             if (registration != null) {
                 registration.cancel();
                 registration = null;
                 try {
                     channel.configureBlocking(true);
-                } catch (IOException closed) {
+                } catch (IOException e) {
                     // The channel is closed, which the next read or write reports.
                 }
             }
-            return former;
+            return removedListener;
         }
     }
 
     @Override
     public void connect(SocketAddress endpoint, int timeout) throws IOException {
-        timed(() -> {
+        runTimed(() -> {
             channel.socket().connect(endpoint, timeout);
             return 0;
         });
@@ -126,7 +126,7 @@ final class TimedSocket extends ChannelSocket {
                     new FilterInputStream(channel.socket().getInputStream()) {
                         @Override
                         public int read(byte[] buffer, int offset, int length) throws IOException {
-                            return timed(() -> in.read(buffer, offset, length));
+                            return runTimed(() -> in.read(buffer, offset, length));
                         }
                     },
                     BUFFER_BYTES);
@@ -144,7 +144,7 @@ final class TimedSocket extends ChannelSocket {
 
             @Override
             public void write(byte[] buffer, int offset, int length) throws IOException {
-                blocking(() -> {
+                runBlocking(() -> {
                     out.write(buffer, offset, length);
                     return length;
                 });
@@ -162,15 +162,15 @@ final class TimedSocket extends ChannelSocket {
         }
     }
 
-    private interface Wait {
+    private interface BlockingIo {
         int run() throws IOException;
     }
 
-    private int timed(Wait wait) throws IOException {
+    private int runTimed(BlockingIo operation) throws IOException {
         waitingSince = System.nanoTime();
         isWaiting = true;
         try {
-            return blocking(wait);
+            return runBlocking(operation);
         } finally {
             isWaiting = false;
         }
@@ -180,10 +180,10 @@ final class TimedSocket extends ChannelSocket {
      * Converts other I/O errors to {@link SocketException}. The TLS layer would report them as TLS failures and so hide
      * a dead server.
      */
-    private int blocking(Wait wait) throws IOException {
+    private int runBlocking(BlockingIo operation) throws IOException {
         unwatch();
         try {
-            return wait.run();
+            return operation.run();
         } catch (SocketException | SocketTimeoutException e) {
             throw e;
         } catch (IOException e) {

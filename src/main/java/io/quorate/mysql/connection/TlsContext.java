@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class TlsContext {
 
     private final MySqlSettings.Tls settings;
-    private SocketTransport.@Nullable Trust cached;
+    private SocketTransport.@Nullable Trust cachedTrust;
 
     public TlsContext(MySqlSettings.Tls settings) {
         this.settings = settings;
@@ -24,18 +24,19 @@ public final class TlsContext {
 
     /** @throws IOException if a file cannot be used; the message names it */
     synchronized SocketTransport.Trust trust() throws IOException {
-        if (cached == null) {
+        if (cachedTrust == null) {
             try {
                 Optional<KeyManager> keyManager = settings.certificate()
                         .flatMap(certificate -> settings.privateKey()
-                                .map(key -> TlsContexts.identity(certificate, key, PassphrasePrompt::entered)));
+                                .map(key ->
+                                        TlsContexts.keyManager(certificate, key, PassphrasePrompt::cachedPassphrase)));
                 SSLContext context =
-                        TlsContexts.of(keyManager, TlsContexts.trust(settings.ca(), settings.skipVerify()));
-                cached = new SocketTransport.Trust(context, !settings.skipVerify());
+                        TlsContexts.of(keyManager, TlsContexts.trustManager(settings.ca(), settings.skipVerify()));
+                cachedTrust = new SocketTransport.Trust(context, !settings.skipVerify());
             } catch (IllegalArgumentException e) {
                 throw new IOException("Cannot load the MySQLTopologySSL files: " + e.getMessage(), e);
             }
         }
-        return cached;
+        return cachedTrust;
     }
 }

@@ -18,9 +18,12 @@ final class TlsRequirements {
 
     /** @param ttl zero for no expiry */
     boolean contains(InstanceKey key, Duration ttl) {
-        Long at = learnedAt.get(key);
-        return at != null
-                && (ttl.isZero() || Duration.ofNanos(nanoTime.getAsLong() - at).compareTo(ttl) < 0);
+        Long learnedAtNanos = learnedAt.get(key);
+        return learnedAtNanos != null
+                && (ttl.isZero()
+                        || Duration.ofNanos(nanoTime.getAsLong() - learnedAtNanos)
+                                        .compareTo(ttl)
+                                < 0);
     }
 
     void add(InstanceKey key) {

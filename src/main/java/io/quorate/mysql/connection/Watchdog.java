@@ -31,18 +31,18 @@ public final class Watchdog {
             var unused = timer.schedule(() -> hasEarlyTask.set(false), 1, TimeUnit.SECONDS);
         }
         AtomicBoolean fired = new AtomicBoolean();
-        Future<?> scheduled = timer.schedule(
+        Future<?> timeoutTask = timer.schedule(
                 () -> {
                     fired.set(true);
                     onTimeout.run();
                 },
                 timeout.toNanos(),
                 TimeUnit.NANOSECONDS);
-        return new Guard(scheduled, fired);
+        return new Guard(timeoutTask, fired);
     }
 
     /** The timeout of one call; closing the guard cancels it. */
-    record Guard(Future<?> scheduled, AtomicBoolean fired) implements AutoCloseable {
+    record Guard(Future<?> timeoutTask, AtomicBoolean fired) implements AutoCloseable {
 
         boolean hasFired() {
             return fired.get();
@@ -50,7 +50,7 @@ public final class Watchdog {
 
         @Override
         public void close() {
-            scheduled.cancel(false);
+            timeoutTask.cancel(false);
         }
     }
 }

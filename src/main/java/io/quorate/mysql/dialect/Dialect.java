@@ -44,7 +44,7 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
      * Builds the query for {@link #waitingAppliers}. It lists the states explicitly, because appliers that only wait
      * for each other also have states that begin with "Waiting for".
      */
-    static String waitingAppliersIn(String schema) {
+    static String waitingAppliersQuery(String schema) {
         return "SELECT state FROM " + schema
                 + ".processlist WHERE user = 'system user' AND (state LIKE 'Waiting for %lock'"
                 + " OR state LIKE 'Waiting for semi-sync ACK%'"
@@ -60,7 +60,7 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
 
     String resetReplicaAll(String channel);
 
-    String change(String channel, SourceChange change);
+    String changeSource(String channel, SourceChange change);
 
     /** One row for each channel, with its name and its heartbeat period in seconds. */
     String heartbeats();
@@ -88,16 +88,16 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
     List<String> failingTransactions(String channel);
 
     /** The query returns 0 if the set was executed in time. */
-    String awaitExecuted(GtidSet set, Duration limit);
+    String awaitExecuted(GtidSet set, Duration timeout);
 
     /** The query returns 0 or more if the channel reached the source's coordinates in time. */
-    String awaitPosition(String channel, String file, long position, Duration limit);
+    String awaitPosition(String channel, String file, long position, Duration timeout);
 
     /** The dialect to try if the server rejects this dialect's syntax; empty if there is none. */
     Optional<Dialect> alternative();
 
     /** The thread option of {@code START} and {@code STOP}, with a leading space; empty for both threads. */
-    static String threads(ReplicationThreads threads) {
+    static String threadOption(ReplicationThreads threads) {
         return switch (threads) {
             case BOTH -> "";
             case IO -> " IO_THREAD";
@@ -112,27 +112,27 @@ public sealed interface Dialect permits MySqlDialect, MariaDbDialect {
     }
 
     /** The credential options of a {@code CHANGE} statement, each with the given prefix. Empty values are omitted. */
-    static String credentials(String prefix, ReplicationCredentials credentials) {
+    static String credentialOptions(String prefix, ReplicationCredentials credentials) {
         StringBuilder text = new StringBuilder();
-        assign(text, prefix + "USER", credentials.user());
-        assign(text, prefix + "PASSWORD", credentials.password().reveal());
-        assign(text, prefix + "SSL_CA", credentials.tlsCa());
-        assign(text, prefix + "SSL_CERT", credentials.tlsCert());
+        appendAssignment(text, prefix + "USER", credentials.user());
+        appendAssignment(text, prefix + "PASSWORD", credentials.password().reveal());
+        appendAssignment(text, prefix + "SSL_CA", credentials.tlsCa());
+        appendAssignment(text, prefix + "SSL_CERT", credentials.tlsCert());
         if (!credentials.tlsKey().isEmpty()) {
             text.append(", ").append(prefix).append("SSL = 1");
-            assign(text, prefix + "SSL_KEY", credentials.tlsKey());
+            appendAssignment(text, prefix + "SSL_KEY", credentials.tlsKey());
         }
         return text.toString();
     }
 
-    private static void assign(StringBuilder text, String name, String value) {
+    private static void appendAssignment(StringBuilder text, String name, String value) {
         if (!value.isEmpty()) {
             text.append(text.isEmpty() ? "" : ", ").append(name).append(" = ").append(SqlText.escaped(value));
         }
     }
 
     /** Formats the timeout of a wait function. At least 1 ms, since 0 means no timeout. */
-    static String seconds(Duration limit) {
+    static String formatTimeout(Duration limit) {
         long millis = Math.max(1, limit.toMillis());
         return "%d.%03d".formatted(millis / 1000, millis % 1000);
     }

@@ -40,17 +40,17 @@ public record MariaDbDialect() implements Dialect {
 
     @Override
     public List<String> waitingAppliers() {
-        return List.of(Dialect.waitingAppliersIn("information_schema"));
+        return List.of(Dialect.waitingAppliersQuery("information_schema"));
     }
 
     @Override
     public String stop(String channel, ReplicationThreads threads) {
-        return "STOP SLAVE " + SqlText.quote(channel) + Dialect.threads(threads);
+        return "STOP SLAVE " + SqlText.quote(channel) + Dialect.threadOption(threads);
     }
 
     @Override
     public String start(String channel, ReplicationThreads threads) {
-        return "START SLAVE " + SqlText.quote(channel) + Dialect.threads(threads);
+        return "START SLAVE " + SqlText.quote(channel) + Dialect.threadOption(threads);
     }
 
     @Override
@@ -65,7 +65,7 @@ public record MariaDbDialect() implements Dialect {
     }
 
     @Override
-    public String change(String channel, SourceChange change) {
+    public String changeSource(String channel, SourceChange change) {
         return "CHANGE MASTER " + SqlText.quote(channel) + " TO MASTER_HOST = "
                 + SqlText.quote(change.source().host()) + ", MASTER_PORT = "
                 + change.source().port() + positioning(change) + change.heartbeatOption("MASTER_");
@@ -85,11 +85,12 @@ public record MariaDbDialect() implements Dialect {
             case UNCHANGED -> "";
             case MARIADB_GTID -> ", MASTER_USE_GTID = slave_pos";
             case FILE_AND_POSITION -> {
-                BinlogCoordinates at = change.requireCoordinates();
-                yield ", MASTER_USE_GTID = no, MASTER_LOG_FILE = " + SqlText.quote(at.file()) + ", MASTER_LOG_POS = "
-                        + at.position();
+                BinlogCoordinates coordinates = change.requireCoordinates();
+                yield ", MASTER_USE_GTID = no, MASTER_LOG_FILE = " + SqlText.quote(coordinates.file())
+                        + ", MASTER_LOG_POS = " + coordinates.position();
             }
-            case ORACLE_GTID -> throw new IllegalArgumentException("MariaDB does not support MySQL's GTID auto-positioning: " + change);
+            case ORACLE_GTID ->
+                throw new IllegalArgumentException("MariaDB does not support MySQL's GTID auto-positioning: " + change);
         };
     }
 
@@ -100,7 +101,7 @@ public record MariaDbDialect() implements Dialect {
 
     @Override
     public String setCredentials(String channel, ReplicationCredentials credentials) {
-        return "CHANGE MASTER " + SqlText.quote(channel) + " TO " + Dialect.credentials("MASTER_", credentials);
+        return "CHANGE MASTER " + SqlText.quote(channel) + " TO " + Dialect.credentialOptions("MASTER_", credentials);
     }
 
     @Override
@@ -142,20 +143,20 @@ public record MariaDbDialect() implements Dialect {
 
     /** {@code MASTER_GTID_WAIT} takes a position: one GTID for each domain. */
     @Override
-    public String awaitExecuted(GtidSet set, Duration limit) {
+    public String awaitExecuted(GtidSet set, Duration timeout) {
         String position = set.fold(
                 oracle -> {
                     throw new IllegalArgumentException("MariaDB cannot wait for MySQL's GTIDs: " + oracle.toLine());
                 },
                 mariaDb -> mariaDb.position().toString());
-        return "SELECT MASTER_GTID_WAIT('" + position + "', " + Dialect.seconds(limit) + ")";
+        return "SELECT MASTER_GTID_WAIT('" + position + "', " + Dialect.formatTimeout(timeout) + ")";
     }
 
     /** {@code MASTER_POS_WAIT} takes whole seconds, and treats less than one as no timeout. */
     @Override
-    public String awaitPosition(String channel, String file, long position, Duration limit) {
-        return "SELECT MASTER_POS_WAIT(" + SqlText.quote(file) + ", " + position + ", " + Math.max(1, limit.toSeconds())
-                + ", " + SqlText.quote(channel) + ")";
+    public String awaitPosition(String channel, String file, long position, Duration timeout) {
+        return "SELECT MASTER_POS_WAIT(" + SqlText.quote(file) + ", " + position + ", "
+                + Math.max(1, timeout.toSeconds()) + ", " + SqlText.quote(channel) + ")";
     }
 
     @Override

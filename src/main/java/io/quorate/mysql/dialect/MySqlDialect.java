@@ -38,17 +38,17 @@ public record MySqlDialect(
 
     @Override
     public List<String> replicationStatus() {
-        return ordered(usesReplicaKeyword, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS");
+        return likeliestFirst(usesReplicaKeyword, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS");
     }
 
     @Override
     public List<String> binlogPosition() {
-        return ordered(usesBinaryLogStatus, "SHOW BINARY LOG STATUS", "SHOW MASTER STATUS");
+        return likeliestFirst(usesBinaryLogStatus, "SHOW BINARY LOG STATUS", "SHOW MASTER STATUS");
     }
 
     @Override
     public List<String> replicaList() {
-        return ordered(usesReplicaKeyword, "SHOW REPLICAS", "SHOW SLAVE HOSTS");
+        return likeliestFirst(usesReplicaKeyword, "SHOW REPLICAS", "SHOW SLAVE HOSTS");
     }
 
     /**
@@ -56,7 +56,7 @@ public record MySqlDialect(
      */
     @Override
     public List<String> dumpThreads(boolean hasPerformanceSchema) {
-        return ordered(
+        return likeliestFirst(
                 hasProcesslistTable && hasPerformanceSchema,
                 DUMP_THREADS.formatted("performance_schema"),
                 DUMP_THREADS.formatted("information_schema"));
@@ -68,36 +68,37 @@ public record MySqlDialect(
     @Override
     public List<String> waitingAppliers() {
         return List.of(
-                Dialect.waitingAppliersIn("information_schema"), Dialect.waitingAppliersIn("performance_schema"));
+                Dialect.waitingAppliersQuery("information_schema"), Dialect.waitingAppliersQuery("performance_schema"));
     }
 
     @Override
     public String stop(String channel, ReplicationThreads threads) {
-        return "STOP " + replica() + Dialect.threads(threads) + forChannel(channel);
+        return "STOP " + replicaKeyword() + Dialect.threadOption(threads) + forChannel(channel);
     }
 
     @Override
     public String start(String channel, ReplicationThreads threads) {
-        return "START " + replica() + Dialect.threads(threads) + forChannel(channel);
+        return "START " + replicaKeyword() + Dialect.threadOption(threads) + forChannel(channel);
     }
 
     @Override
     public String startUntil(String channel, BinlogCoordinates until) {
         String prefix = usesSourceKeyword ? "SOURCE_" : "MASTER_";
-        return "START " + replica() + " UNTIL " + prefix + "LOG_FILE = " + SqlText.quote(until.file()) + ", " + prefix
-                + "LOG_POS = " + until.position() + forChannel(channel);
+        return "START " + replicaKeyword() + " UNTIL " + prefix + "LOG_FILE = " + SqlText.quote(until.file()) + ", "
+                + prefix + "LOG_POS = " + until.position() + forChannel(channel);
     }
 
     @Override
     public String resetReplicaAll(String channel) {
-        return "RESET " + replica() + " ALL" + forChannel(channel);
+        return "RESET " + replicaKeyword() + " ALL" + forChannel(channel);
     }
 
     /** Omitted options keep their values, except for the heartbeat period, which the server resets. */
     @Override
-    public String change(String channel, SourceChange change) {
+    public String changeSource(String channel, SourceChange change) {
         String prefix = prefix();
-        return changeSourceClause() + prefix + "HOST = " + SqlText.quote(change.source().host()) + ", " + prefix + "PORT = "
+        return changeSourceClause() + prefix + "HOST = "
+                + SqlText.quote(change.source().host()) + ", " + prefix + "PORT = "
                 + change.source().port() + positioning(change, prefix) + change.heartbeatOption(prefix)
                 + forChannel(channel);
     }
@@ -112,11 +113,12 @@ public record MySqlDialect(
             case UNCHANGED -> "";
             case ORACLE_GTID -> ", " + prefix + "AUTO_POSITION = 1";
             case FILE_AND_POSITION -> {
-                BinlogCoordinates at = change.requireCoordinates();
-                yield ", " + prefix + "AUTO_POSITION = 0, " + prefix + "LOG_FILE = " + SqlText.quote(at.file()) + ", "
-                        + prefix + "LOG_POS = " + at.position();
+                BinlogCoordinates coordinates = change.requireCoordinates();
+                yield ", " + prefix + "AUTO_POSITION = 0, " + prefix + "LOG_FILE = " + SqlText.quote(coordinates.file())
+                        + ", " + prefix + "LOG_POS = " + coordinates.position();
             }
-            case MARIADB_GTID -> throw new IllegalArgumentException("MySQL does not support MariaDB's GTID positioning: " + change);
+            case MARIADB_GTID ->
+                throw new IllegalArgumentException("MySQL does not support MariaDB's GTID positioning: " + change);
         };
     }
 
@@ -127,7 +129,7 @@ public record MySqlDialect(
 
     @Override
     public String setCredentials(String channel, ReplicationCredentials credentials) {
-        return changeSourceClause() + Dialect.credentials(prefix(), credentials) + forChannel(channel);
+        return changeSourceClause() + Dialect.credentialOptions(prefix(), credentials) + forChannel(channel);
     }
 
     @Override
@@ -165,21 +167,21 @@ public record MySqlDialect(
         String template = "SELECT %s AS gtid FROM performance_schema.replication_applier_status_by_worker"
                 + " WHERE channel_name = " + SqlText.quote(channel).replace("%", "%%")
                 + " AND last_error_number NOT IN (0, 1756) ORDER BY last_error_timestamp";
-        return ordered(
+        return likeliestFirst(
                 usesReplicaKeyword,
                 template.formatted("applying_transaction"),
                 template.formatted("last_seen_transaction"));
     }
 
     @Override
-    public String awaitExecuted(GtidSet set, Duration limit) {
-        return "SELECT WAIT_FOR_EXECUTED_GTID_SET('" + set.toLine() + "', " + Dialect.seconds(limit) + ")";
+    public String awaitExecuted(GtidSet set, Duration timeout) {
+        return "SELECT WAIT_FOR_EXECUTED_GTID_SET('" + set.toLine() + "', " + Dialect.formatTimeout(timeout) + ")";
     }
 
     @Override
-    public String awaitPosition(String channel, String file, long position, Duration limit) {
-        return "SELECT MASTER_POS_WAIT(" + SqlText.quote(file) + ", " + position + ", " + Dialect.seconds(limit) + ", "
-                + SqlText.quote(channel) + ")";
+    public String awaitPosition(String channel, String file, long position, Duration timeout) {
+        return "SELECT MASTER_POS_WAIT(" + SqlText.quote(file) + ", " + position + ", " + Dialect.formatTimeout(timeout)
+                + ", " + SqlText.quote(channel) + ")";
     }
 
     @Override
@@ -196,7 +198,7 @@ public record MySqlDialect(
         return usesSourceKeyword ? "CHANGE REPLICATION SOURCE TO " : "CHANGE MASTER TO ";
     }
 
-    private String replica() {
+    private String replicaKeyword() {
         return usesReplicaKeyword ? "REPLICA" : "SLAVE";
     }
 
@@ -208,7 +210,7 @@ public record MySqlDialect(
         return " FOR CHANNEL " + SqlText.quote(channel);
     }
 
-    private static List<String> ordered(boolean firstIsLikely, String first, String second) {
+    private static List<String> likeliestFirst(boolean firstIsLikely, String first, String second) {
         return firstIsLikely ? List.of(first, second) : List.of(second, first);
     }
 }

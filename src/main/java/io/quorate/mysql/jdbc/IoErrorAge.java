@@ -15,7 +15,7 @@ import java.util.Optional;
  * 5.7 records only seconds, and MariaDB records no time.
  */
 final class IoErrorAge {
-    private static final String MICROSECONDS =
+    private static final String AGE_IN_MICROSECONDS_QUERY =
             "SELECT CAST((UNIX_TIMESTAMP(NOW(6)) - UNIX_TIMESTAMP(last_error_timestamp)) * 1000000 AS SIGNED)"
                     + " FROM performance_schema.replication_connection_status WHERE last_error_number <> 0 AND channel_name = ";
 
@@ -26,7 +26,7 @@ final class IoErrorAge {
             return Optional.empty();
         }
         try {
-            return Row.firstOf(session.query(MICROSECONDS + SqlText.quote(channel)))
+            return Row.firstOf(session.query(AGE_IN_MICROSECONDS_QUERY + SqlText.quote(channel)))
                     .map(micros -> Duration.of(Long.parseLong(micros), ChronoUnit.MICROS))
                     .filter(age -> !age.isNegative());
         } catch (SQLException e) {

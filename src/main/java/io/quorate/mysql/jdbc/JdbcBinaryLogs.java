@@ -25,7 +25,7 @@ final class JdbcBinaryLogs implements BinaryLogs {
      * The number of events to read at the start of a file to find its previous GTIDs. They follow the format
      * description and, on MariaDB, an optional start-encryption event.
      */
-    private static final int HEADER_EVENTS = 5;
+    private static final int HEADER_EVENT_COUNT = 5;
 
     /** {@code ER_OPTION_PREVENTS_STATEMENT}. */
     private static final int READ_ONLY = 1290;
@@ -91,15 +91,15 @@ final class JdbcBinaryLogs implements BinaryLogs {
 
     @Override
     public Optional<GtidSet> previousGtids(String file) throws ServerException {
-        return calls.call(session -> events(session, BinlogCoordinates.binary(file, 0), "", HEADER_EVENTS).stream()
-                .flatMap(event -> previous(event).stream())
+        return calls.call(session -> events(session, BinlogCoordinates.binary(file, 0), "", HEADER_EVENT_COUNT).stream()
+                .flatMap(event -> parsePreviousGtids(event).stream())
                 .findFirst());
     }
 
     /**
      * MySQL's {@code Previous_gtids} event prints a GTID set; MariaDB's {@code Gtid_list} prints the set in brackets.
      */
-    private static Optional<GtidSet> previous(BinlogEvent event) {
+    private static Optional<GtidSet> parsePreviousGtids(BinlogEvent event) {
         String type = event.type();
         if (!type.equalsIgnoreCase("Previous_gtids") && !type.equalsIgnoreCase("Gtid_list")) {
             return Optional.empty();

@@ -31,22 +31,22 @@ final class JdbcChannelSettings implements ChannelSettings {
      * Errors whose text quotes part of the statement, and may therefore contain the password: bad syntax, invalid
      * characters, a string that is too long, and an invalid value.
      */
-    private static final Set<Integer> QUOTING_ERRORS = Set.of(1064, 1300, 1470, 1525);
+    private static final Set<Integer> ERRORS_THAT_QUOTE_STATEMENT = Set.of(1064, 1300, 1470, 1525);
     /** The columns of a credentials query: user, password, CA file, certificate file and key file. */
-    private static final int COLUMNS = 5;
+    private static final int CREDENTIALS_COLUMN_COUNT = 5;
 
     /** The host name that stands for no source; see {@link io.quorate.model.Instance#channel()}. */
     private static final String NO_SOURCE = "_";
 
     private final Calls calls;
     private final ReplicationCommands commands;
-    private final String query;
+    private final String credentialsQuery;
 
-    /** @param query {@code ReplicationCredentialsQuery}; empty when not configured */
-    JdbcChannelSettings(Calls calls, ReplicationCommands commands, String query) {
+    /** @param credentialsQuery {@code ReplicationCredentialsQuery}; empty when not configured */
+    JdbcChannelSettings(Calls calls, ReplicationCommands commands, String credentialsQuery) {
         this.calls = calls;
         this.commands = commands;
-        this.query = SqlText.withoutTerminator(query);
+        this.credentialsQuery = SqlText.withoutTerminator(credentialsQuery);
     }
 
     @Override
@@ -60,21 +60,21 @@ final class JdbcChannelSettings implements ChannelSettings {
     }
 
     private Optional<ReplicationCredentials> readCredentials(Session session, String channel) throws SQLException {
-        Optional<ReplicationCredentials> configured =
-                query.isEmpty() ? Optional.empty() : credentials(session.query(query));
-        if (configured.isPresent() || commands.isMariaDb(session)) {
-            return configured;
+        Optional<ReplicationCredentials> configuredCredentials =
+                credentialsQuery.isEmpty() ? Optional.empty() : parseCredentials(session.query(credentialsQuery));
+        if (configuredCredentials.isPresent() || commands.isMariaDb(session)) {
+            return configuredCredentials;
         }
-        return credentials(
+        return parseCredentials(
                 queryIfPermitted(session, STORED_CREDENTIALS + SqlText.quote(channel) + ", channel_name LIMIT 1"));
     }
 
     /** Reads the columns by position, because the user's query may name them freely. */
-    static Optional<ReplicationCredentials> credentials(List<Row> rows) {
+    static Optional<ReplicationCredentials> parseCredentials(List<Row> rows) {
         if (rows.isEmpty() || rows.get(0).first().orElse("").isEmpty()) {
             return Optional.empty();
         }
-        List<String> values = rows.get(0).texts(COLUMNS);
+        List<String> values = rows.get(0).texts(CREDENTIALS_COLUMN_COUNT);
         return Optional.of(new ReplicationCredentials(
                 values.get(0), Secret.of(values.get(1)), values.get(2), values.get(3), values.get(4)));
     }
@@ -94,7 +94,7 @@ final class JdbcChannelSettings implements ChannelSettings {
 
     /** Replaces an error whose text could contain the password. */
     static SQLException withoutPassword(SQLException error) {
-        return QUOTING_ERRORS.contains(error.getErrorCode())
+        return ERRORS_THAT_QUOTE_STATEMENT.contains(error.getErrorCode())
                 ? new SQLException(
                         "The replication credentials were rejected; check their length and characters",
                         error.getSQLState(),
@@ -128,19 +128,22 @@ final class JdbcChannelSettings implements ChannelSettings {
     @Override
     public void copyOptions(String channel, Map<ChannelOption, String> options) throws ServerException {
         calls.call(session -> {
-            Map<ChannelOption, String> existing = commands.statusOptions(session, channel);
+            Map<ChannelOption, String> existingOptions = commands.statusOptions(session, channel);
             ServerVersion version = commands.version(session);
-            Map<ChannelOption, String> wanted = new HashMap<>(options);
-            wanted.keySet()
+            Map<ChannelOption, String> optionsToSet = new HashMap<>(options);
+            optionsToSet
+                    .keySet()
                     .removeIf(option -> option.isHostSpecific()
-                            || (option.isPath() && existing.containsKey(option))
+                            || (option.isPath() && existingOptions.containsKey(option))
                             || !option.existsIn(version));
-            if (existing.isEmpty()) {
+            if (existingOptions.isEmpty()) {
                 // A new channel needs a host. Without one, MySQL does not list the channel, and MariaDB treats it as a
                 // duplicate of the default channel.
-                wanted.put(ChannelOption.HOST, NO_SOURCE);
+                optionsToSet.put(ChannelOption.HOST, NO_SOURCE);
             }
-            return wanted.isEmpty() ? List.of() : commands.run(session, dialect -> dialect.setOptions(channel, wanted));
+            return optionsToSet.isEmpty()
+                    ? List.of()
+                    : commands.run(session, dialect -> dialect.setOptions(channel, optionsToSet));
         });
     }
 }

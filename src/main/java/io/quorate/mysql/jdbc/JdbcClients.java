@@ -22,7 +22,7 @@ final class JdbcClients implements Clients {
     /** InnoDB reports {@code trx_started} in the system's time zone, whatever the session's is. */
     private static final String SYSTEM_NOW = "CONVERT_TZ(UTC_TIMESTAMP(), '+00:00', 'SYSTEM')";
 
-    private static final String TRANSACTIONS =
+    private static final String LONG_TRANSACTIONS_QUERY =
             "SELECT p.id AS id, p.user AS user, p.host AS host, p.command AS command,"
                     + " TIMESTAMPDIFF(SECOND, t.trx_started, " + SYSTEM_NOW + ") AS age"
                     + " FROM information_schema.innodb_trx t"
@@ -45,7 +45,7 @@ final class JdbcClients implements Clients {
                     + " WHERE l.object_type = 'GLOBAL' AND l.lock_type = 'INTENTION_EXCLUSIVE'"
                     + " AND l.lock_status = 'GRANTED' AND t.type = 'FOREGROUND' LIMIT 20";
 
-    private static final String ACCOUNTS =
+    private static final String REPLICATION_PRIVILEGE_QUERY =
             "SELECT COUNT(*) AS accounts, COALESCE(SUM(repl_slave_priv = 'Y'), 0) AS able"
                     + " FROM mysql.user WHERE user = %s";
 
@@ -66,35 +66,35 @@ final class JdbcClients implements Clients {
             + " WHERE info LIKE 'SET GLOBAL %read_only = 1%' AND state LIKE 'Waiting for % lock'";
 
     private final Calls calls;
-    private final BlockageReader blockages;
+    private final BlockageReader blockageReader;
 
-    JdbcClients(Calls calls, BlockageReader blockages) {
+    JdbcClients(Calls calls, BlockageReader blockageReader) {
         this.calls = calls;
-        this.blockages = blockages;
+        this.blockageReader = blockageReader;
     }
 
     @Override
-    public Optional<Blockage> blockage(boolean hasBacklog) throws ServerException {
-        return blockages.read(hasBacklog);
+    public Optional<Blockage> findBlockage(boolean hasBacklog) throws ServerException {
+        return blockageReader.read(hasBacklog);
     }
 
     @Override
-    public List<BusyClient> busy(Duration minAge) throws ServerException {
+    public List<BusyClient> listBusyClients(Duration minAge) throws ServerException {
         return calls.call(session -> {
-            Map<Long, BusyClient> all = new LinkedHashMap<>();
+            Map<Long, BusyClient> clientsById = new LinkedHashMap<>();
             intentionLocks(session).stream()
                     // The performance schema is not a snapshot. A statement can end between the reads of its lock and
                     // its session, so an idle session with only an intention lock is ignored.
                     .filter(row -> !isIdle(row) || row.numberOrZero("locks_tables") > 0)
                     .map(row -> client(row, isIdle(row) ? BusyClient.Activity.TABLE_LOCKS : BusyClient.Activity.WRITES))
                     .filter(client -> client.activity() == BusyClient.Activity.TABLE_LOCKS
-                            || client.since().compareTo(minAge) >= 0)
-                    .forEach(client -> all.put(client.connectionId(), client));
-            session.query(TRANSACTIONS.formatted(minAge.toSeconds())).stream()
+                            || client.minDuration().compareTo(minAge) >= 0)
+                    .forEach(client -> clientsById.put(client.connectionId(), client));
+            session.query(LONG_TRANSACTIONS_QUERY.formatted(minAge.toSeconds())).stream()
                     .map(row -> client(
                             row, isIdle(row) ? BusyClient.Activity.IDLE_TRANSACTION : BusyClient.Activity.WRITES))
-                    .forEach(client -> all.putIfAbsent(client.connectionId(), client));
-            return List.copyOf(all.values());
+                    .forEach(client -> clientsById.putIfAbsent(client.connectionId(), client));
+            return List.copyOf(clientsById.values());
         });
     }
 
@@ -137,18 +137,18 @@ final class JdbcClients implements Clients {
     @Override
     public int disconnect() throws ServerException {
         return calls.call(session -> {
-            int killed = 0;
+            int killedCount = 0;
             for (Row row : session.query(CLIENT_CONNECTIONS)) {
                 try {
                     session.query("KILL " + row.numberOrZero("id"));
-                    killed++;
+                    killedCount++;
                 } catch (SQLException e) {
                     if (e.getErrorCode() != NO_SUCH_THREAD) {
                         throw e;
                     }
                 }
             }
-            return killed;
+            return killedCount;
         });
     }
 
@@ -164,7 +164,7 @@ final class JdbcClients implements Clients {
 
     private static Optional<Boolean> mayReplicate(Session session, String user) throws SQLException {
         try {
-            return session.query(ACCOUNTS.formatted(SqlText.quote(user))).stream()
+            return session.query(REPLICATION_PRIVILEGE_QUERY.formatted(SqlText.quote(user))).stream()
                     .findFirst()
                     .map(row -> row.numberOrZero("able") > 0);
         } catch (SQLException e) {

@@ -37,7 +37,7 @@ final class JdbcCloning implements Cloning {
      * Lists the tables whose rows a clone omits. InnoDB is excluded because it is cloned, and the other excluded
      * engines keep no rows on the server's disk.
      */
-    private static final String NOT_CLONED =
+    private static final String TABLES_NOT_CLONED_QUERY =
             "SELECT CONCAT(table_schema, '.', table_name, ' (', engine, ')') FROM information_schema.tables"
                     + " WHERE table_type = 'BASE TABLE'"
                     + " AND UPPER(engine) NOT IN ('INNODB', 'PERFORMANCE_SCHEMA', 'MEMORY', 'BLACKHOLE', 'FEDERATED', 'MRG_MYISAM')"
@@ -48,18 +48,18 @@ final class JdbcCloning implements Cloning {
      * Matches a global grant that lets the account see every table. {@code information_schema.tables} lists only tables
      * on which the account has a privilege.
      */
-    private static final Pattern SEES_ALL_TABLES = Pattern.compile(
+    private static final Pattern GRANT_ON_ALL_TABLES = Pattern.compile(
             "GRANT (.*, )?(ALL PRIVILEGES|SELECT|INSERT|UPDATE|DELETE|CREATE|DROP|REFERENCES|INDEX|ALTER|SHOW VIEW|TRIGGER)"
                     + "(, .*)? ON \\*\\.\\* TO .*");
 
     private final Calls calls;
-    private final Calls onNewConnection;
+    private final Calls nonRetryingCalls;
     private final Accounts accounts;
 
-    /** @param onNewConnection runs statements that must not be retried if the connection breaks */
-    JdbcCloning(Calls calls, Calls onNewConnection, Accounts accounts) {
+    /** @param nonRetryingCalls runs statements that must not be retried if the connection breaks */
+    JdbcCloning(Calls calls, Calls nonRetryingCalls, Accounts accounts) {
         this.calls = calls;
-        this.onNewConnection = onNewConnection;
+        this.nonRetryingCalls = nonRetryingCalls;
         this.accounts = accounts;
     }
 
@@ -79,10 +79,11 @@ final class JdbcCloning implements Cloning {
     @Override
     public Optional<List<String>> tablesNotCloned() throws ServerException {
         return calls.call(session -> {
-            List<String> tables = firstColumn(session.query(NOT_CLONED));
-            boolean isKnown = !tables.isEmpty()
-                    || firstColumn(session.query("SHOW GRANTS")).stream().anyMatch(SEES_ALL_TABLES.asMatchPredicate());
-            return isKnown ? Optional.of(tables) : Optional.empty();
+            List<String> tables = firstColumn(session.query(TABLES_NOT_CLONED_QUERY));
+            boolean isConclusive = !tables.isEmpty()
+                    || firstColumn(session.query("SHOW GRANTS")).stream()
+                            .anyMatch(GRANT_ON_ALL_TABLES.asMatchPredicate());
+            return isConclusive ? Optional.of(tables) : Optional.empty();
         });
     }
 
@@ -123,7 +124,7 @@ final class JdbcCloning implements Cloning {
 
     @Override
     public boolean cloneFrom(InstanceKey donor) throws ServerException {
-        return onNewConnection.call(session -> {
+        return nonRetryingCalls.call(session -> {
             // Clear super_read_only first. With it set, the clone fails after the server's data has already been
             // deleted.
             session.query("SET GLOBAL super_read_only = 0");
@@ -145,7 +146,7 @@ final class JdbcCloning implements Cloning {
         List<Accounts.Account> candidates = accounts.forServer(donor);
         for (Accounts.Account account : candidates.subList(0, candidates.size() - 1)) {
             try {
-                session.query(statement(donor, account));
+                session.query(cloneStatement(donor, account));
                 return;
             } catch (SQLException e) {
                 boolean isRefused = e.getErrorCode() == DONOR_ERROR
@@ -155,10 +156,10 @@ final class JdbcCloning implements Cloning {
                 }
             }
         }
-        session.query(statement(donor, candidates.get(candidates.size() - 1)));
+        session.query(cloneStatement(donor, candidates.get(candidates.size() - 1)));
     }
 
-    private static String statement(InstanceKey donor, Accounts.Account account) {
+    private static String cloneStatement(InstanceKey donor, Accounts.Account account) {
         return Statements.cloneFrom(donor, account.user(), account.password());
     }
 
@@ -179,10 +180,10 @@ final class JdbcCloning implements Cloning {
     private static CloneStatus toStatus(Row row) {
         String state = row.textOrEmpty("state");
         boolean isRunning = state.equals("In Progress") && !row.isYes("is_older_than_server");
-        CloneStatus.State unfinished = isRunning ? CloneStatus.State.RUNNING : CloneStatus.State.FAILED;
+        CloneStatus.State stateIfIncomplete = isRunning ? CloneStatus.State.RUNNING : CloneStatus.State.FAILED;
         return new CloneStatus(
                 row.textOrEmpty("begun"),
-                state.equals("Completed") ? CloneStatus.State.DONE : unfinished,
+                state.equals("Completed") ? CloneStatus.State.DONE : stateIfIncomplete,
                 row.textOrEmpty("error"));
     }
 }

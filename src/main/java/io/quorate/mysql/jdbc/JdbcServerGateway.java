@@ -48,20 +48,20 @@ import java.util.function.Supplier;
 final class JdbcServerGateway implements ServerGateway {
 
     /** Added to the timeout of a call that waits inside the server. */
-    private static final Duration GRACE = Duration.ofSeconds(5);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
     /**
      * Extra time before the watchdog aborts a ping. The socket timeout already ends the ping of an unresponsive server,
      * so this only limits a reply that arrives byte by byte.
      */
-    private static final Duration PING_GRACE = Duration.ofSeconds(30);
+    private static final Duration PING_GRACE_PERIOD = Duration.ofSeconds(30);
 
     private final ConnectionGuard guard;
-    private final Supplier<MySqlSettings> current;
+    private final Supplier<MySqlSettings> settingsSupplier;
     private MySqlSettings settings;
     private final KnownPeers peers;
-    private final RegisteredNames registered;
-    private final Function<MySqlSettings.TimeLimits, Limits> limits;
+    private final RegisteredNames registeredNames;
+    private final Function<MySqlSettings.TimeLimits, Limits> limitsSelector;
     private volatile Duration callTimeout;
     private final ProbeScript script;
     private InstanceReader reader;
@@ -75,26 +75,26 @@ final class JdbcServerGateway implements ServerGateway {
 
     /**
      * @param accounts used to log in to a clone donor
-     * @param current read again before each probe
-     * @param limits selects the timeouts of this gateway
+     * @param settingsSupplier read again before each probe
+     * @param limitsSelector selects the timeouts of this gateway
      */
     JdbcServerGateway(
             ConnectionGuard guard,
-            Supplier<MySqlSettings> current,
+            Supplier<MySqlSettings> settingsSupplier,
             Accounts accounts,
             KnownPeers peers,
-            RegisteredNames registered,
+            RegisteredNames registeredNames,
             NetTimeoutOverride netTimeoutOverride,
             ServerUptime uptime,
-            Function<MySqlSettings.TimeLimits, Limits> limits) {
+            Function<MySqlSettings.TimeLimits, Limits> limitsSelector) {
         this.netTimeoutOverride = netTimeoutOverride;
         this.guard = guard;
-        this.current = current;
-        this.settings = current.get();
+        this.settingsSupplier = settingsSupplier;
+        this.settings = settingsSupplier.get();
         this.peers = peers;
-        this.registered = registered;
-        this.limits = limits;
-        this.callTimeout = limits.apply(settings.limits()).call();
+        this.registeredNames = registeredNames;
+        this.limitsSelector = limitsSelector;
+        this.callTimeout = limitsSelector.apply(settings.limits()).call();
         this.script = new ProbeScript(guard.key(), settings.probing(), uptime);
         String credentialsQuery = settings.probing().queries().getOrDefault(UserQuery.REPLICATION_CREDENTIALS, "");
         this.commands = new ReplicationCommands(script, credentialsQuery);
@@ -103,7 +103,7 @@ final class JdbcServerGateway implements ServerGateway {
         this.binaryLogs = new JdbcBinaryLogs(calls, commands);
         this.history = new JdbcTransactionHistory(calls, commands, this::readStatus);
         this.clients = new JdbcClients(calls, new BlockageReader(calls, script, guard::close));
-        this.cloning = new JdbcCloning(calls, new OnNewConnection(), accounts);
+        this.cloning = new JdbcCloning(calls, new NonRetryingCalls(), accounts);
         this.channelSettings = new JdbcChannelSettings(calls, commands, credentialsQuery);
     }
 
@@ -121,8 +121,8 @@ final class JdbcServerGateway implements ServerGateway {
                     return true;
                 }) {
                     @Override
-                    public Duration grace() {
-                        return PING_GRACE;
+                    public Duration gracePeriod() {
+                        return PING_GRACE_PERIOD;
                     }
                 });
     }
@@ -139,18 +139,18 @@ final class JdbcServerGateway implements ServerGateway {
 
     @Override
     public Instance probe() throws ServerException {
-        MySqlSettings.TimeLimits configured = current.get().limits();
-        Limits selected = limits.apply(configured);
-        callTimeout = selected.call();
-        guard.configure(selected.read(), configured.connectionLifetime());
+        MySqlSettings.TimeLimits configuredLimits = settingsSupplier.get().limits();
+        Limits selectedLimits = limitsSelector.apply(configuredLimits);
+        callTimeout = selectedLimits.call();
+        guard.configure(selectedLimits.read(), configuredLimits.connectionLifetime());
         Instance instance = guard.call(callTimeout, new GatewayCall<Instance>(this::probe) {
             @Override
-            public boolean isPartial() {
+            public boolean hasPartialResult() {
                 return script.hasResponded();
             }
         });
         if (script.hasRoles()
-                && instance.hindrances().missingPrivileges().stream()
+                && instance.impairments().missingPrivileges().stream()
                         .anyMatch(privilege -> Privileges.isRequired(privilege, true))) {
             // Reconnect for the next probe. Default roles are activated at login, so only a new connection sees a
             // privilege that was added through a role.
@@ -169,7 +169,7 @@ final class JdbcServerGateway implements ServerGateway {
         Instance instance = reader.read(ownKey, rows);
         // A binlog server may report its source's UUID as its own.
         peers.recordProbe(instance.key(), instance.version().isBinlogServer() ? "" : instance.serverUuid());
-        registered.recordProbe(instance.key(), instance.version().isBinlogServer());
+        registeredNames.recordProbe(instance.key(), instance.version().isBinlogServer());
         return instance;
     }
 
@@ -178,11 +178,11 @@ final class JdbcServerGateway implements ServerGateway {
      * {@code reader}.
      */
     private void applyReload() {
-        MySqlSettings latest = current.get();
-        if (!latest.equals(settings)) {
-            settings = latest;
-            script.configure(latest.probing());
-            reader = new InstanceReader(latest.probing(), peers);
+        MySqlSettings latestSettings = settingsSupplier.get();
+        if (!latestSettings.equals(settings)) {
+            settings = latestSettings;
+            script.configure(latestSettings.probing());
+            reader = new InstanceReader(latestSettings.probing(), peers);
         }
     }
 
@@ -259,7 +259,7 @@ final class JdbcServerGateway implements ServerGateway {
     @Override
     public void restoreNetTimeout(long lowered, long original) throws ServerException {
         call(callTimeout, connection -> {
-            netTimeoutOverride.undo(connection, new NetTimeoutOverride.Lowered(original, lowered));
+            netTimeoutOverride.undo(connection, new NetTimeoutOverride.TimeoutChange(original, lowered));
             return true;
         });
     }
@@ -274,7 +274,7 @@ final class JdbcServerGateway implements ServerGateway {
 
     @Override
     public long netTimeout() throws ServerException {
-        return call(callTimeout, NetTimeoutOverride::seconds);
+        return call(callTimeout, NetTimeoutOverride::readSeconds);
     }
 
     @Override
@@ -285,20 +285,21 @@ final class JdbcServerGateway implements ServerGateway {
     @Override
     public boolean awaitRelayLogsApplied(String channel, Duration timeout) throws ServerException {
         RelayLogDrain drain = new RelayLogDrain(this::readStatus, commands, channel);
-        return call(timeout.plus(GRACE), connection -> drain.await(connection, timeout));
+        return call(timeout.plus(GRACE_PERIOD), connection -> drain.await(connection, timeout));
     }
 
     @Override
     public boolean awaitExecuted(GtidSet set, Duration timeout) throws ServerException {
         return call(
-                timeout.plus(GRACE), connection -> set.isEmpty() || commands.awaitExecuted(connection, set, timeout));
+                timeout.plus(GRACE_PERIOD),
+                connection -> set.isEmpty() || commands.awaitExecuted(connection, set, timeout));
     }
 
     @Override
     public void changeSource(String channel, SourceChange change) throws ServerException {
-        SourceChange named = registered.withRegisteredName(change);
+        SourceChange resolvedChange = registeredNames.withRegisteredName(change);
         call(callTimeout, connection -> {
-            commands.changeSource(connection, channel, named);
+            commands.changeSource(connection, channel, resolvedChange);
             return true;
         });
     }
@@ -309,10 +310,11 @@ final class JdbcServerGateway implements ServerGateway {
     }
 
     @Override
-    public void setReadOnly(boolean readOnly, boolean withSuper, Duration lockWaitTimeout) throws ServerException {
-        Duration timeout = readOnly ? lockWaitTimeout.plus(GRACE) : callTimeout;
+    public void setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
+            throws ServerException {
+        Duration timeout = readOnly ? lockWaitTimeout.plus(GRACE_PERIOD) : callTimeout;
         call(timeout.compareTo(callTimeout) < 0 ? callTimeout : timeout, connection -> {
-            commands.setReadOnly(connection, readOnly, withSuper, lockWaitTimeout);
+            commands.setReadOnly(connection, readOnly, withSuperReadOnly, lockWaitTimeout);
             return true;
         });
     }
@@ -334,9 +336,9 @@ final class JdbcServerGateway implements ServerGateway {
     }
 
     @Override
-    public void configureSemiSync(SemiSyncSettings wanted) throws ServerException {
+    public void configureSemiSync(SemiSyncSettings semiSyncSettings) throws ServerException {
         call(callTimeout, connection -> {
-            commands.configureSemiSync(connection, wanted);
+            commands.configureSemiSync(connection, semiSyncSettings);
             return true;
         });
     }
@@ -397,8 +399,8 @@ final class JdbcServerGateway implements ServerGateway {
     /** Runs calls with the gateway's timeout. */
     private final class TimedCalls implements Calls {
         @Override
-        public <T> T call(OnSession<T> call) throws ServerException {
-            return JdbcServerGateway.this.call(callTimeout, call::on);
+        public <T> T call(SessionCallback<T> call) throws ServerException {
+            return JdbcServerGateway.this.call(callTimeout, call::run);
         }
     }
 
@@ -406,11 +408,11 @@ final class JdbcServerGateway implements ServerGateway {
      * Runs calls that must not be retried. It closes the connection before each call, because only a call on a reused
      * connection is ever retried.
      */
-    private final class OnNewConnection implements Calls {
+    private final class NonRetryingCalls implements Calls {
         @Override
-        public <T> T call(OnSession<T> call) throws ServerException {
+        public <T> T call(SessionCallback<T> call) throws ServerException {
             guard.close();
-            return JdbcServerGateway.this.call(callTimeout, call::on);
+            return JdbcServerGateway.this.call(callTimeout, call::run);
         }
     }
 
@@ -418,26 +420,26 @@ final class JdbcServerGateway implements ServerGateway {
         T apply(ServerConnection connection) throws SQLException, ServerException;
     }
 
-    private interface Body<T> {
-        T on(ServerConnection connection, Deadline deadline) throws SQLException, ServerException;
+    private interface CallBody<T> {
+        T run(ServerConnection connection, Deadline deadline) throws SQLException, ServerException;
     }
 
     /** A call that discards the cached server profile and dialect whenever the connection is replaced. */
     private class GatewayCall<T> implements ConnectionGuard.Call<T> {
 
-        private final Body<T> body;
+        private final CallBody<T> body;
 
-        GatewayCall(Body<T> body) {
+        GatewayCall(CallBody<T> body) {
             this.body = body;
         }
 
         @Override
-        public T on(ServerConnection connection, Deadline deadline) throws SQLException, ServerException {
-            return body.on(connection, deadline);
+        public T run(ServerConnection connection, Deadline deadline) throws SQLException, ServerException {
+            return body.run(connection, deadline);
         }
 
         @Override
-        public void reconnected() {
+        public void onReconnect() {
             script.reset();
             commands.reset();
         }

@@ -45,10 +45,10 @@ public final class JdbcServerGateways implements ServerGateways {
     private final Accounts accounts;
     private final HostnameResolver resolver;
     private final KnownPeers peers;
-    private final RegisteredNames registered;
+    private final RegisteredNames registeredNames;
     private final ConnectionFactory factory;
     private final Watchdog watchdog = new Watchdog();
-    private final Map<InstanceKey, NetTimeoutOverride.Lowered> unrestored = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, NetTimeoutOverride.TimeoutChange> unrestoredNetTimeouts = new ConcurrentHashMap<>();
     private final Map<InstanceKey, Long> startTimes = new ConcurrentHashMap<>();
 
     /** Uses the account of the settings for all servers. */
@@ -66,38 +66,40 @@ public final class JdbcServerGateways implements ServerGateways {
 
     /**
      * @param accounts overrides the account of the settings
-     * @param registered the names by which replicas should connect to servers; called often, from any thread
+     * @param registeredNames the names by which replicas should connect to servers; called often, from any thread
      * @param clock for the expiry of resolved names
      */
     public JdbcServerGateways(
             MySqlSettings settings,
             Accounts accounts,
-            Supplier<? extends Map<InstanceKey, String>> registered,
+            Supplier<? extends Map<InstanceKey, String>> registeredNames,
             InstantSource clock) {
-        this(settings, accounts, registered, new SystemNameService(), clock);
+        this(settings, accounts, registeredNames, new SystemNameService(), clock);
     }
 
     public JdbcServerGateways(
             MySqlSettings settings,
             Accounts accounts,
-            Supplier<? extends Map<InstanceKey, String>> registered,
-            NameService names,
+            Supplier<? extends Map<InstanceKey, String>> registeredNames,
+            NameService nameService,
             InstantSource clock) {
         this.settings = settings;
         this.accounts = accounts;
 
-        this.resolver = new HostnameResolver(settings.names(), names, clock);
-        this.peers = new KnownPeers(resolver, registered, new SourceIdentifier(this::readOwnKey, clock));
-        this.registered = new RegisteredNames(
-                registered, this::readIdentity, () -> this.settings.options().skipBinlogServerUnresolveCheck());
-        this.factory = new ConnectionFactory(settings, accounts, names, new TlsContext(settings.tls()));
+        this.resolver = new HostnameResolver(settings.names(), nameService, clock);
+        this.peers = new KnownPeers(resolver, registeredNames, new SourceIdentifier(this::readOwnKey, clock));
+        this.registeredNames = new RegisteredNames(
+                registeredNames,
+                this::readIdentity,
+                () -> this.settings.options().skipBinlogServerUnresolveCheck());
+        this.factory = new ConnectionFactory(settings, accounts, nameService, new TlsContext(settings.tls()));
     }
 
     /** Applies reloaded settings to later probes, connections and operations. Open connections are kept. */
-    public void configure(MySqlSettings reloaded) {
-        settings = reloaded;
-        factory.configure(reloaded);
-        resolver.configure(reloaded.names());
+    public void configure(MySqlSettings newSettings) {
+        settings = newSettings;
+        factory.configure(newSettings);
+        resolver.configure(newSettings.names());
     }
 
     public HostnameResolver resolver() {
@@ -106,21 +108,23 @@ public final class JdbcServerGateways implements ServerGateways {
 
     /** Records the identity of a probed server, and returns the data to store for use after a restart. */
     public LastKnownServer remember(Instance server, Instant seenAt) {
-        factory.lastKnown().setIdentity(server.key(), ServerIdentity.of(server).id());
-        return LastKnownServer.of(server, seenAt, factory.lastKnown().of(server.key()), peers.aliasesOf(server.key()));
+        factory.lastKnownAddresses()
+                .setIdentity(server.key(), ServerIdentity.of(server).id());
+        return LastKnownServer.of(
+                server, seenAt, factory.lastKnownAddresses().addressesOf(server.key()), peers.aliasesOf(server.key()));
     }
 
     /** Loads the addresses and names that were stored before a restart. */
     public void restore(LastKnownServer server) {
         LastKnownServer.Profile profile = server.profile();
-        factory.lastKnown()
+        factory.lastKnownAddresses()
                 .restore(server.key(), ServerIdentity.id(profile.serverUuid(), profile.serverId()), server.addresses());
         peers.restore(server.key(), profile.serverUuid(), server.aliases());
     }
 
     @Override
     public boolean isUnresolved(InstanceKey key) {
-        return factory.lastKnown().isUnresolved(key);
+        return factory.lastKnownAddresses().isUnresolved(key);
     }
 
     @Override
@@ -130,8 +134,9 @@ public final class JdbcServerGateways implements ServerGateways {
 
     @Override
     public ServerGateway forOperations(InstanceKey key) {
-        MySqlSettings atStart = settings;
-        return gateway(key, () -> atStart, limits -> new Limits(limits.operationRead(), limits.operationRead()));
+        MySqlSettings settingsSnapshot = settings;
+        return gateway(
+                key, () -> settingsSnapshot, limits -> new Limits(limits.operationRead(), limits.operationRead()));
     }
 
     @Override
@@ -151,13 +156,13 @@ public final class JdbcServerGateways implements ServerGateways {
     }
 
     /** Returns the same key as {@link io.quorate.mysql.probe.ServerKeyResolver}, without a full probe. */
-    private InstanceKey readOwnKey(InstanceKey reachedBy) throws ServerException {
+    private InstanceKey readOwnKey(InstanceKey connectedKey) throws ServerException {
         String name = switch (settings.names().ownName()) {
             case AS_CONNECTED -> "";
-            case HOSTNAME -> selectValue(reachedBy, "@@hostname");
-            case REPORT_HOST -> selectValue(reachedBy, "@@report_host");
+            case HOSTNAME -> selectValue(connectedKey, "@@hostname");
+            case REPORT_HOST -> selectValue(connectedKey, "@@report_host");
         };
-        return name.isBlank() ? reachedBy : new InstanceKey(name.trim(), reachedBy.port());
+        return name.isBlank() ? connectedKey : new InstanceKey(name.trim(), connectedKey.port());
     }
 
     private String selectValue(InstanceKey key, String expression) throws ServerException {
@@ -174,7 +179,9 @@ public final class JdbcServerGateways implements ServerGateways {
     }
 
     private ServerGateway gateway(
-            InstanceKey key, Supplier<MySqlSettings> current, Function<MySqlSettings.TimeLimits, Limits> limits) {
+            InstanceKey key,
+            Supplier<MySqlSettings> settingsSupplier,
+            Function<MySqlSettings.TimeLimits, Limits> limits) {
         ConnectionGuard guard = new ConnectionGuard(
                 key,
                 factory,
@@ -183,11 +190,11 @@ public final class JdbcServerGateways implements ServerGateways {
                 settings.limits().connectionLifetime());
         return new JdbcServerGateway(
                 guard,
-                current,
+                settingsSupplier,
                 accounts,
                 peers,
-                registered,
-                new NetTimeoutOverride(key, unrestored),
+                registeredNames,
+                new NetTimeoutOverride(key, unrestoredNetTimeouts),
                 new ServerUptime(key, startTimes),
                 limits);
     }

@@ -26,35 +26,36 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcTransactionHistory implements TransactionHistory {
 
     /** Finds the GTID in an error message such as "Worker 1 failed executing transaction '…:5' at source log …". */
-    private static final Pattern IN_MESSAGE = Pattern.compile("transaction '([0-9a-fA-F-]{36}:[^']+)'");
+    private static final Pattern GTID_IN_ERROR_MESSAGE = Pattern.compile("transaction '([0-9a-fA-F-]{36}:[^']+)'");
     /** Finds the GTID in the text of an event such as "SET @@SESSION.GTID_NEXT= '…:5'". */
-    private static final Pattern IN_EVENT = Pattern.compile("GTID_NEXT\\s*=\\s*'([0-9a-fA-F-]{36}:[^']+)'");
+    private static final Pattern GTID_IN_EVENT = Pattern.compile("GTID_NEXT\\s*=\\s*'([0-9a-fA-F-]{36}:[^']+)'");
 
     private final Calls calls;
     private final ReplicationCommands commands;
-    private final RelayLogDrain.StatusSource status;
+    private final RelayLogDrain.StatusSource statusSource;
 
-    /** @param status reads the current replication status */
-    public JdbcTransactionHistory(Calls calls, ReplicationCommands commands, RelayLogDrain.StatusSource status) {
+    /** @param statusSource reads the current replication status */
+    public JdbcTransactionHistory(Calls calls, ReplicationCommands commands, RelayLogDrain.StatusSource statusSource) {
         this.calls = calls;
         this.commands = commands;
-        this.status = status;
+        this.statusSource = statusSource;
     }
 
     @Override
     public Optional<FailingTransaction> failingTransaction(String channel) throws ServerException {
-        return calls.call(session -> failing(session, channel));
+        return calls.call(session -> findFailingTransaction(session, channel));
     }
 
-    private Optional<FailingTransaction> failing(Session session, String channel) throws SQLException {
-        Optional<ReplicationChannel> stopped = status.read(session)
+    private Optional<FailingTransaction> findFailingTransaction(Session session, String channel) throws SQLException {
+        Optional<ReplicationChannel> stoppedChannel = statusSource
+                .read(session)
                 .channel(channel)
                 .filter(c -> !c.sqlThread().isRunning() && c.sqlError().isPresent());
-        if (stopped.isEmpty()) {
+        if (stoppedChannel.isEmpty()) {
             return Optional.empty();
         }
-        ReplicationError error = stopped.get().sqlError();
-        Optional<Gtid> gtid = failingGtid(session, stopped.get());
+        ReplicationError error = stoppedChannel.get().sqlError();
+        Optional<Gtid> gtid = failingGtid(session, stoppedChannel.get());
         return Optional.of(new FailingTransaction(gtid, error.number(), error.message()));
     }
 
@@ -63,29 +64,30 @@ public final class JdbcTransactionHistory implements TransactionHistory {
      * the performance schema is off. The second is the error message. The last is the next event in the relay log,
      * because a single-threaded applier stops just before the failed transaction.
      */
-    private Optional<Gtid> failingGtid(Session session, ReplicationChannel stopped) throws SQLException {
+    private Optional<Gtid> failingGtid(Session session, ReplicationChannel stoppedChannel) throws SQLException {
         if (commands.isMariaDb(session)) {
             return Optional.empty();
         }
-        Optional<Gtid> reported = commands.failingTransactions(session, stopped.name()).stream()
-                .flatMap(row -> gtid(row.textOrEmpty("gtid")).stream())
+        Optional<Gtid> reportedGtid = commands.failingTransactions(session, stoppedChannel.name()).stream()
+                .flatMap(row -> parseGtid(row.textOrEmpty("gtid")).stream())
                 .findFirst();
-        if (reported.isPresent()) {
-            return reported;
+        if (reportedGtid.isPresent()) {
+            return reportedGtid;
         }
-        Matcher inMessage = IN_MESSAGE.matcher(stopped.sqlError().message());
-        return inMessage.find() ? gtid(inMessage.group(1)) : nextInRelayLog(session, stopped);
+        Matcher messageMatcher =
+                GTID_IN_ERROR_MESSAGE.matcher(stoppedChannel.sqlError().message());
+        return messageMatcher.find() ? parseGtid(messageMatcher.group(1)) : nextGtidInRelayLog(session, stoppedChannel);
     }
 
-    private Optional<Gtid> nextInRelayLog(Session session, ReplicationChannel stopped) throws SQLException {
+    private Optional<Gtid> nextGtidInRelayLog(Session session, ReplicationChannel stoppedChannel) throws SQLException {
         try {
-            List<Row> next =
-                    commands.run(session, dialect -> dialect.events(stopped.relayCoordinates(), stopped.name(), 1));
-            return next.stream()
+            List<Row> nextEvents = commands.run(
+                    session, dialect -> dialect.events(stoppedChannel.relayCoordinates(), stoppedChannel.name(), 1));
+            return nextEvents.stream()
                     .filter(row -> row.textOrEmpty("event_type").equalsIgnoreCase("Gtid"))
-                    .map(row -> IN_EVENT.matcher(row.textOrEmpty("info")))
+                    .map(row -> GTID_IN_EVENT.matcher(row.textOrEmpty("info")))
                     .filter(Matcher::find)
-                    .flatMap(found -> gtid(found.group(1)).stream())
+                    .flatMap(matcher -> parseGtid(matcher.group(1)).stream())
                     .findFirst();
         } catch (SQLException e) {
             if (SqlErrors.leavesConnectionUsable(e)) {
@@ -96,10 +98,10 @@ public final class JdbcTransactionHistory implements TransactionHistory {
     }
 
     /** Empty for {@code ANONYMOUS} and for an empty string. */
-    private static Optional<Gtid> gtid(String text) {
+    private static Optional<Gtid> parseGtid(String text) {
         return OracleGtidSet.tryParse(text)
                 .filter(set -> set.count() == 1)
-                .flatMap(set -> set.explode(1))
+                .flatMap(set -> set.toGtidList(1))
                 .map(list -> list.get(0));
     }
 
@@ -136,11 +138,12 @@ public final class JdbcTransactionHistory implements TransactionHistory {
             }
             session.query(Statements.setGtidNext("AUTOMATIC"));
         } catch (SQLException e) {
-            SQLException lost = new SQLException("Failed to reset GTID_NEXT to AUTOMATIC: " + e.getMessage(), "08S01", e);
+            SQLException restoreFailure =
+                    new SQLException("Failed to reset GTID_NEXT to AUTOMATIC: " + e.getMessage(), "08S01", e);
             if (earlierFailure != null) {
-                lost.addSuppressed(earlierFailure);
+                restoreFailure.addSuppressed(earlierFailure);
             }
-            throw lost;
+            throw restoreFailure;
         }
     }
 
@@ -190,16 +193,16 @@ public final class JdbcTransactionHistory implements TransactionHistory {
     }
 
     @Override
-    public void continueNumbering() throws ServerException {
+    public void continueSequenceNumbers() throws ServerException {
         calls.call(session -> {
             if (commands.isMariaDb(session)) {
-                position(session).continueNumbering();
+                position(session).continueSequenceNumbers();
             }
             return true;
         });
     }
 
     private MariaDbPosition position(Session session) throws SQLException {
-        return new MariaDbPosition(session, commands.dialect(session), status);
+        return new MariaDbPosition(session, commands.dialect(session), statusSource);
     }
 }

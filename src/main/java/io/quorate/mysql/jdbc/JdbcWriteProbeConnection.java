@@ -58,7 +58,7 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
         } catch (ServerException e) {
             String reason = "A write was not committed: " + e.getMessage();
             if (attempt.isWriting && STORAGE_ERRORS.contains(e.errorNumber())) {
-                return WriteCheckResult.unable(key(), startedAt, reason);
+                return WriteCheckResult.cannotWrite(key(), startedAt, reason);
             }
             boolean hasHung = e.failure().kind() == ProbeFailure.Kind.TIMEOUT || e.errorNumber() == LOCK_WAIT_TIMEOUT;
             return attempt.isWriting && hasHung
@@ -86,13 +86,13 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
         }
 
         @Override
-        public void reconnected() {
+        public void onReconnect() {
             mayHavePendingWrite = true;
             isWriting = false;
         }
 
         @Override
-        public WriteCheckResult on(ServerConnection connection, Deadline deadline) throws SQLException {
+        public WriteCheckResult run(ServerConnection connection, Deadline deadline) throws SQLException {
             Optional<WriteCheckResult> pendingWrite = mayHavePendingWrite ? pendingWrite(connection) : Optional.empty();
             if (pendingWrite.isPresent()) {
                 return pendingWrite.get();
@@ -117,7 +117,7 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
                                 + " s; its process list state is: " + (state.isBlank() ? "(empty)" : state);
                         return LOCK_OR_SEMI_SYNC_WAIT.matcher(state).find()
                                 ? WriteCheckResult.failed(key(), startedAt, reason)
-                                : WriteCheckResult.unable(key(), startedAt, reason);
+                                : WriteCheckResult.cannotWrite(key(), startedAt, reason);
                     });
         }
 
@@ -128,21 +128,21 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
                 if (e.getErrorCode() != NO_SUCH_TABLE && e.getErrorCode() != NO_SUCH_SCHEMA) {
                     throw e;
                 }
-                return create(connection) && writeRow(connection);
+                return createTable(connection) && writeRow(connection);
             }
         }
 
         private boolean writeRow(ServerConnection connection) throws SQLException {
             isWriting = true;
-            List<List<Row>> answers = connection.queryAll(List.of(table.writeSql(), "SELECT ROW_COUNT() AS written"));
-            return answers.get(1).get(0).numberOrZero("written") > 0;
+            List<List<Row>> results = connection.queryAll(List.of(table.writeSql(), "SELECT ROW_COUNT() AS written"));
+            return results.get(1).get(0).numberOrZero("written") > 0;
         }
 
         /**
          * Creates the table, unless the server is read-only. This is needed only once per cluster, because the table
          * replicates like any other.
          */
-        private boolean create(ServerConnection connection) throws SQLException {
+        private boolean createTable(ServerConnection connection) throws SQLException {
             if (connection.query("SELECT @@global.read_only AS closed").get(0).isYes("closed")) {
                 return false;
             }

@@ -25,33 +25,34 @@ final class MariaDbPosition {
 
     private final Session session;
     private final Dialect dialect;
-    private final RelayLogDrain.StatusSource status;
+    private final RelayLogDrain.StatusSource statusSource;
 
-    MariaDbPosition(Session session, Dialect dialect, RelayLogDrain.StatusSource status) {
+    MariaDbPosition(Session session, Dialect dialect, RelayLogDrain.StatusSource statusSource) {
         this.session = session;
         this.dialect = dialect;
-        this.status = status;
+        this.statusSource = statusSource;
     }
 
     /**
-     * @param replicated {@code gtid_slave_pos}
-     * @param logged {@code gtid_binlog_pos}
+     * @param replicaPosition {@code gtid_slave_pos}
+     * @param binlogPosition {@code gtid_binlog_pos}
      */
-    record Positions(MariaDbGtidSet replicated, MariaDbGtidSet logged, boolean hasBinaryLog) {
+    record Positions(MariaDbGtidSet replicaPosition, MariaDbGtidSet binlogPosition, boolean hasBinaryLog) {
 
         /**
          * The later of the two positions in each domain. Unlike {@code gtid_current_pos}, this includes transactions
          * that the server wrote under an earlier {@code server_id}.
          */
         MariaDbGtidSet merged() {
-            return overlay(replicated, logged, false);
+            return overlay(replicaPosition, binlogPosition, false);
         }
 
         /** Whether the server has replicated past the end of its binary log in some domain. */
-        boolean isLogBehind() {
+        boolean isBinlogBehind() {
             return hasBinaryLog
-                    && replicated.lastGtids().stream()
-                            .anyMatch(gtid -> logged.last(gtid.domain())
+                    && replicaPosition.lastGtids().stream()
+                            .anyMatch(gtid -> binlogPosition
+                                    .last(gtid.domain())
                                     .filter(last -> last.sequence() >= gtid.sequence())
                                     .isEmpty());
         }
@@ -63,13 +64,16 @@ final class MariaDbPosition {
         base.position().lastGtids().forEach(gtid -> domains.put(gtid.domain(), gtid));
         for (MariaDbGtid gtid : update.position().lastGtids()) {
             domains.merge(
-                    gtid.domain(), gtid, (old, next) -> allowRewind || next.sequence() >= old.sequence() ? next : old);
+                    gtid.domain(),
+                    gtid,
+                    (baseGtid, updateGtid) ->
+                            allowRewind || updateGtid.sequence() >= baseGtid.sequence() ? updateGtid : baseGtid);
         }
         return MariaDbGtidSet.of(domains.values());
     }
 
     void mergeBinaryLog() throws SQLException {
-        change(Positions::merged);
+        writeIfChanged(Positions::merged);
     }
 
     /**
@@ -77,8 +81,8 @@ final class MariaDbPosition {
      * channels, one source may know only an old position of a domain that another channel delivers.
      */
     void setReplicaPosition(MariaDbGtidSet position) throws SQLException {
-        boolean isOnlySource = channels().size() <= 1;
-        change(current -> overlay(current.replicated(), position, isOnlySource));
+        boolean hasSingleChannel = channels().size() <= 1;
+        writeIfChanged(current -> overlay(current.replicaPosition(), position, hasSingleChannel));
     }
 
     /**
@@ -86,50 +90,51 @@ final class MariaDbPosition {
      * restarts the numbers at 1, and replicas then skip or reject the server's writes. Assigning {@code gtid_slave_pos}
      * fixes that, because it raises the next number of each domain above the assigned one.
      */
-    void continueNumbering() throws SQLException {
-        if (read().isLogBehind()) {
+    void continueSequenceNumbers() throws SQLException {
+        if (read().isBinlogBehind()) {
             // On a replica, do not merge in the binary log position, which would count errant transactions as
             // replicated.
-            write(channels().isEmpty() ? Positions::merged : Positions::replicated);
+            write(channels().isEmpty() ? Positions::merged : Positions::replicaPosition);
         }
     }
 
-    private void change(Function<Positions, MariaDbGtidSet> value) throws SQLException {
+    private void writeIfChanged(Function<Positions, MariaDbGtidSet> newPosition) throws SQLException {
         Positions current = read();
-        if (!value.apply(current).equals(current.replicated())) {
-            write(value);
+        if (!newPosition.apply(current).equals(current.replicaPosition())) {
+            write(newPosition);
         }
     }
 
     /** The server refuses the assignment while any channel runs, so running channels are paused. */
-    private void write(Function<Positions, MariaDbGtidSet> value) throws SQLException {
-        List<String> restart = new ArrayList<>();
+    private void write(Function<Positions, MariaDbGtidSet> newPosition) throws SQLException {
+        List<String> restartStatements = new ArrayList<>();
         try {
             for (ReplicationChannel channel : channels()) {
-                Optional<ReplicationThreads> threads = running(channel);
+                Optional<ReplicationThreads> threads = runningThreads(channel);
                 if (threads.isPresent()) {
-                    restart.add(dialect.start(channel.name(), threads.get()));
+                    restartStatements.add(dialect.start(channel.name(), threads.get()));
                     session.query(dialect.stop(channel.name(), ReplicationThreads.BOTH));
                 }
             }
-            session.query(Statements.setReplicaPosition(value.apply(read()).toLine()));
+            session.query(
+                    Statements.setReplicaPosition(newPosition.apply(read()).toLine()));
         } finally {
-            for (String statement : restart) {
+            for (String statement : restartStatements) {
                 session.query(statement);
             }
         }
     }
 
     private List<ReplicationChannel> channels() throws SQLException {
-        return ClusterScope.withSource(status.read(session).channels());
+        return ClusterScope.channelsWithSource(statusSource.read(session).channels());
     }
 
-    private static Optional<ReplicationThreads> running(ReplicationChannel channel) {
-        boolean io = channel.ioThread() != ThreadState.STOPPED;
+    private static Optional<ReplicationThreads> runningThreads(ReplicationChannel channel) {
+        boolean isIoThreadRunning = channel.ioThread() != ThreadState.STOPPED;
         if (channel.sqlThread() != ThreadState.STOPPED) {
-            return Optional.of(io ? ReplicationThreads.BOTH : ReplicationThreads.SQL);
+            return Optional.of(isIoThreadRunning ? ReplicationThreads.BOTH : ReplicationThreads.SQL);
         }
-        return io ? Optional.of(ReplicationThreads.IO) : Optional.empty();
+        return isIoThreadRunning ? Optional.of(ReplicationThreads.IO) : Optional.empty();
     }
 
     private Positions read() throws SQLException {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NetTimeoutOverride {
 
-    private static final String NAME = "slave_net_timeout";
+    private static final String TIMEOUT_VARIABLE = "slave_net_timeout";
 
     /**
      * Selects whether Quorate's account was the last to set the variable. Needs MySQL 8.0 or later. The old and the new
@@ -28,19 +28,19 @@ final class NetTimeoutOverride {
             ORDER BY SET_TIME DESC LIMIT 1
             """;
 
-    private static final long LOW_SECONDS = 5;
+    private static final long ALREADY_LOW_SECONDS = 5;
 
-    record Lowered(long from, long to) {}
+    record TimeoutChange(long originalSeconds, long loweredSeconds) {}
 
-    private volatile @Nullable Lowered lowered;
+    private volatile @Nullable TimeoutChange activeChange;
 
     private final InstanceKey server;
-    private final Map<InstanceKey, Lowered> unrestored;
+    private final Map<InstanceKey, TimeoutChange> unrestoredChanges;
 
-    /** @param unrestored changes whose connection failed before they were undone; shared by all gateways of a node */
-    NetTimeoutOverride(InstanceKey server, Map<InstanceKey, Lowered> unrestored) {
+    /** @param unrestoredChanges changes whose connection failed before they were undone; shared by all gateways of a node */
+    NetTimeoutOverride(InstanceKey server, Map<InstanceKey, TimeoutChange> unrestoredChanges) {
         this.server = server;
-        this.unrestored = unrestored;
+        this.unrestoredChanges = unrestoredChanges;
     }
 
     /**
@@ -51,53 +51,55 @@ final class NetTimeoutOverride {
      */
     boolean lower(Session session, long seconds) throws SQLException {
         restore(session);
-        long original = seconds(session);
-        if (original <= Math.max(seconds, LOW_SECONDS) || original == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS) {
+        long original = readSeconds(session);
+        if (original <= Math.max(seconds, ALREADY_LOW_SECONDS)
+                || original == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS) {
             return false;
         }
-        Lowered change = new Lowered(original, seconds);
-        lowered = change;
-        if (!assignOrRemember(session, Long.toString(seconds), change)) {
-            lowered = null;
+        TimeoutChange change = new TimeoutChange(original, seconds);
+        activeChange = change;
+        if (!assignOrRecordForUndo(session, Long.toString(seconds), change)) {
+            activeChange = null;
         }
         return isLowered();
     }
 
     boolean isLowered() {
-        return lowered != null;
+        return activeChange != null;
     }
 
     /** Restores the original timeout, unless an operator has set another value in the meantime. */
     void restore(Session session) throws SQLException {
-        Lowered change = lowered;
+        TimeoutChange change = activeChange;
         if (change != null) {
             undo(session, change);
-            lowered = null;
+            activeChange = null;
         }
     }
 
     /** Undoes a change that an interrupted call left behind, on this gateway or on one that is closed by now. */
     void restoreLeftover(Session session) throws SQLException {
-        Lowered change = unrestored.get(server);
+        TimeoutChange change = unrestoredChanges.get(server);
         if (change != null) {
             undo(session, change);
         }
     }
 
-    void undo(Session session, Lowered change) throws SQLException {
-        String current = "@@global." + NAME;
-        assignOrRemember(
+    void undo(Session session, TimeoutChange change) throws SQLException {
+        String currentValueSql = "@@global." + TIMEOUT_VARIABLE;
+        assignOrRecordForUndo(
                 session,
-                "CAST(IF(" + current + " = " + change.to() + ", " + change.from() + ", " + current + ") AS UNSIGNED)",
+                "CAST(IF(" + currentValueSql + " = " + change.loweredSeconds() + ", " + change.originalSeconds() + ", "
+                        + currentValueSql + ") AS UNSIGNED)",
                 change);
-        unrestored.remove(server, change);
+        unrestoredChanges.remove(server, change);
     }
 
-    private boolean assignOrRemember(Session session, String value, Lowered change) throws SQLException {
+    private boolean assignOrRecordForUndo(Session session, String value, TimeoutChange change) throws SQLException {
         try {
             return assign(session, value);
         } catch (SQLException e) {
-            unrestored.put(server, change);
+            unrestoredChanges.put(server, change);
             throw e;
         }
     }
@@ -107,7 +109,7 @@ final class NetTimeoutOverride {
      * server does not record which account set it.
      */
     static boolean isLoweredByQuorate(Session session, long reconnectSeconds) throws SQLException {
-        long value = seconds(session);
+        long value = readSeconds(session);
         try {
             return (value == reconnectSeconds || value == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS)
                     && Row.firstOf(session.query(SET_BY_THIS_ACCOUNT))
@@ -129,11 +131,11 @@ final class NetTimeoutOverride {
     }
 
     static String assignment(String value) {
-        return "SET GLOBAL " + NAME + " = " + value;
+        return "SET GLOBAL " + TIMEOUT_VARIABLE + " = " + value;
     }
 
-    static long seconds(Session session) throws SQLException {
-        return Row.firstOf(session.query("SELECT @@global." + NAME))
+    static long readSeconds(Session session) throws SQLException {
+        return Row.firstOf(session.query("SELECT @@global." + TIMEOUT_VARIABLE))
                 .map(Long::valueOf)
                 .orElse(0L);
     }

@@ -25,12 +25,12 @@ final class PartialTransaction {
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private final RelayLogDrain.StatusSource status;
+    private final RelayLogDrain.StatusSource statusSource;
     private final ReplicationCommands commands;
     private final String channel;
 
-    PartialTransaction(RelayLogDrain.StatusSource status, ReplicationCommands commands, String channel) {
-        this.status = status;
+    PartialTransaction(RelayLogDrain.StatusSource statusSource, ReplicationCommands commands, String channel) {
+        this.statusSource = statusSource;
         this.commands = commands;
         this.channel = channel;
     }
@@ -43,45 +43,46 @@ final class PartialTransaction {
         if (commands.isMariaDb(session)) {
             return;
         }
-        Optional<ReplicationChannel> waiting = waitingChannel(session);
+        Optional<ReplicationChannel> drainingChannel = findDrainingChannel(session);
         // Usually the relay log ends with a complete transaction, and the workers have simply not reported their
         // progress yet.
-        if (waiting.isEmpty() || !isTruncated(session, waiting.get())) {
+        if (drainingChannel.isEmpty() || !endsWithinTransaction(session, drainingChannel.get())) {
             return;
         }
         Deadline deadline = Deadline.in(TIMEOUT);
-        while (waiting.isPresent() && holdsTransaction(session, waiting.get())) {
+        while (drainingChannel.isPresent() && hasCompleteTransaction(session, drainingChannel.get())) {
             if (deadline.isOver()) {
                 return;
             }
             session.query("DO SLEEP(0.1)");
-            waiting = waitingChannel(session);
+            drainingChannel = findDrainingChannel(session);
         }
-        if (waiting.isPresent()) {
+        if (drainingChannel.isPresent()) {
             killCoordinator(session);
             // Wait for the channel to stop. A STOP that arrives before the coordinator has noticed the KILL would still
             // wait for a minute.
             Deadline stopDeadline = Deadline.in(TIMEOUT);
-            while (waitingChannel(session).isPresent() && !stopDeadline.isOver()) {
+            while (findDrainingChannel(session).isPresent() && !stopDeadline.isOver()) {
                 session.query("DO SLEEP(0.02)");
             }
         }
     }
 
     /** Returns the channel if only its SQL thread runs, it has unapplied events and it has no configured delay. */
-    private Optional<ReplicationChannel> waitingChannel(Session session) throws SQLException {
-        return status.read(session)
+    private Optional<ReplicationChannel> findDrainingChannel(Session session) throws SQLException {
+        return statusSource
+                .read(session)
                 .channel(channel)
                 .filter(c -> c.sqlThread().isRunning() && !c.ioThread().isRunning())
                 .filter(c -> !c.isSqlThreadUpToDate() && c.configuredDelay().isZero());
     }
 
-    private boolean isTruncated(Session session, ReplicationChannel state) throws SQLException {
-        return new RelayLogBacklog(commands, channel).endsWithinTransaction(session, state.relayCoordinates());
+    private boolean endsWithinTransaction(Session session, ReplicationChannel channelState) throws SQLException {
+        return new RelayLogBacklog(commands, channel).endsWithinTransaction(session, channelState.relayCoordinates());
     }
 
-    private boolean holdsTransaction(Session session, ReplicationChannel state) throws SQLException {
-        return new RelayLogBacklog(commands, channel).hasCompleteTransaction(session, state.relayCoordinates());
+    private boolean hasCompleteTransaction(Session session, ReplicationChannel channelState) throws SQLException {
+        return new RelayLogBacklog(commands, channel).hasCompleteTransaction(session, channelState.relayCoordinates());
     }
 
     /**

@@ -25,16 +25,16 @@ import java.util.Optional;
  */
 final class Reconnection {
 
-    private static final String SHORT_WAIT = "SELECT SLEEP(0.05)";
+    private static final String POLL_SLEEP_SQL = "SELECT SLEEP(0.05)";
 
     /**
      * The pause between the first polls. It is short because a nearby source accepts or refuses a connection within
      * milliseconds.
      */
-    private static final String QUICK_WAIT = "SELECT SLEEP(0.003)";
+    private static final String INITIAL_POLL_SLEEP_SQL = "SELECT SLEEP(0.003)";
 
-    private static final int QUICK_POLLS = 8;
-    private static final Duration MARGIN = Duration.ofMillis(500);
+    private static final int INITIAL_POLL_COUNT = 8;
+    private static final Duration TIMEOUT_MARGIN = Duration.ofMillis(500);
 
     /**
      * How long to keep the timeout lowered after a start. A new I/O thread reads {@code replica_net_timeout} within
@@ -42,18 +42,18 @@ final class Reconnection {
      */
     private static final Duration THREAD_START_WAIT = Duration.ofMillis(250);
 
-    private final RelayLogDrain.StatusSource status;
+    private final RelayLogDrain.StatusSource statusSource;
     private final ReplicationCommands commands;
     private final String channel;
     private final NetTimeoutOverride netTimeout;
 
     Reconnection(
-            RelayLogDrain.StatusSource status,
+            RelayLogDrain.StatusSource statusSource,
             ReplicationCommands commands,
             String channel,
             NetTimeoutOverride netTimeout) {
         this.netTimeout = netTimeout;
-        this.status = status;
+        this.statusSource = statusSource;
         this.commands = commands;
         this.channel = channel;
     }
@@ -66,7 +66,7 @@ final class Reconnection {
         netTimeout.lower(connection, ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS);
         try {
             commands.start(connection, channel, ReplicationThreads.BOTH);
-            awaitOutcome(connection, Deadline.in(THREAD_START_WAIT));
+            awaitConnected(connection, Deadline.in(THREAD_START_WAIT));
         } finally {
             netTimeout.restore(connection);
         }
@@ -79,7 +79,7 @@ final class Reconnection {
      */
     boolean attempt(ServerConnection connection, Duration requestedTimeout) throws SQLException {
         long seconds = Math.max(1, requestedTimeout.toSeconds());
-        Duration timeout = Duration.ofSeconds(seconds).plus(MARGIN);
+        Duration timeout = Duration.ofSeconds(seconds).plus(TIMEOUT_MARGIN);
         boolean isLowered = netTimeout.lower(connection, seconds);
         boolean isConnected;
         try {
@@ -87,7 +87,7 @@ final class Reconnection {
         } finally {
             netTimeout.restore(connection);
         }
-        boolean hadLowTimeout = isLowered || resetIfLeftLow(connection, seconds, timeout.plus(MARGIN));
+        boolean hadLowTimeout = isLowered || resetLeftoverTimeout(connection, seconds, timeout.plus(TIMEOUT_MARGIN));
         if (isConnected && hadLowTimeout) {
             restart(connection, timeout);
         }
@@ -97,14 +97,14 @@ final class Reconnection {
     private boolean restart(ServerConnection connection, Duration timeout) throws SQLException {
         commands.stop(connection, channel, ReplicationThreads.IO);
         commands.start(connection, channel, ReplicationThreads.IO);
-        return awaitOutcome(connection, Deadline.in(timeout));
+        return awaitConnected(connection, Deadline.in(timeout));
     }
 
     /**
      * Resets a timeout that a crashed node left lowered. It waits first, because the value may belong to a live node,
      * which would restore it within the duration of one reconnect attempt.
      */
-    private static boolean resetIfLeftLow(ServerConnection connection, long seconds, Duration timeout)
+    private static boolean resetLeftoverTimeout(ServerConnection connection, long seconds, Duration timeout)
             throws SQLException {
         Deadline deadline = Deadline.in(timeout);
         while (NetTimeoutOverride.isLoweredByQuorate(connection, seconds)) {
@@ -112,21 +112,22 @@ final class Reconnection {
                 NetTimeoutOverride.reset(connection);
                 return true;
             }
-            connection.query(SHORT_WAIT);
+            connection.query(POLL_SLEEP_SQL);
         }
         return false;
     }
 
-    private boolean awaitOutcome(ServerConnection connection, Deadline deadline) throws SQLException {
+    private boolean awaitConnected(ServerConnection connection, Deadline deadline) throws SQLException {
         for (int polls = 0; ; polls++) {
-            Optional<ReplicationChannel> current = status.read(connection).channel(channel);
-            if (current.isEmpty() || current.get().ioThread().isRunning()) {
-                return current.isPresent();
+            Optional<ReplicationChannel> channelState =
+                    statusSource.read(connection).channel(channel);
+            if (channelState.isEmpty() || channelState.get().ioThread().isRunning()) {
+                return channelState.isPresent();
             }
-            if (current.get().ioError().isPresent() || deadline.isOver()) {
+            if (channelState.get().ioError().isPresent() || deadline.isOver()) {
                 return false;
             }
-            connection.query(polls < QUICK_POLLS ? QUICK_WAIT : SHORT_WAIT);
+            connection.query(polls < INITIAL_POLL_COUNT ? INITIAL_POLL_SLEEP_SQL : POLL_SLEEP_SQL);
         }
     }
 }

@@ -19,7 +19,7 @@ final class RelayLogBacklog {
     /** A longer backlog is assumed to contain a complete transaction, because reading it would take too long. */
     private static final int MAX_PAGES = 50;
 
-    private static final int MAX_QUICK_PAGES = 5;
+    private static final int MAX_PAGES_FOR_QUICK_CHECK = 5;
 
     private static final Set<String> END_EVENT_TYPES = Set.of("xid", "xa_prepare", "transaction_payload");
     private static final Set<String> END_STATEMENTS = Set.of("COMMIT", "ROLLBACK");
@@ -35,23 +35,23 @@ final class RelayLogBacklog {
     /**
      * Whether the relay log has a complete unapplied transaction. Also true if that cannot be determined.
      *
-     * @param executed the relay log position up to which events have been applied
+     * @param appliedPosition the relay log position up to which events have been applied
      */
-    boolean hasCompleteTransaction(Session session, BinlogCoordinates executed) throws SQLException {
-        boolean isInside = false;
-        Optional<BinlogCoordinates> from = Optional.of(executed).filter(at -> !at.isEmpty());
+    boolean hasCompleteTransaction(Session session, BinlogCoordinates appliedPosition) throws SQLException {
+        boolean isAfterBegin = false;
+        Optional<BinlogCoordinates> from = Optional.of(appliedPosition).filter(coordinates -> !coordinates.isEmpty());
         if (from.isEmpty()) {
             return true;
         }
         for (int page = 0; page < MAX_PAGES; page++) {
-            List<Row> events = read(session, from.get());
-            for (Row event : page(events)) {
-                if (endsTransaction(event, isInside)) {
+            List<Row> events = readPage(session, from.get());
+            for (Row event : withoutLookahead(events)) {
+                if (endsTransaction(event, isAfterBegin)) {
                     return true;
                 }
-                isInside |= isBegin(event);
+                isAfterBegin |= isBegin(event);
             }
-            from = next(from.get(), events);
+            from = nextPageStart(from.get(), events);
             if (from.isEmpty()) {
                 return false;
             }
@@ -62,29 +62,29 @@ final class RelayLogBacklog {
     /**
      * Whether the relay log ends inside a transaction. Also true if that cannot be determined quickly.
      *
-     * @param executed the relay log position up to which events have been applied
+     * @param appliedPosition the relay log position up to which events have been applied
      */
-    boolean endsWithinTransaction(Session session, BinlogCoordinates executed) throws SQLException {
-        boolean isBegun = false;
-        boolean isInside = false;
-        Optional<BinlogCoordinates> from = Optional.of(executed).filter(at -> !at.isEmpty());
-        for (int page = 0; page < MAX_QUICK_PAGES && from.isPresent(); page++) {
-            List<Row> events = read(session, from.get());
-            for (Row event : page(events)) {
-                boolean isEnd = endsTransaction(event, isInside);
-                isInside = !isEnd && (isInside || isBegin(event));
-                isBegun = !isEnd && (isBegun || isInside || isGtidEvent(event));
+    boolean endsWithinTransaction(Session session, BinlogCoordinates appliedPosition) throws SQLException {
+        boolean isTransactionOpen = false;
+        boolean isAfterBegin = false;
+        Optional<BinlogCoordinates> from = Optional.of(appliedPosition).filter(coordinates -> !coordinates.isEmpty());
+        for (int page = 0; page < MAX_PAGES_FOR_QUICK_CHECK && from.isPresent(); page++) {
+            List<Row> events = readPage(session, from.get());
+            for (Row event : withoutLookahead(events)) {
+                boolean isEnd = endsTransaction(event, isAfterBegin);
+                isAfterBegin = !isEnd && (isAfterBegin || isBegin(event));
+                isTransactionOpen = !isEnd && (isTransactionOpen || isAfterBegin || isGtidEvent(event));
             }
-            from = next(from.get(), events);
+            from = nextPageStart(from.get(), events);
             if (from.isEmpty()) {
-                return isBegun;
+                return isTransactionOpen;
             }
         }
         return true;
     }
 
     /** Drops the extra event that was read only to find the start of the next page. */
-    private static List<Row> page(List<Row> events) {
+    private static List<Row> withoutLookahead(List<Row> events) {
         return events.subList(0, Math.min(PAGE_SIZE, events.size()));
     }
 
@@ -98,23 +98,23 @@ final class RelayLogBacklog {
         return type.startsWith("gtid") || type.equals("anonymous_gtid");
     }
 
-    private List<Row> read(Session session, BinlogCoordinates from) throws SQLException {
+    private List<Row> readPage(Session session, BinlogCoordinates from) throws SQLException {
         return commands.run(session, dialect -> dialect.events(from, channel, PAGE_SIZE + 1));
     }
 
     /** A statement without a preceding {@code BEGIN} is a complete transaction. */
-    private static boolean endsTransaction(Row event, boolean isInside) {
+    private static boolean endsTransaction(Row event, boolean isAfterBegin) {
         String type = event.textOrEmpty("event_type").toLowerCase(Locale.ROOT);
         String text = event.textOrEmpty("info");
         boolean isStatement = type.equals("query") && !text.equals("BEGIN");
-        return END_EVENT_TYPES.contains(type) || END_STATEMENTS.contains(text) || (isStatement && !isInside);
+        return END_EVENT_TYPES.contains(type) || END_STATEMENTS.contains(text) || (isStatement && !isAfterBegin);
     }
 
     /**
      * The start of the next page, in this file or in the file that its final rotate event names; empty at the end of
      * the relay log.
      */
-    private static Optional<BinlogCoordinates> next(BinlogCoordinates from, List<Row> events) {
+    private static Optional<BinlogCoordinates> nextPageStart(BinlogCoordinates from, List<Row> events) {
         if (events.size() > PAGE_SIZE) {
             return Optional.of(
                     BinlogCoordinates.relay(from.file(), events.get(PAGE_SIZE).numberOrZero("pos")));
@@ -122,15 +122,15 @@ final class RelayLogBacklog {
         return events.isEmpty() ? Optional.empty() : nextFile(from.file(), events.get(events.size() - 1));
     }
 
-    private static Optional<BinlogCoordinates> nextFile(String file, Row last) {
-        String named = last.textOrEmpty("info").replaceFirst(";pos=.*$", "");
-        boolean isRelayLog = last.textOrEmpty("event_type").equalsIgnoreCase("rotate")
-                && base(named).equals(base(file))
-                && !named.equals(file);
-        return isRelayLog ? Optional.of(BinlogCoordinates.relay(named, 4)) : Optional.empty();
+    private static Optional<BinlogCoordinates> nextFile(String file, Row lastEvent) {
+        String nextFileName = lastEvent.textOrEmpty("info").replaceFirst(";pos=.*$", "");
+        boolean isRelayLog = lastEvent.textOrEmpty("event_type").equalsIgnoreCase("rotate")
+                && baseName(nextFileName).equals(baseName(file))
+                && !nextFileName.equals(file);
+        return isRelayLog ? Optional.of(BinlogCoordinates.relay(nextFileName, 4)) : Optional.empty();
     }
 
-    private static String base(String file) {
+    private static String baseName(String file) {
         int dot = file.lastIndexOf('.');
         return dot < 0 ? file : file.substring(0, dot);
     }

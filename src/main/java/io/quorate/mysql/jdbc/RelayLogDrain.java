@@ -20,9 +20,9 @@ import java.util.Optional;
  */
 public final class RelayLogDrain {
 
-    private static final Duration SLICE = Duration.ofMillis(500);
+    private static final Duration MAX_SINGLE_WAIT = Duration.ofMillis(500);
 
-    private final StatusSource status;
+    private final StatusSource statusSource;
     private final ReplicationCommands commands;
     private final String channel;
 
@@ -30,8 +30,8 @@ public final class RelayLogDrain {
         ReplicationStatus read(Session session) throws SQLException;
     }
 
-    RelayLogDrain(StatusSource status, ReplicationCommands commands, String channel) {
-        this.status = status;
+    RelayLogDrain(StatusSource statusSource, ReplicationCommands commands, String channel) {
+        this.statusSource = statusSource;
         this.commands = commands;
         this.channel = channel;
     }
@@ -40,43 +40,48 @@ public final class RelayLogDrain {
     boolean await(Session session, Duration timeout) throws SQLException {
         Deadline deadline = Deadline.in(timeout);
         while (true) {
-            ReplicationStatus current = status.read(session);
-            Optional<ReplicationChannel> found = current.channel(channel);
-            if (found.isEmpty()
-                    || isDrained(found.get(), current.executed())
-                    || hasOnlyPartialTransaction(session, found.get())) {
+            ReplicationStatus currentStatus = statusSource.read(session);
+            Optional<ReplicationChannel> channelState = currentStatus.channel(channel);
+            if (channelState.isEmpty()
+                    || isDrained(channelState.get(), currentStatus.executed())
+                    || hasOnlyPartialTransaction(session, channelState.get())) {
                 return true;
             }
-            if (!found.get().sqlThread().isRunning() || deadline.isOver()) {
+            if (!channelState.get().sqlThread().isRunning() || deadline.isOver()) {
                 return false;
             }
-            awaitProgress(session, found.get(), Deadline.shorter(deadline.remaining(), SLICE));
+            awaitProgress(session, channelState.get(), Deadline.shorter(deadline.remaining(), MAX_SINGLE_WAIT));
         }
     }
 
     static boolean isDrained(ReplicationChannel channel, Optional<GtidSet> executed) {
         if (channel.usesGtid() && executed.isPresent()) {
-            Optional<GtidSet> received = channel.retrievedGtids();
-            boolean hasAll = received.map(set -> executed.get().contains(set)).orElse(false);
-            return hasAll || (received.isEmpty() && channel.isSqlThreadUpToDate());
+            Optional<GtidSet> retrievedGtids = channel.retrievedGtids();
+            boolean hasExecutedAll =
+                    retrievedGtids.map(set -> executed.get().contains(set)).orElse(false);
+            return hasExecutedAll || (retrievedGtids.isEmpty() && channel.isSqlThreadUpToDate());
         }
         return channel.isSqlThreadUpToDate();
     }
 
     /** Whether a channel without GTIDs has a stopped I/O thread and no complete transaction left to apply. */
-    private boolean hasOnlyPartialTransaction(Session session, ReplicationChannel state) throws SQLException {
-        return !state.usesGtid()
-                && state.ioThread() == ThreadState.STOPPED
-                && !new RelayLogBacklog(commands, channel).hasCompleteTransaction(session, state.relayCoordinates());
+    private boolean hasOnlyPartialTransaction(Session session, ReplicationChannel channelState) throws SQLException {
+        return !channelState.usesGtid()
+                && channelState.ioThread() == ThreadState.STOPPED
+                && !new RelayLogBacklog(commands, channel)
+                        .hasCompleteTransaction(session, channelState.relayCoordinates());
     }
 
-    private void awaitProgress(Session session, ReplicationChannel state, Duration slice) throws SQLException {
-        Optional<GtidSet> received = state.usesGtid() ? state.retrievedGtids() : Optional.empty();
-        if (received.isPresent()) {
-            commands.awaitExecuted(session, received.get(), slice);
+    private void awaitProgress(Session session, ReplicationChannel channelState, Duration maxWait) throws SQLException {
+        Optional<GtidSet> retrievedGtids = channelState.usesGtid() ? channelState.retrievedGtids() : Optional.empty();
+        if (retrievedGtids.isPresent()) {
+            commands.awaitExecuted(session, retrievedGtids.get(), maxWait);
         } else {
-            BinlogCoordinates read = state.readCoordinates();
-            commands.run(session, dialect -> dialect.awaitPosition(channel, read.file(), read.position(), slice));
+            BinlogCoordinates readCoordinates = channelState.readCoordinates();
+            commands.run(
+                    session,
+                    dialect -> dialect.awaitPosition(
+                            channel, readCoordinates.file(), readCoordinates.position(), maxWait));
         }
     }
 }

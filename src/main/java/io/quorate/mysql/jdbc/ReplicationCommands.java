@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicationCommands {
 
     /** Long waits are split into shorter ones, so that none hits the read timeout. */
-    private static final Duration SLICE = Duration.ofSeconds(2);
+    private static final Duration MAX_SINGLE_WAIT = Duration.ofSeconds(2);
     /** {@code Unknown system variable}. */
     private static final int NO_SUCH_VARIABLE = 1193;
 
@@ -65,12 +65,12 @@ public final class ReplicationCommands {
     }
 
     Dialect dialect(Session session) throws SQLException {
-        Dialect known = dialect;
-        if (known == null) {
-            known = Dialect.of(script.loadProfile(session).version());
-            dialect = known;
+        Dialect cachedDialect = dialect;
+        if (cachedDialect == null) {
+            cachedDialect = Dialect.of(script.loadProfile(session).version());
+            dialect = cachedDialect;
         }
-        return known;
+        return cachedDialect;
     }
 
     ServerVersion version(Session session) throws SQLException {
@@ -107,30 +107,31 @@ public final class ReplicationCommands {
     }
 
     List<Row> run(Session session, Function<Dialect, String> statement) throws SQLException {
-        Dialect first = dialect(session);
+        Dialect preferredDialect = dialect(session);
         try {
-            return session.query(statement.apply(first));
+            return session.query(statement.apply(preferredDialect));
         } catch (SQLException e) {
-            Optional<Dialect> other = first.alternative();
-            if (other.isEmpty() || !SqlErrors.isUnknownToServer(e)) {
+            Optional<Dialect> alternativeDialect = preferredDialect.alternative();
+            if (alternativeDialect.isEmpty() || !SqlErrors.isUnknownToServer(e)) {
                 throw e;
             }
-            List<Row> result = queryOrRethrow(session, statement.apply(other.get()), e);
-            dialect = other.get();
+            List<Row> result = queryOrRethrow(session, statement.apply(alternativeDialect.get()), e);
+            dialect = alternativeDialect.get();
             return result;
         }
     }
 
     /** Throws the first error if the server does not know the alternative syntax either. */
-    private static List<Row> queryOrRethrow(Session session, String statement, SQLException first) throws SQLException {
+    private static List<Row> queryOrRethrow(Session session, String statement, SQLException firstError)
+            throws SQLException {
         try {
             return session.query(statement);
-        } catch (SQLException second) {
-            if (SqlErrors.isUnknownToServer(second)) {
-                first.addSuppressed(second);
-                throw first;
+        } catch (SQLException secondError) {
+            if (SqlErrors.isUnknownToServer(secondError)) {
+                firstError.addSuppressed(secondError);
+                throw firstError;
             }
-            throw second;
+            throw secondError;
         }
     }
 
@@ -139,8 +140,8 @@ public final class ReplicationCommands {
      * reset the period to its default.
      */
     void changeSource(Session session, String channel, SourceChange change) throws SQLException {
-        SourceChange withHeartbeat = change.withHeartbeat(heartbeat(session, channel));
-        run(session, dialect -> dialect.change(channel, withHeartbeat));
+        SourceChange changeWithHeartbeat = change.withHeartbeat(heartbeat(session, channel));
+        run(session, dialect -> dialect.changeSource(channel, changeWithHeartbeat));
         if (change.source().isValid() && needsPublicKey(session, channel)) {
             run(session, dialect -> dialect.setOptions(channel, Map.of(ChannelOption.GET_PUBLIC_KEY, "1")));
         }
@@ -242,8 +243,8 @@ public final class ReplicationCommands {
     boolean awaitExecuted(Session session, GtidSet set, Duration timeout) throws SQLException {
         Deadline deadline = Deadline.in(timeout);
         do {
-            Duration slice = Deadline.shorter(deadline.remaining(), SLICE);
-            Optional<String> result = Row.firstOf(run(session, dialect -> dialect.awaitExecuted(set, slice)));
+            Duration maxWait = Deadline.shorter(deadline.remaining(), MAX_SINGLE_WAIT);
+            Optional<String> result = Row.firstOf(run(session, dialect -> dialect.awaitExecuted(set, maxWait)));
             if (result.isEmpty()) {
                 throw new SQLException("The server's GTID wait function returned no result for " + set.toLine());
             }
@@ -262,11 +263,12 @@ public final class ReplicationCommands {
      * <p>The timeout is enforced by the server. A statement that only the client abandons would keep waiting for its
      * locks, and could set the server read-only much later.
      */
-    void setReadOnly(Session session, boolean readOnly, boolean withSuper, Duration lockWaitTimeout)
+    void setReadOnly(Session session, boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout)
             throws SQLException {
         ServerProfile profile = script.loadProfile(session);
-        boolean hasSuper = profile.has("super_read_only");
-        session.queryAll(Statements.of(profile.version()).setReadOnly(readOnly, withSuper, lockWaitTimeout, hasSuper));
+        boolean hasSuperReadOnly = profile.has("super_read_only");
+        session.queryAll(Statements.of(profile.version())
+                .setReadOnly(readOnly, withSuperReadOnly, lockWaitTimeout, hasSuperReadOnly));
     }
 
     /**
@@ -277,8 +279,9 @@ public final class ReplicationCommands {
      */
     void setSemiSyncEnabled(Session session, Function<ServerProfile, String> variable, boolean enabled)
             throws SQLException {
-        ServerProfile known = script.loadProfile(session);
-        ServerProfile profile = known.has(variable.apply(known)) ? known : script.reloadProfile(session);
+        ServerProfile cachedProfile = script.loadProfile(session);
+        ServerProfile profile =
+                cachedProfile.has(variable.apply(cachedProfile)) ? cachedProfile : script.reloadProfile(session);
         String name = variable.apply(profile);
         if (!profile.has(name)) {
             if (!enabled) {
@@ -286,7 +289,7 @@ public final class ReplicationCommands {
             }
             throw new SQLException(
                     "No plugin for semi-synchronous replication is loaded; load it with "
-                    + installPluginSql(name, profile.version()),
+                            + installPluginSql(name, profile.version()),
                     "HY000",
                     NO_SUCH_VARIABLE);
         }
@@ -299,9 +302,10 @@ public final class ReplicationCommands {
      * messages.
      */
     static String installPluginSql(String variable, ServerVersion version) {
-        String old = variable.replace("_enabled", "");
-        String plugin =
-                version.isAtLeast(8, 0, 26) ? old.replace("_master", "_source").replace("_slave", "_replica") : old;
+        String oldPluginName = variable.replace("_enabled", "");
+        String plugin = version.isAtLeast(8, 0, 26)
+                ? oldPluginName.replace("_master", "_source").replace("_slave", "_replica")
+                : oldPluginName;
         return "INSTALL PLUGIN " + plugin + " SONAME \"" + plugin.replace("rpl_semi_sync", "semisync") + ".so\"";
     }
 }

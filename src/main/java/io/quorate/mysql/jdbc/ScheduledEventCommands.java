@@ -22,15 +22,15 @@ import java.util.stream.Collectors;
  */
 final class ScheduledEventCommands {
 
-    private static final String QUERY =
+    private static final String EVENTS_QUERY =
             "SELECT event_schema, event_name, status, definer, sql_mode, character_set_client, collation_connection FROM information_schema.events";
 
     /** Sets a short lock wait timeout, because a backup lock blocks {@code ALTER EVENT}. */
-    static final String PREPARE =
+    static final String PREPARE_SESSION =
             "SET @client = @@character_set_client, @collation = @@collation_connection, @mode = @@sql_mode, @wait = @@lock_wait_timeout,"
                     + " sql_log_bin = 0, lock_wait_timeout = 3";
 
-    static final String RESTORE =
+    static final String RESTORE_SESSION =
             "SET character_set_client = @client, collation_connection = @collation, sql_log_bin = 1, lock_wait_timeout = @wait, sql_mode = @mode";
 
     private static final int LOCK_WAIT_TIMEOUT = 1205;
@@ -38,12 +38,12 @@ final class ScheduledEventCommands {
 
     private final Session session;
     private final ServerProfile profile;
-    private final String disabled;
+    private final String disabledClause;
 
     ScheduledEventCommands(Session session, ServerProfile profile) {
         this.session = session;
         this.profile = profile;
-        this.disabled = disabledStatus(profile.version());
+        this.disabledClause = disabledStatus(profile.version());
     }
 
     static String disabledStatus(ServerVersion version) {
@@ -52,21 +52,21 @@ final class ScheduledEventCommands {
 
     /** See {@link io.quorate.mysql.ServerGateway#enableEvents}. */
     boolean enable(List<Name> names) throws SQLException {
-        Set<Name> wanted = Set.copyOf(names);
-        List<Row> all = session.query(QUERY);
-        List<Row> toEnable = select(all, false, wanted::contains);
+        Set<Name> wantedNames = Set.copyOf(names);
+        List<Row> allEvents = session.query(EVENTS_QUERY);
+        List<Row> eventsToEnable = filterEvents(allEvents, false, wantedNames::contains);
         if (isOn("event_scheduler")) {
-            alter(toEnable, "ENABLE");
+            alter(eventsToEnable, "ENABLE");
         } else {
-            alter(select(all, true, name -> !wanted.contains(name)), disabled);
-            Cleanup.after(session, Statements.START_SCHEDULER, unused -> alter(toEnable, "ENABLE"));
+            alter(filterEvents(allEvents, true, name -> !wantedNames.contains(name)), disabledClause);
+            Cleanup.runWithCleanup(session, Statements.START_SCHEDULER, unused -> alter(eventsToEnable, "ENABLE"));
         }
-        Set<Name> present = all.stream().map(EventReader::name).collect(Collectors.toSet());
-        List<Name> missing =
-                names.stream().filter(name -> !present.contains(name)).toList();
-        if (!missing.isEmpty()) {
+        Set<Name> existingNames = allEvents.stream().map(EventReader::name).collect(Collectors.toSet());
+        List<Name> missingNames =
+                names.stream().filter(name -> !existingNames.contains(name)).toList();
+        if (!missingNames.isEmpty()) {
             throw new SQLException(
-                    "Events " + missing + " do not exist, or the account lacks the EVENT privilege",
+                    "Events " + missingNames + " do not exist, or the account lacks the EVENT privilege",
                     "HY000",
                     NO_SUCH_EVENT);
         }
@@ -75,21 +75,23 @@ final class ScheduledEventCommands {
 
     /** See {@link io.quorate.mysql.ServerGateway#disableEvents}. */
     boolean disable(List<Name> names) throws SQLException {
-        List<Row> events = select(session.query(QUERY), true, Set.copyOf(names)::contains);
+        List<Row> events = filterEvents(session.query(EVENTS_QUERY), true, Set.copyOf(names)::contains);
         if (events.isEmpty() || !profile.has("super_read_only") || !isOn("super_read_only")) {
-            return alter(events, disabled);
+            return alter(events, disabledClause);
         }
         if (!isOn("event_scheduler")) {
             return disableDespiteSuperReadOnly(events);
         }
         // Stop the scheduler first, because clearing super_read_only would let the events run.
         session.query("SET GLOBAL event_scheduler = OFF");
-        return Cleanup.after(session, Statements.START_SCHEDULER, unused -> disableDespiteSuperReadOnly(events));
+        return Cleanup.runWithCleanup(
+                session, Statements.START_SCHEDULER, unused -> disableDespiteSuperReadOnly(events));
     }
 
     private boolean disableDespiteSuperReadOnly(List<Row> events) throws SQLException {
         session.query("SET GLOBAL super_read_only = 0");
-        return Cleanup.after(session, "SET GLOBAL super_read_only = 1", unused -> alter(events, disabled));
+        return Cleanup.runWithCleanup(
+                session, "SET GLOBAL super_read_only = 1", unused -> alter(events, disabledClause));
     }
 
     private boolean isOn(String variable) throws SQLException {
@@ -97,7 +99,7 @@ final class ScheduledEventCommands {
                 .anyMatch(row -> row.isYes("value"));
     }
 
-    private static List<Row> select(List<Row> events, boolean isEnabled, Predicate<Name> isWanted) {
+    private static List<Row> filterEvents(List<Row> events, boolean isEnabled, Predicate<Name> isWanted) {
         return events.stream()
                 .filter(event -> event.textOrEmpty("status").equals("ENABLED") == isEnabled)
                 .filter(event -> isWanted.test(EventReader.name(event)))
@@ -108,14 +110,14 @@ final class ScheduledEventCommands {
         if (events.isEmpty()) {
             return true;
         }
-        session.query(PREPARE);
-        return Cleanup.after(session, RESTORE, unused -> alterEach(events, status));
+        session.query(PREPARE_SESSION);
+        return Cleanup.runWithCleanup(session, RESTORE_SESSION, unused -> alterEach(events, status));
     }
 
     /** Continues with the remaining events if one cannot be altered. */
     private boolean alterEach(List<Row> events, String status) throws SQLException {
-        List<Name> failed = new ArrayList<>();
-        SQLException last = null;
+        List<Name> failedEvents = new ArrayList<>();
+        SQLException lastError = null;
         for (Row event : events) {
             try {
                 alterOne(event, status);
@@ -123,13 +125,16 @@ final class ScheduledEventCommands {
                 if (!SqlErrors.leavesConnectionUsable(e) || e.getErrorCode() == LOCK_WAIT_TIMEOUT) {
                     throw e;
                 }
-                failed.add(EventReader.name(event));
-                last = e;
+                failedEvents.add(EventReader.name(event));
+                lastError = e;
             }
         }
-        if (last != null) {
+        if (lastError != null) {
             throw new SQLException(
-                    "ALTER EVENT failed for " + failed + ": " + last.getMessage(), "HY000", last.getErrorCode(), last);
+                    "ALTER EVENT failed for " + failedEvents + ": " + lastError.getMessage(),
+                    "HY000",
+                    lastError.getErrorCode(),
+                    lastError);
         }
         return true;
     }
@@ -155,8 +160,10 @@ final class ScheduledEventCommands {
 
     /** Quotes an account for the {@code DEFINER} clause. The host is optional, because a MariaDB role has none. */
     private static String definer(String account) {
-        int at = account.lastIndexOf('@');
-        String user = SqlText.identifier(at < 0 ? account : account.substring(0, at));
-        return at < 0 || account.endsWith("@") ? user : user + "@" + SqlText.identifier(account.substring(at + 1));
+        int atIndex = account.lastIndexOf('@');
+        String user = SqlText.identifier(atIndex < 0 ? account : account.substring(0, atIndex));
+        return atIndex < 0 || account.endsWith("@")
+                ? user
+                : user + "@" + SqlText.identifier(account.substring(atIndex + 1));
     }
 }

@@ -64,7 +64,7 @@ public final class Statements {
     }
 
     public String changeSource(String channel, SourceChange change) {
-        return dialect.change(channel, change);
+        return dialect.changeSource(channel, change);
     }
 
     /** @param credentials may hold placeholders, so that a dry run shows no password */
@@ -115,15 +115,15 @@ public final class Statements {
         return dialect.replicationStatus().get(0);
     }
 
-    public List<String> switchEvents(List<ScheduledEvents.Name> events, boolean enable) {
+    public List<String> setEventsEnabled(List<ScheduledEvents.Name> events, boolean enable) {
         String status = enable ? "ENABLE" : ScheduledEventCommands.disabledStatus(version);
-        List<String> all = new ArrayList<>(List.of(ScheduledEventCommands.PREPARE));
-        events.forEach(event -> all.add(ScheduledEventCommands.statement("<unchanged>", event, status)));
-        all.add(ScheduledEventCommands.RESTORE);
+        List<String> statements = new ArrayList<>(List.of(ScheduledEventCommands.PREPARE_SESSION));
+        events.forEach(event -> statements.add(ScheduledEventCommands.statement("<unchanged>", event, status)));
+        statements.add(ScheduledEventCommands.RESTORE_SESSION);
         if (enable) {
-            all.add(START_SCHEDULER);
+            statements.add(START_SCHEDULER);
         }
-        return all;
+        return statements;
     }
 
     /** Uses the default variable names of the server's version. */
@@ -132,16 +132,16 @@ public final class Statements {
     }
 
     static List<String> configureSemiSync(SemiSyncSettings settings, boolean hasNewNames, boolean isMariaDb) {
-        String set = "SET GLOBAL rpl_semi_sync_" + (hasNewNames ? "source_" : "master_");
-        String replica = hasNewNames ? "replica" : "slave";
-        List<String> all = new ArrayList<>();
-        all.add(set + "timeout = " + settings.timeout().toMillis());
-        all.add(set + "wait_no_" + replica + " = " + (settings.waitsAlone() ? 1 : 0));
-        all.add(set + "wait_point = " + (settings.isLossless() ? "AFTER_SYNC" : "AFTER_COMMIT"));
+        String setPrefix = "SET GLOBAL rpl_semi_sync_" + (hasNewNames ? "source_" : "master_");
+        String replicaKeyword = hasNewNames ? "replica" : "slave";
+        List<String> statements = new ArrayList<>();
+        statements.add(setPrefix + "timeout = " + settings.timeout().toMillis());
+        statements.add(setPrefix + "wait_no_" + replicaKeyword + " = " + (settings.waitsAlone() ? 1 : 0));
+        statements.add(setPrefix + "wait_point = " + (settings.isLossless() ? "AFTER_SYNC" : "AFTER_COMMIT"));
         if (!isMariaDb) {
-            all.add(set + "wait_for_" + replica + "_count = " + settings.waitForReplicas());
+            statements.add(setPrefix + "wait_for_" + replicaKeyword + "_count = " + settings.waitForReplicas());
         }
-        return all;
+        return statements;
     }
 
     private boolean hasNewSemiSyncNames() {
@@ -149,28 +149,30 @@ public final class Statements {
     }
 
     public String setSemiSync(boolean asSource, boolean enabled) {
-        List<String> sides = hasNewSemiSyncNames() ? List.of("source", "replica") : List.of("master", "slave");
-        return setGlobal("rpl_semi_sync_" + sides.get(asSource ? 0 : 1) + "_enabled", enabled);
+        List<String> roleNames = hasNewSemiSyncNames() ? List.of("source", "replica") : List.of("master", "slave");
+        return setGlobal("rpl_semi_sync_" + roleNames.get(asSource ? 0 : 1) + "_enabled", enabled);
     }
 
-    public List<String> setReadOnly(boolean readOnly, boolean withSuper, Duration lockWaitTimeout) {
-        return setReadOnly(readOnly, withSuper, lockWaitTimeout, !version.isMariaDb() && version.isAtLeast(5, 7, 8));
+    public List<String> setReadOnly(boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout) {
+        return setReadOnly(
+                readOnly, withSuperReadOnly, lockWaitTimeout, !version.isMariaDb() && version.isAtLeast(5, 7, 8));
     }
 
-    List<String> setReadOnly(boolean readOnly, boolean withSuper, Duration lockWaitTimeout, boolean hasSuper) {
+    List<String> setReadOnly(
+            boolean readOnly, boolean withSuperReadOnly, Duration lockWaitTimeout, boolean hasSuperReadOnly) {
         // super_read_only implies read_only, and two statements could each wait for the whole timeout.
-        boolean isSingleStatement = hasSuper && withSuper && version.isAtLeast(5, 7, 8);
+        boolean isSingleStatement = hasSuperReadOnly && withSuperReadOnly && version.isAtLeast(5, 7, 8);
         List<String> statements = new ArrayList<>();
         if (readOnly) {
             statements.add("SET SESSION lock_wait_timeout = " + Math.max(1, lockWaitTimeout.toSeconds()));
         }
-        if (hasSuper && !readOnly) {
+        if (hasSuperReadOnly && !readOnly) {
             statements.add("SET GLOBAL super_read_only = 0");
         }
         if (!readOnly || !isSingleStatement) {
             statements.add("SET GLOBAL read_only = " + (readOnly ? 1 : 0));
         }
-        if (hasSuper && readOnly && withSuper) {
+        if (hasSuperReadOnly && readOnly && withSuperReadOnly) {
             statements.add("SET GLOBAL super_read_only = 1");
         }
         if (readOnly) {
@@ -199,8 +201,8 @@ public final class Statements {
         return "SET GLOBAL gtid_slave_pos = " + SqlText.quote(position);
     }
 
-    /** Sent before making the server writable; see {@link io.quorate.mysql.TransactionHistory#continueNumbering}. */
-    public List<String> continueNumbering() {
+    /** Sent before making the server writable; see {@link io.quorate.mysql.TransactionHistory#continueSequenceNumbers}. */
+    public List<String> continueSequenceNumbers() {
         return version.isMariaDb()
                 ? List.of(setReplicaPosition("<applied GTID position; sent only if the binary log position is lower>"))
                 : List.of();

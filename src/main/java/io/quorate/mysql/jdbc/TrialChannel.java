@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands commands, NetTimeoutOverride netTimeout) {
     private static final Logger LOG = LoggerFactory.getLogger(TrialChannel.class);
-    private static final String NAME = ChannelSettings.TRIAL_CHANNEL;
+    private static final String CHANNEL_NAME = ChannelSettings.TRIAL_CHANNEL;
 
     /**
      * The file name sorts before real binary log names, because a semi-sync source treats a requested position as an
@@ -38,29 +38,29 @@ record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands comma
     private static final BinlogCoordinates NO_SUCH_LOG = BinlogCoordinates.binary("!quorate-trial.000001", 4);
 
     /** MySQL 8.0 reports the source's 1236 as 13114. */
-    private static final Set<Integer> LOG_NOT_FOUND = Set.of(1236, 13114);
+    private static final Set<Integer> LOG_NOT_FOUND_ERRORS = Set.of(1236, 13114);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     Optional<String> connect(InstanceKey source, ReplicationCredentials credentials, Map<ChannelOption, String> options)
             throws ServerException {
-        remove();
+        removeChannel();
         try {
-            server.channelSettings().copyOptions(NAME, options);
-            server.channelSettings().setCredentials(NAME, credentials);
+            server.channelSettings().copyOptions(CHANNEL_NAME, options);
+            server.channelSettings().setCredentials(CHANNEL_NAME, credentials);
             server.changeSource(
-                    NAME,
+                    CHANNEL_NAME,
                     new SourceChange(source, SourceChange.Positioning.FILE_AND_POSITION, Optional.of(NO_SUCH_LOG)));
             return calls.call(this::start);
         } finally {
-            remove();
+            removeChannel();
         }
     }
 
     private Optional<String> start(Session session) throws SQLException {
         netTimeout.lower(session, ServerGateway.TRIAL_CONNECT_TIMEOUT_SECONDS);
         try {
-            commands.run(session, dialect -> dialect.start(NAME, ReplicationThreads.IO));
+            commands.run(session, dialect -> dialect.start(CHANNEL_NAME, ReplicationThreads.IO));
             Deadline deadline = Deadline.in(TIMEOUT);
             while (!deadline.isOver()) {
                 Optional<ReplicationError> error = status(session)
@@ -68,8 +68,8 @@ record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands comma
                                 (int) row.numberOrZero("last_io_errno"), row.textOrEmpty("last_io_error")))
                         .filter(ReplicationError::isPresent);
                 if (error.isPresent()) {
-                    return error.filter(found -> !LOG_NOT_FOUND.contains(found.number()))
-                            .map(found -> "error " + found);
+                    return error.filter(ioError -> !LOG_NOT_FOUND_ERRORS.contains(ioError.number()))
+                            .map(ioError -> "error " + ioError);
                 }
                 session.query("SELECT SLEEP(0.01)");
             }
@@ -82,20 +82,20 @@ record TrialChannel(ServerGateway server, Calls calls, ReplicationCommands comma
     private Optional<Row> status(Session session) throws SQLException {
         return commands.run(session, dialect -> dialect.replicationStatus().get(0)).stream()
                 .filter(row ->
-                        row.textOrEmpty("channel_name", "connection_name").equals(NAME))
+                        row.textOrEmpty("channel_name", "connection_name").equals(CHANNEL_NAME))
                 .findFirst();
     }
 
-    private void remove() {
+    private void removeChannel() {
         try {
             if (calls.call(this::status).isPresent()) {
-                server.stopReplication(NAME, ReplicationThreads.IO);
-                server.resetReplication(NAME);
+                server.stopReplication(CHANNEL_NAME, ReplicationThreads.IO);
+                server.resetReplication(CHANNEL_NAME);
             }
         } catch (ServerException e) {
             LOG.warn(
                     "Failed to remove the channel {} from {}; run RESET REPLICA ALL for it: {}",
-                    NAME,
+                    CHANNEL_NAME,
                     server.key(),
                     e.getMessage());
         }

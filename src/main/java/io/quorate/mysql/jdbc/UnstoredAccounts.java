@@ -25,11 +25,12 @@ final class UnstoredAccounts {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnstoredAccounts.class);
 
-    private static final String STORED = "SELECT user_name, user_password <> '' OR ssl_cert <> '' AS has_secret"
-            + " FROM mysql.slave_master_info WHERE channel_name = ";
+    private static final String STORED_ACCOUNT_QUERY =
+            "SELECT user_name, user_password <> '' OR ssl_cert <> '' AS has_secret"
+                    + " FROM mysql.slave_master_info WHERE channel_name = ";
 
     private final ReplicationCommands commands;
-    private final String query;
+    private final String credentialsQuery;
 
     /**
      * The channels that had an unstored account when they were stopped. They must be remembered, because a stopped
@@ -37,15 +38,15 @@ final class UnstoredAccounts {
      */
     private final Set<String> stoppedWithUnstoredAccount = new HashSet<>();
 
-    /** @param query empty when not configured */
-    UnstoredAccounts(ReplicationCommands commands, String query) {
+    /** @param credentialsQuery empty when not configured */
+    UnstoredAccounts(ReplicationCommands commands, String credentialsQuery) {
         this.commands = commands;
-        this.query = SqlText.withoutTerminator(query);
+        this.credentialsQuery = SqlText.withoutTerminator(credentialsQuery);
     }
 
     /** Call before the I/O thread is stopped. Sends nothing unless a credentials query is configured. */
     void beforeStop(Session session, String channel) throws SQLException {
-        if (!query.isEmpty() && isUnstored(session, channel)) {
+        if (!credentialsQuery.isEmpty() && hasUnstoredAccount(session, channel)) {
             stoppedWithUnstoredAccount.add(channel);
         }
     }
@@ -57,7 +58,8 @@ final class UnstoredAccounts {
 
     /** Throws if the I/O thread would have no account after a stop. */
     void requireRestartable(Session session, String channel) throws SQLException {
-        if (isUnstored(session, channel) && configured(session).isEmpty()) {
+        if (hasUnstoredAccount(session, channel)
+                && readConfiguredAccount(session).isEmpty()) {
             throw SqlErrors.notSent(
                     "the I/O thread was not restarted, because its account is not stored and would be lost;"
                             + " make ReplicationCredentialsQuery return the account, or store it with CHANGE REPLICATION SOURCE TO");
@@ -66,9 +68,9 @@ final class UnstoredAccounts {
 
     /** Runs a {@code START} statement that includes the I/O thread, adding the account if the channel needs one. */
     void start(Session session, String channel, Function<Dialect, String> statement) throws SQLException {
-        boolean needsAccount =
-                !query.isEmpty() && (stoppedWithUnstoredAccount.contains(channel) || isUnstored(session, channel));
-        Optional<ReplicationCredentials> account = needsAccount ? configuredIfReadable(session) : Optional.empty();
+        boolean needsAccount = !credentialsQuery.isEmpty()
+                && (stoppedWithUnstoredAccount.contains(channel) || hasUnstoredAccount(session, channel));
+        Optional<ReplicationCredentials> account = needsAccount ? tryReadConfiguredAccount(session) : Optional.empty();
         if (account.isEmpty()) {
             commands.run(session, statement);
             return;
@@ -81,17 +83,18 @@ final class UnstoredAccounts {
         stoppedWithUnstoredAccount.remove(channel);
     }
 
-    private static String withAccount(String start, String channel, ReplicationCredentials account) {
+    private static String withAccount(String startStatement, String channel, ReplicationCredentials account) {
         String forChannel = " FOR CHANNEL " + SqlText.quote(channel);
-        return start.substring(0, start.lastIndexOf(forChannel)) + " USER = " + SqlText.escaped(account.user())
-                + " PASSWORD = " + SqlText.escaped(account.password().reveal()) + forChannel;
+        return startStatement.substring(0, startStatement.lastIndexOf(forChannel)) + " USER = "
+                + SqlText.escaped(account.user()) + " PASSWORD = "
+                + SqlText.escaped(account.password().reveal()) + forChannel;
     }
 
     /**
      * Whether the channel's account is not stored on the server. While the I/O thread runs, the replica status shows
      * the user given to {@code START REPLICA}, whereas {@code mysql.slave_master_info} shows the stored user.
      */
-    private boolean isUnstored(Session session, String channel) throws SQLException {
+    private boolean hasUnstoredAccount(Session session, String channel) throws SQLException {
         if (commands.isMariaDb(session)) {
             return false;
         }
@@ -100,22 +103,25 @@ final class UnstoredAccounts {
         if (user.isEmpty() || user.get().isEmpty()) {
             return user.isPresent();
         }
-        List<Row> stored = JdbcChannelSettings.queryIfPermitted(session, STORED + SqlText.quote(channel));
-        return stored.stream()
+        List<Row> storedAccounts =
+                JdbcChannelSettings.queryIfPermitted(session, STORED_ACCOUNT_QUERY + SqlText.quote(channel));
+        return storedAccounts.stream()
                 .anyMatch(row -> !row.textOrEmpty("user_name").equals(user.get()) || !row.isYes("has_secret"));
     }
 
-    private Optional<ReplicationCredentials> configured(Session session) throws SQLException {
-        return query.isEmpty() ? Optional.empty() : JdbcChannelSettings.credentials(session.query(query));
+    private Optional<ReplicationCredentials> readConfiguredAccount(Session session) throws SQLException {
+        return credentialsQuery.isEmpty()
+                ? Optional.empty()
+                : JdbcChannelSettings.parseCredentials(session.query(credentialsQuery));
     }
 
     /**
      * The configured account; empty if the query fails. The failure is only logged, because it must not keep the
      * applier of a promotion candidate from starting. The I/O thread then reports its own login error.
      */
-    private Optional<ReplicationCredentials> configuredIfReadable(Session session) throws SQLException {
+    private Optional<ReplicationCredentials> tryReadConfiguredAccount(Session session) throws SQLException {
         try {
-            return configured(session);
+            return readConfiguredAccount(session);
         } catch (SQLException e) {
             if (!SqlErrors.leavesConnectionUsable(e)) {
                 throw e;

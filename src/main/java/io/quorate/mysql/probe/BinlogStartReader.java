@@ -25,7 +25,7 @@ final class BinlogStartReader {
      * The number of events to read at the start of the file: the format description, MariaDB's start of encryption, and
      * the GTID list.
      */
-    private static final int HEADER_EVENTS = 3;
+    private static final int HEADER_EVENT_COUNT = 3;
 
     /**
      * Limits retries, because a missing privilege would otherwise cost every probe a round trip. The missing privilege
@@ -33,58 +33,59 @@ final class BinlogStartReader {
      */
     private static final int MAX_ATTEMPTS = 3;
 
-    private Optional<BinlogStart> known = Optional.empty();
+    private Optional<BinlogStart> cachedStart = Optional.empty();
     private int attempts;
 
     /** Discards the result after a reconnect, because the server may have restarted. */
     void reset() {
-        known = Optional.empty();
+        cachedStart = Optional.empty();
         attempts = 0;
     }
 
-    /** @param blocked statements that are still running on abandoned connections */
+    /** @param blockedStatements statements that are still running on abandoned connections */
     Optional<BinlogStart> read(
-            Session session, ServerVersion version, Map<ProbeQuery, List<Row>> results, List<String> blocked)
+            Session session, ServerVersion version, Map<ProbeQuery, List<Row>> results, List<String> blockedStatements)
             throws SQLException {
-        Row variables = first(results, ProbeQuery.VARIABLES);
-        String file = first(results, ProbeQuery.BINLOG_POSITION).textOrEmpty("file");
+        Row variables = firstRow(results, ProbeQuery.VARIABLES);
+        String file = firstRow(results, ProbeQuery.BINLOG_POSITION).textOrEmpty("file");
         boolean isReadOnlyReplica = variables.isYes("read_only")
                 && !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
-        if (known.isPresent() && (isReadOnlyReplica || wasReset(known.get(), file))) {
+        if (cachedStart.isPresent() && (isReadOnlyReplica || wasReset(cachedStart.get(), file))) {
             // A former primary is often rebuilt. The cached value would then make later transactions look lost.
             reset();
         }
-        if (known.isPresent() || attempts == MAX_ATTEMPTS) {
-            return known;
+        if (cachedStart.isPresent() || attempts == MAX_ATTEMPTS) {
+            return cachedStart;
         }
         boolean hasGtids =
                 version.isMariaDb() || variables.textOrEmpty("gtid_mode").startsWith("ON");
-        if (file.isEmpty() || isReadOnlyReplica || !hasGtids || !blocked.isEmpty()) {
-            return known;
+        if (file.isEmpty() || isReadOnlyReplica || !hasGtids || !blockedStatements.isEmpty()) {
+            return cachedStart;
         }
         attempts++;
         try {
-            known =
+            cachedStart =
                     session
-                            .query(Dialect.of(version).events(BinlogCoordinates.binary(file, 0), "", HEADER_EVENTS))
+                            .query(Dialect.of(version)
+                                    .events(BinlogCoordinates.binary(file, 0), "", HEADER_EVENT_COUNT))
                             .stream()
                             .flatMap(event -> previousGtids(event).stream())
                             .findFirst()
-                            .map(previous -> new BinlogStart(file, previous));
+                            .map(gtids -> new BinlogStart(file, gtids));
         } catch (SQLException e) {
             if (!SqlErrors.leavesConnectionUsable(e)) {
                 throw e;
             }
         }
-        return known;
+        return cachedStart;
     }
 
     private static boolean wasReset(BinlogStart start, String currentFile) {
         return !currentFile.isEmpty()
-                && BinlogCoordinates.binary(start.file(), 0).follows(BinlogCoordinates.binary(currentFile, 0));
+                && BinlogCoordinates.binary(start.file(), 0).isAfter(BinlogCoordinates.binary(currentFile, 0));
     }
 
-    private static Row first(Map<ProbeQuery, List<Row>> results, ProbeQuery query) {
+    private static Row firstRow(Map<ProbeQuery, List<Row>> results, ProbeQuery query) {
         List<Row> rows = results.getOrDefault(query, List.of());
         return rows.isEmpty() ? Row.of() : rows.get(0);
     }

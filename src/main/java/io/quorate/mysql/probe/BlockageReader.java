@@ -31,7 +31,7 @@ public final class BlockageReader {
      * column is not used, because for an applier MySQL reports the age of its event there. Instead, DDL counts as
      * long-running once two reads have seen it.
      */
-    private static final String THREADS = "SELECT user, state FROM information_schema.processlist"
+    private static final String BLOCKED_THREADS_QUERY = "SELECT user, state FROM information_schema.processlist"
             + " WHERE info LIKE 'STOP SLAVE%' OR info LIKE 'STOP REPLICA%' OR (user = 'system user'"
             + " AND (state LIKE 'Waiting for %lock' OR state LIKE 'Waiting for semi-sync ACK%'"
             + " OR state IN ('Waiting for table flush', 'Waiting for disk space',"
@@ -42,12 +42,13 @@ public final class BlockageReader {
      * open transaction is excluded, because it only waits for the remaining events and can be stopped. InnoDB reports
      * {@code trx_started} in the system time zone.
      */
-    private static final String TRANSACTIONS = "SELECT t.trx_state AS state FROM information_schema.innodb_trx t"
-            + " JOIN information_schema.processlist p ON p.id = t.trx_mysql_thread_id WHERE p.user = 'system user'"
-            + " AND (t.trx_state = 'LOCK WAIT' OR (t.trx_started"
-            + " < CONVERT_TZ(UTC_TIMESTAMP(), '+00:00', 'SYSTEM') - INTERVAL 2 SECOND"
-            + " AND p.state NOT LIKE 'Waiting for %' AND p.state NOT LIKE '%has read all relay log%'))"
-            + " ORDER BY t.trx_state = 'LOCK WAIT' DESC LIMIT 1";
+    private static final String APPLIER_TRANSACTIONS_QUERY =
+            "SELECT t.trx_state AS state FROM information_schema.innodb_trx t"
+                    + " JOIN information_schema.processlist p ON p.id = t.trx_mysql_thread_id WHERE p.user = 'system user'"
+                    + " AND (t.trx_state = 'LOCK WAIT' OR (t.trx_started"
+                    + " < CONVERT_TZ(UTC_TIMESTAMP(), '+00:00', 'SYSTEM') - INTERVAL 2 SECOND"
+                    + " AND p.state NOT LIKE 'Waiting for %' AND p.state NOT LIKE '%has read all relay log%'))"
+                    + " ORDER BY t.trx_state = 'LOCK WAIT' DESC LIMIT 1";
 
     private static final int LOCK_WAIT_TIMEOUT = 1205;
 
@@ -75,28 +76,28 @@ public final class BlockageReader {
     }
 
     private Optional<Blockage> readOnce(boolean hasBacklog) throws ServerException {
-        Optional<Blockage> applier = calls.call(session -> ofApplier(session, hasBacklog));
-        if (applier.isPresent()) {
-            return applier;
+        Optional<Blockage> applierBlockage = calls.call(session -> findApplierBlockage(session, hasBacklog));
+        if (applierBlockage.isPresent()) {
+            return applierBlockage;
         }
         if (!calls.call(session -> script.loadProfile(session).version().isMariaDb())) {
             return calls.call(session -> heldLock(queryIfAllowed(session, HELD_LOCKS)));
         }
-        return tryCommitLock();
+        return detectGlobalReadLock();
     }
 
-    private static Optional<Blockage> ofApplier(Session session, boolean hasBacklog) throws SQLException {
-        Optional<Blockage> found = queryIfAllowed(session, THREADS).stream()
-                .map(BlockageReader::ofThread)
+    private static Optional<Blockage> findApplierBlockage(Session session, boolean hasBacklog) throws SQLException {
+        Optional<Blockage> threadBlockage = queryIfAllowed(session, BLOCKED_THREADS_QUERY).stream()
+                .map(BlockageReader::classifyThread)
                 .min(Comparator.naturalOrder());
-        if (found.isPresent() || !hasBacklog) {
-            return found;
+        if (threadBlockage.isPresent() || !hasBacklog) {
+            return threadBlockage;
         }
-        return Row.firstOf(queryIfAllowed(session, TRANSACTIONS))
+        return Row.firstOf(queryIfAllowed(session, APPLIER_TRANSACTIONS_QUERY))
                 .map(state -> state.equals("LOCK WAIT") ? Blockage.APPLIER_WAITING : Blockage.LONG_TRANSACTION);
     }
 
-    private static Blockage ofThread(Row thread) {
+    private static Blockage classifyThread(Row thread) {
         if (!thread.textOrEmpty("user").equals("system user")) {
             return Blockage.STOP_PENDING;
         }
@@ -123,7 +124,7 @@ public final class BlockageReader {
      * empty XA transaction, which needs the commit lock but no privilege, and writes nothing. If the rollback fails,
      * only a disconnect ends that transaction.
      */
-    private Optional<Blockage> tryCommitLock() throws ServerException {
+    private Optional<Blockage> detectGlobalReadLock() throws ServerException {
         String xid = SqlText.quote("quorate-" + System.nanoTime());
         try {
             calls.call(session -> session.queryAll(List.of(

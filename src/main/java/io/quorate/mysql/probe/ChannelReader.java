@@ -24,7 +24,7 @@ import java.util.Optional;
  */
 final class ChannelReader {
 
-    private static final List<String> FILTERS = List.of(
+    private static final List<String> FILTER_COLUMNS = List.of(
             "replicate_do_db",
             "replicate_ignore_db",
             "replicate_do_table",
@@ -36,12 +36,12 @@ final class ChannelReader {
             "replicate_ignore_domain_ids");
 
     private final PeerNames names;
-    private final GtidCache gtids;
+    private final GtidCache gtidCache;
 
     /** @param names resolves the source's host name */
-    ChannelReader(PeerNames names, GtidCache gtids) {
+    ChannelReader(PeerNames names, GtidCache gtidCache) {
         this.names = names;
-        this.gtids = gtids;
+        this.gtidCache = gtidCache;
     }
 
     /** All channels, the default one first, the others by name. */
@@ -61,8 +61,8 @@ final class ChannelReader {
                 source(row),
                 row.textOrEmpty("source_uuid", "master_uuid"),
                 row.textOrEmpty("source_user", "master_user"),
-                thread(row.textOrEmpty("replica_io_running", "slave_io_running")),
-                thread(row.textOrEmpty("replica_sql_running", "slave_sql_running")),
+                parseThreadState(row.textOrEmpty("replica_io_running", "slave_io_running")),
+                parseThreadState(row.textOrEmpty("replica_sql_running", "slave_sql_running")),
                 error(row, "last_io_errno", "last_io_error"),
                 error(row, "last_sql_errno", "last_sql_error"),
                 BinlogCoordinates.binary(
@@ -72,7 +72,7 @@ final class ChannelReader {
                         row.textOrEmpty("relay_source_log_file", "relay_master_log_file"),
                         row.numberOrZero("exec_source_log_pos", "exec_master_log_pos")),
                 BinlogCoordinates.relay(row.textOrEmpty("relay_log_file"), row.numberOrZero("relay_log_pos")),
-                retrieved(name, row),
+                retrievedGtids(name, row),
                 positioning(row),
                 lag(row),
                 Duration.ofSeconds(Math.max(0, row.numberOrZero("sql_delay"))),
@@ -84,15 +84,16 @@ final class ChannelReader {
 
     /** The name of a detached source ({@code //host}) is not resolved. */
     private InstanceKey source(Row row) {
-        InstanceKey reported = new InstanceKey(
+        InstanceKey reportedSource = new InstanceKey(
                 row.textOrEmpty("source_host", "master_host"), (int) row.numberOrZero("source_port", "master_port"));
-        boolean isConnected = thread(row.textOrEmpty("replica_io_running", "slave_io_running")) == ThreadState.RUNNING;
-        return reported.isValid()
-                ? names.source(reported, row.textOrEmpty("source_uuid", "master_uuid"), isConnected)
-                : reported;
+        boolean isConnected =
+                parseThreadState(row.textOrEmpty("replica_io_running", "slave_io_running")) == ThreadState.RUNNING;
+        return reportedSource.isValid()
+                ? names.resolveSource(reportedSource, row.textOrEmpty("source_uuid", "master_uuid"), isConnected)
+                : reportedSource;
     }
 
-    private static ThreadState thread(String text) {
+    private static ThreadState parseThreadState(String text) {
         return switch (text) {
             case "Yes" -> ThreadState.RUNNING;
             case "No", "" -> ThreadState.STOPPED;
@@ -100,28 +101,29 @@ final class ChannelReader {
         };
     }
 
-    private static ReplicationError error(Row row, String number, String message) {
-        ReplicationError error = new ReplicationError((int) row.numberOrZero(number), row.textOrEmpty(message));
+    private static ReplicationError error(Row row, String numberColumn, String messageColumn) {
+        ReplicationError error =
+                new ReplicationError((int) row.numberOrZero(numberColumn), row.textOrEmpty(messageColumn));
         return error.isPresent() ? error : ReplicationError.NONE;
     }
 
     /** MariaDB reports the I/O thread's GTID position, which implies all earlier transactions. */
-    private Optional<GtidSet> retrieved(String channel, Row row) {
-        Optional<String> oracle = row.text("retrieved_gtid_set");
-        if (oracle.isPresent()) {
-            return gtids.parse("retrieved/" + channel, oracle.get());
+    private Optional<GtidSet> retrievedGtids(String channel, Row row) {
+        Optional<String> oracleGtidSet = row.text("retrieved_gtid_set");
+        if (oracleGtidSet.isPresent()) {
+            return gtidCache.parse("retrieved/" + channel, oracleGtidSet.get());
         }
         return row.text("gtid_io_pos")
                 .filter(text -> !text.isBlank())
-                .flatMap(text -> gtids.parse("retrieved/" + channel, text));
+                .flatMap(text -> gtidCache.parse("retrieved/" + channel, text));
     }
 
     private static Positioning positioning(Row row) {
         if (row.isYes("auto_position")) {
             return Positioning.ORACLE_GTID;
         }
-        String mariaDb = row.text("using_gtid").orElse("No");
-        return mariaDb.equalsIgnoreCase("No") ? Positioning.FILE_AND_POSITION : Positioning.MARIADB_GTID;
+        String usingGtid = row.text("using_gtid").orElse("No");
+        return usingGtid.equalsIgnoreCase("No") ? Positioning.FILE_AND_POSITION : Positioning.MARIADB_GTID;
     }
 
     private static ReplicationLag lag(Row row) {
@@ -138,7 +140,8 @@ final class ChannelReader {
                 && List.of(row.textOrEmpty("replicate_ignore_server_ids").split(", *", -1))
                         .contains(sourceId);
         return ignoresSource
-                || FILTERS.stream().anyMatch(filter -> !row.textOrEmpty(filter).isEmpty());
+                || FILTER_COLUMNS.stream()
+                        .anyMatch(filter -> !row.textOrEmpty(filter).isEmpty());
     }
 
     private static ChannelSecurity security(Row row) {

@@ -20,12 +20,12 @@ public final class EventReader {
 
     static ScheduledEvents read(ProbeRows probe) {
         Set<String> privileges = globalPrivileges(probe);
-        boolean mayStart =
+        boolean canStartScheduler =
                 !probe.version().isMariaDb() || privileges.contains("SUPER") || privileges.contains("ALL PRIVILEGES");
         Scheduler scheduler = switch (probe.variables().textOrEmpty("event_scheduler")) {
             case "ON" -> Scheduler.ON;
             case "DISABLED" -> Scheduler.DISABLED;
-            default -> mayStart ? Scheduler.OFF : Scheduler.DISABLED;
+            default -> canStartScheduler ? Scheduler.OFF : Scheduler.DISABLED;
         };
         long serverId = probe.variables().numberOrZero("server_id");
         return new ScheduledEvents(
@@ -66,10 +66,11 @@ public final class EventReader {
         if (!privileges.contains("EVENT")) {
             return Access.HIDDEN;
         }
-        boolean isSuperEnough = !probe.version().isMariaDb() || !probe.version().isAtLeast(11, 0, 1);
-        boolean keepsDefiner =
+        boolean superAllowsSettingDefiner =
+                !probe.version().isMariaDb() || !probe.version().isAtLeast(11, 0, 1);
+        boolean canPreserveDefiner =
                 Stream.of("SET_USER_ID", "SET_ANY_DEFINER", "SET USER").anyMatch(privileges::contains)
-                        || (isSuperEnough && privileges.contains("SUPER"));
-        return keepsDefiner ? Access.FULL : Access.READ;
+                        || (superAllowsSettingDefiner && privileges.contains("SUPER"));
+        return canPreserveDefiner ? Access.FULL : Access.READ;
     }
 }

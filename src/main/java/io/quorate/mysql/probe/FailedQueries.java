@@ -11,7 +11,7 @@ import java.util.Map;
  */
 final class FailedQueries {
 
-    private record Failure(String message, boolean isPausing, long atNanos) {}
+    private record Failure(String message, boolean pausesQuery, long failedAtNanos) {}
 
     private final Map<ProbeQuery, Failure> failures = new EnumMap<>(ProbeQuery.class);
 
@@ -38,13 +38,13 @@ final class FailedQueries {
     boolean isPaused(ProbeQuery query) {
         Failure failure = failures.get(query);
         return failure != null
-                && failure.isPausing()
-                && System.nanoTime() - failure.atNanos()
+                && failure.pausesQuery()
+                && System.nanoTime() - failure.failedAtNanos()
                         < ServerProfile.infrequentInterval().toNanos();
     }
 
     /** Adds each error message under the description of its query. */
-    void describe(Map<String, String> errors) {
+    void addErrorsTo(Map<String, String> errors) {
         failures.forEach((query, failure) -> errors.put(query.description(), failure.message()));
     }
 }

@@ -17,34 +17,34 @@ final class GroupReader {
     private GroupReader() {}
 
     /** Empty if the server is in no group: there are no rows, or only its own row with state OFFLINE. */
-    static Optional<GroupMembership> read(Row variables, List<Row> rows, UnaryOperator<String> resolve) {
+    static Optional<GroupMembership> read(Row variables, List<Row> rows, UnaryOperator<String> hostResolver) {
         String ownUuid = variables.textOrEmpty("server_uuid");
         boolean isSinglePrimary = variables.isYes("group_replication_single_primary_mode");
-        Optional<Row> self = Optional.empty();
+        Optional<Row> ownRow = Optional.empty();
         Optional<InstanceKey> primary = Optional.empty();
-        List<InstanceKey> others = new ArrayList<>();
+        List<InstanceKey> otherMembers = new ArrayList<>();
         for (Row row : rows) {
             if (row.textOrEmpty("member_state").equals("OFFLINE")) {
                 continue;
             }
             InstanceKey key = new InstanceKey(
-                    resolve.apply(row.textOrEmpty("member_host")), (int) row.numberOrZero("member_port"));
+                    hostResolver.apply(row.textOrEmpty("member_host")), (int) row.numberOrZero("member_port"));
             if (isSinglePrimary && row.textOrEmpty("member_role").equals("PRIMARY")) {
                 primary = Optional.of(key);
             }
             if (row.textOrEmpty("member_id").equalsIgnoreCase(ownUuid)) {
-                self = Optional.of(row);
+                ownRow = Optional.of(row);
             } else {
-                others.add(key);
+                otherMembers.add(key);
             }
         }
         Optional<InstanceKey> groupPrimary = primary;
-        return self.map(row -> new GroupMembership(
+        return ownRow.map(row -> new GroupMembership(
                 variables.textOrEmpty("group_replication_group_name"),
                 isSinglePrimary,
                 row.textOrEmpty("member_state"),
                 row.textOrEmpty("member_role"),
-                others,
+                otherMembers,
                 groupPrimary));
     }
 }

@@ -14,31 +14,31 @@ import java.util.function.Function;
  */
 final class GtidCache {
 
-    private record Parsed(String text, GtidSet set) {}
+    private record CacheEntry(String text, GtidSet set) {}
 
-    private final Map<String, Parsed> last = new HashMap<>();
+    private final Map<String, CacheEntry> entries = new HashMap<>();
 
     /**
-     * @param slot the cache key, such as {@code executed}
+     * @param cacheKey the cache key, such as {@code executed}
      * @return empty if the text is not a valid GTID set
      */
-    Optional<GtidSet> parse(String slot, String text) {
-        return parse(slot, text, GtidSet::parse);
+    Optional<GtidSet> parse(String cacheKey, String text) {
+        return parse(cacheKey, text, GtidSet::parse);
     }
 
     /** Like {@link #parse(String, String)}, but always uses MariaDB's format, even for an empty string. */
-    Optional<GtidSet> parseMariaDb(String slot, String text) {
-        return parse(slot, text, MariaDbGtidSet::parse);
+    Optional<GtidSet> parseMariaDb(String cacheKey, String text) {
+        return parse(cacheKey, text, MariaDbGtidSet::parse);
     }
 
-    private Optional<GtidSet> parse(String slot, String text, Function<String, GtidSet> parser) {
-        Parsed known = last.get(slot);
-        if (known != null && known.text().equals(text)) {
-            return Optional.of(known.set());
+    private Optional<GtidSet> parse(String cacheKey, String text, Function<String, GtidSet> parser) {
+        CacheEntry cachedEntry = entries.get(cacheKey);
+        if (cachedEntry != null && cachedEntry.text().equals(text)) {
+            return Optional.of(cachedEntry.set());
         }
         try {
             GtidSet set = parser.apply(text);
-            last.put(slot, new Parsed(text, set));
+            entries.put(cacheKey, new CacheEntry(text, set));
             return Optional.of(set);
         } catch (GtidSyntaxException e) {
             return Optional.empty();

@@ -35,11 +35,11 @@ public final class InstanceReader {
 
     private final MySqlSettings.Probing settings;
     private final PeerNames names;
-    private final GtidCache gtids = new GtidCache();
-    private final SettingsReader serverSettings = new SettingsReader();
+    private final GtidCache gtidCache = new GtidCache();
+    private final SettingsReader settingsReader = new SettingsReader();
     private List<String> lastGrants = List.of();
     private @Nullable ServerVersion lastVersion;
-    private List<String> lastMissing = List.of();
+    private List<String> lastMissingPrivileges = List.of();
 
     /** @param names resolves the host names that the server reports for other servers */
     public InstanceReader(MySqlSettings.Probing settings, PeerNames names) {
@@ -56,7 +56,7 @@ public final class InstanceReader {
                 .orElse(0);
         return new Instance(
                 key,
-                text(probe, UserQuery.INSTANCE_ALIAS),
+                resultOrEmpty(probe, UserQuery.INSTANCE_ALIAS),
                 variables.numberOrZero("server_id"),
                 variables.textOrEmpty("server_uuid"),
                 probe.version(),
@@ -64,36 +64,36 @@ public final class InstanceReader {
                 isReadOnly(probe),
                 variables.isYes("super_read_only") || isNoLockNoAdmin(variables),
                 binaryLog(probe),
-                gtid(variables).withLogStart(probe.logStart()),
+                gtidState(variables).withBinlogStart(probe.binlogStart()),
                 channels,
                 lag(probe, channels),
                 SemiSyncReader.read(variables, probe.rows(ProbeQuery.SEMI_SYNC_STATUS), priority),
                 GroupReader.read(variables, probe.rows(ProbeQuery.GROUP), names::resolve),
                 replicas(key, probe),
-                place(key.host(), probe),
+                location(key.host(), probe),
                 probe.result(UserQuery.PROMOTION_RULE)
-                        .map(word -> word.trim().toLowerCase(Locale.ROOT))
+                        .map(ruleName -> ruleName.trim().toLowerCase(Locale.ROOT))
                         .flatMap(PromotionRule::parse)
                         .filter(rule -> rule != PromotionRule.MUST),
-                text(probe, UserQuery.CLUSTER_ALIAS),
-                text(probe, UserQuery.CLUSTER_DOMAIN),
+                resultOrEmpty(probe, UserQuery.CLUSTER_ALIAS),
+                resultOrEmpty(probe, UserQuery.CLUSTER_DOMAIN),
                 probe.result(UserQuery.PSEUDO_GTID)
-                        .map(answer -> answer.trim().equals("1"))
+                        .map(queryResult -> queryResult.trim().equals("1"))
                         .orElse(false),
                 credentialsAvailable(probe),
-                hindrances(probe, channels),
+                impairments(probe, channels),
                 EventReader.read(probe),
-                serverSettings.read(variables, probe.rows(ProbeQuery.PERSISTED)));
+                settingsReader.read(variables, probe.rows(ProbeQuery.PERSISTED)));
     }
 
-    private ServerImpairments hindrances(ProbeRows probe, List<ReplicationChannel> channels) {
-        String waitsFor = probe.rows(ProbeQuery.WAITING_APPLIERS).stream()
+    private ServerImpairments impairments(ProbeRows probe, List<ReplicationChannel> channels) {
+        String applierWaitState = probe.rows(ProbeQuery.WAITING_APPLIERS).stream()
                 .findFirst()
                 .map(row -> row.textOrEmpty("state"))
                 .orElse("");
         return new ServerImpairments(
                 probe.refusesClients(),
-                waitsFor,
+                applierWaitState,
                 BlockageReader.heldLock(probe.rows(ProbeQuery.HELD_LOCKS)),
                 missingPrivileges(probe),
                 queryErrors(probe, !channels.isEmpty()),
@@ -122,7 +122,7 @@ public final class InstanceReader {
         if (!isReplica) {
             errors.remove(lagQuery);
         } else if (!settings.queries().getOrDefault(UserQuery.LAG, "").isBlank()
-                && probe.result(UserQuery.LAG).flatMap(InstanceReader::seconds).isEmpty()) {
+                && probe.result(UserQuery.LAG).flatMap(InstanceReader::parseLag).isEmpty()) {
             errors.putIfAbsent(lagQuery, "the query returned no number");
         }
         return errors;
@@ -140,7 +140,7 @@ public final class InstanceReader {
                 .filter(channel -> channel.source().isValid() && !channel.name().startsWith("group_replication_"))
                 .filter(channel -> probe.rows(ProbeQuery.CREDENTIALS).stream()
                         .filter(row -> row.textOrEmpty("channel_name").equals(channel.name()))
-                        .anyMatch(row -> !isUsable(row, channel)))
+                        .anyMatch(row -> !isStoredAccountUsable(row, channel)))
                 .map(ReplicationChannel::name)
                 .toList();
     }
@@ -148,11 +148,11 @@ public final class InstanceReader {
     /**
      * Whether the stored account is the channel's own and has a password or certificate. An account with neither cannot be distinguished from one whose password was given to START REPLICA, so it counts as unusable.
      */
-    private static boolean isUsable(Row stored, ReplicationChannel channel) {
-        String user = stored.textOrEmpty("user_name");
+    private static boolean isStoredAccountUsable(Row storedAccount, ReplicationChannel channel) {
+        String user = storedAccount.textOrEmpty("user_name");
         return !user.isEmpty()
                 && user.equals(channel.user())
-                && !stored.textOrEmpty("has_secret").equals("0");
+                && !storedAccount.textOrEmpty("has_secret").equals("0");
     }
 
     public ReplicationStatus readStatus(Map<ProbeQuery, List<Row>> results) {
@@ -161,16 +161,16 @@ public final class InstanceReader {
                 .orElseGet(Row::of);
         return new ReplicationStatus(
                 channels(results.getOrDefault(ProbeQuery.CHANNELS, List.of())),
-                gtid(variables).executed(),
+                gtidState(variables).executed(),
                 variables.isYes("read_only"),
                 variables.isYes("super_read_only"));
     }
 
     private List<ReplicationChannel> channels(List<Row> rows) {
-        return new ChannelReader(names, gtids).read(rows);
+        return new ChannelReader(names, gtidCache).read(rows);
     }
 
-    private static String text(ProbeRows probe, UserQuery userQuery) {
+    private static String resultOrEmpty(ProbeRows probe, UserQuery userQuery) {
         return probe.result(userQuery).orElse("");
     }
 
@@ -188,7 +188,8 @@ public final class InstanceReader {
 
     private static BinaryLog binaryLog(ProbeRows probe) {
         Row variables = probe.variables();
-        Row end = probe.rows(ProbeQuery.BINLOG_POSITION).stream().findFirst().orElseGet(Row::of);
+        Row binlogStatus =
+                probe.rows(ProbeQuery.BINLOG_POSITION).stream().findFirst().orElseGet(Row::of);
         if (probe.version().isBinlogServer()) {
             return new BinaryLog(true, true, "INHERIT", "", BinlogCoordinates.NONE);
         }
@@ -197,17 +198,17 @@ public final class InstanceReader {
                 variables.isYes("log_replica_updates", "log_slave_updates"),
                 variables.textOrEmpty("binlog_format"),
                 variables.textOrEmpty("binlog_row_image"),
-                BinlogCoordinates.binary(end.textOrEmpty("file"), end.numberOrZero("position")),
-                binlogFilter(end));
+                BinlogCoordinates.binary(binlogStatus.textOrEmpty("file"), binlogStatus.numberOrZero("position")),
+                binlogFilter(binlogStatus));
     }
 
-    private GtidState gtid(Row variables) {
+    private GtidState gtidState(Row variables) {
         Optional<String> executed = variables.text("gtid_executed");
         if (executed.isPresent()) {
             return new GtidState(
                     variables.textOrEmpty("gtid_mode"),
-                    gtids.parse("executed", executed.get()),
-                    variables.text("gtid_purged").flatMap(text -> gtids.parse("purged", text)),
+                    gtidCache.parse("executed", executed.get()),
+                    variables.text("gtid_purged").flatMap(text -> gtidCache.parse("purged", text)),
                     Optional.empty());
         }
         return new GtidState(
@@ -216,7 +217,7 @@ public final class InstanceReader {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                variables.text("gtid_binlog_state").flatMap(text -> gtids.parseMariaDb("state", text)));
+                variables.text("gtid_binlog_state").flatMap(text -> gtidCache.parseMariaDb("state", text)));
     }
 
     /**
@@ -228,21 +229,21 @@ public final class InstanceReader {
                 .text("gtid_current_pos")
                 .filter(text -> !text.isBlank())
                 .or(() -> variables.text("gtid_binlog_pos"))
-                .flatMap(text -> gtids.parseMariaDb("position", text));
+                .flatMap(text -> gtidCache.parseMariaDb("position", text));
         GtidSet state = variables
                 .text("gtid_binlog_state")
-                .flatMap(text -> gtids.parseMariaDb("state", text))
+                .flatMap(text -> gtidCache.parseMariaDb("state", text))
                 .orElse(MariaDbGtidSet.empty());
         return position.map(set -> set.union(state));
     }
 
     private static ReplicationLag lag(ProbeRows probe, List<ReplicationChannel> channels) {
-        Optional<ReplicationLag> fromQuery = probe.result(UserQuery.LAG).flatMap(InstanceReader::seconds);
-        return fromQuery.orElseGet(
+        Optional<ReplicationLag> lagFromQuery = probe.result(UserQuery.LAG).flatMap(InstanceReader::parseLag);
+        return lagFromQuery.orElseGet(
                 () -> channels.stream().findFirst().map(ReplicationChannel::lag).orElse(ReplicationLag.UNKNOWN));
     }
 
-    private static Optional<ReplicationLag> seconds(String text) {
+    private static Optional<ReplicationLag> parseLag(String text) {
         try {
             return Optional.of(ReplicationLag.ofSeconds((long) Double.parseDouble(text.trim())));
         } catch (NumberFormatException e) {
@@ -252,30 +253,30 @@ public final class InstanceReader {
 
     private SortedSet<InstanceKey> replicas(InstanceKey key, ProbeRows probe) {
         ReplicaFinder finder = new ReplicaFinder(names::resolve, key.port());
-        SortedSet<InstanceKey> found = finder.find(
+        SortedSet<InstanceKey> replicaKeys = finder.find(
                 probe.rows(ProbeQuery.REPLICAS),
                 probe.hasResult(ProbeQuery.REPLICAS),
                 probe.rows(ProbeQuery.DUMP_THREADS));
         for (Row node : probe.rows(ProbeQuery.NDB_NODES)) {
             String host = ReplicaFinder.host(node.textOrEmpty("host"));
             if (!host.isEmpty()) {
-                found.add(new InstanceKey(names.resolve(host), key.port()));
+                replicaKeys.add(new InstanceKey(names.resolve(host), key.port()));
             }
         }
-        return found;
+        return replicaKeys;
     }
 
-    private ServerLocation place(String host, ProbeRows probe) {
+    private ServerLocation location(String host, ProbeRows probe) {
         return new ServerLocation(
-                place(host, settings.dataCenter(), probe.result(UserQuery.DATA_CENTER)),
-                place(host, settings.region(), probe.result(UserQuery.REGION)),
-                place(host, settings.environment(), probe.result(UserQuery.ENVIRONMENT)));
+                location(host, settings.dataCenter(), probe.result(UserQuery.DATA_CENTER)),
+                location(host, settings.region(), probe.result(UserQuery.REGION)),
+                location(host, settings.environment(), probe.result(UserQuery.ENVIRONMENT)));
     }
 
     /** The query's result takes precedence over the host name pattern. */
-    private static String place(String host, Optional<UserPattern> pattern, Optional<String> answer) {
-        if (answer.isPresent() || pattern.isEmpty()) {
-            return answer.orElse("");
+    private static String location(String host, Optional<UserPattern> pattern, Optional<String> queryResult) {
+        if (queryResult.isPresent() || pattern.isEmpty()) {
+            return queryResult.orElse("");
         }
         return pattern.get().firstGroupIn(host).orElse("");
     }
@@ -302,10 +303,11 @@ public final class InstanceReader {
                 .flatMap(row -> Row.firstOf(List.of(row)).stream())
                 .toList();
         if (!grants.equals(lastGrants) || !probe.version().equals(lastVersion)) {
-            lastMissing = grants.isEmpty() ? List.of() : Privileges.missing(grants, probe.version());
+            lastMissingPrivileges =
+                    grants.isEmpty() ? List.of() : Privileges.missingPrivileges(grants, probe.version());
             lastGrants = grants;
             lastVersion = probe.version();
         }
-        return lastMissing;
+        return lastMissingPrivileges;
     }
 }

@@ -24,7 +24,7 @@ public record ProbeRows(
         Map<UserQuery, String> userResults,
         Duration uptime,
         boolean refusesClients,
-        Optional<BinlogStart> logStart,
+        Optional<BinlogStart> binlogStart,
         Map<String, String> errors) {
 
     /** Creates results that have no errors and no {@code binlogStart}. */

@@ -41,21 +41,21 @@ public final class ProbeScript {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeScript.class);
 
     /** The maximum number of abandoned connections that may be stuck in the same probe statement. */
-    private static final int MAX_BLOCKED = 3;
+    private static final int MAX_BLOCKED_CONNECTIONS = 3;
 
     /**
      * How often to read the persisted variables. This is shorter than the interval of the other infrequent queries, so
      * that the failover readiness check warns soon after an operator's change.
      */
-    private static final Duration PERSISTED_PERIOD = Duration.ofSeconds(15);
+    private static final Duration PERSISTED_VARIABLES_INTERVAL = Duration.ofSeconds(15);
 
     private final InstanceKey key;
     private MySqlSettings.Probing settings;
     private UserQueries userQueries;
     private final Map<ProbeQuery, Integer> chosenVariants = new EnumMap<>(ProbeQuery.class);
-    private final FailedQueries failed = new FailedQueries();
+    private final FailedQueries failedQueries = new FailedQueries();
     private final Map<ProbeQuery, List<Row>> infrequentResults = new EnumMap<>(ProbeQuery.class);
-    private final BinlogStartReader logStart = new BinlogStartReader();
+    private final BinlogStartReader binlogStartReader = new BinlogStartReader();
     private final ServerUptime uptime;
     private @Nullable ServerProfile profile;
     private Map<ProbeQuery, List<String>> variants = Map.of();
@@ -67,7 +67,7 @@ public final class ProbeScript {
     private boolean isReplica;
     private volatile boolean hasRoles;
     private boolean refusesClients;
-    private OptionalLong refusals = OptionalLong.empty();
+    private OptionalLong refusedConnectionCount = OptionalLong.empty();
 
     /** @param key used only in messages */
     public ProbeScript(InstanceKey key, MySqlSettings.Probing settings) {
@@ -82,43 +82,44 @@ public final class ProbeScript {
     }
 
     /** Applies reloaded settings from the next run on. */
-    public void configure(MySqlSettings.Probing reloaded) {
-        if (!reloaded.queries().equals(settings.queries())) {
-            userQueries = new UserQueries(key, reloaded.queries());
+    public void configure(MySqlSettings.Probing newSettings) {
+        if (!newSettings.queries().equals(settings.queries())) {
+            userQueries = new UserQueries(key, newSettings.queries());
         }
-        if (reloaded.skipMaxScaleCheck() != settings.skipMaxScaleCheck()) {
+        if (newSettings.skipMaxScaleCheck() != settings.skipMaxScaleCheck()) {
             reset();
         }
-        settings = reloaded;
+        settings = newSettings;
     }
 
     /** Discards the cached state after a reconnect, since the server may have restarted with another version. */
     public void reset() {
         profile = null;
         chosenVariants.clear();
-        failed.clear();
+        failedQueries.clear();
         infrequentResults.clear();
-        logStart.reset();
-        uptime.connectionEnded();
+        binlogStartReader.reset();
+        uptime.onConnectionClosed();
     }
 
     /** Returns the cached profile, or reads it in one round trip. */
     public ServerProfile loadProfile(Session session) throws SQLException {
-        ServerProfile known = profile;
-        if (known != null) {
-            return known;
+        ServerProfile cachedProfile = profile;
+        if (cachedProfile != null) {
+            return cachedProfile;
         }
-        ServerProfile loaded = settings.skipMaxScaleCheck() ? readProfile(session) : readProfileOrMaxScale(session);
-        setProfile(loaded);
+        ServerProfile loadedProfile =
+                settings.skipMaxScaleCheck() ? readProfile(session) : readProfileOrMaxScale(session);
+        setProfile(loadedProfile);
         hasResponded = true;
-        return loaded;
+        return loadedProfile;
     }
 
     /** Reads the profile again, because plugins add variables at run time. */
     public ServerProfile reloadProfile(Session session) throws SQLException {
-        ServerProfile loaded = readProfile(session);
-        setProfile(loaded);
-        return loaded;
+        ServerProfile loadedProfile = readProfile(session);
+        setProfile(loadedProfile);
+        return loadedProfile;
     }
 
     private static ServerProfile readProfile(Session session) throws SQLException {
@@ -142,9 +143,9 @@ public final class ProbeScript {
         return readProfile(session);
     }
 
-    private void setProfile(ServerProfile loaded) {
-        profile = loaded;
-        variants = loaded.statements(Dialect.of(loaded.version()));
+    private void setProfile(ServerProfile loadedProfile) {
+        profile = loadedProfile;
+        variants = loadedProfile.statements(Dialect.of(loadedProfile.version()));
     }
 
     /** Whether the server responded during the last run, even if the run then failed. */
@@ -159,27 +160,28 @@ public final class ProbeScript {
 
     public ProbeRows run(Session session) throws SQLException {
         hasResponded = false;
-        List<String> blocked = blocked(session);
-        ServerProfile current = loadProfile(session);
+        List<String> blockedStatements = blockedStatements(session);
+        ServerProfile currentProfile = loadProfile(session);
         boolean isInfrequentDue = infrequentResults.isEmpty() || isInfrequentExpired(infrequentReadAt);
         List<ProbeQuery> queries = new ArrayList<>();
         for (ProbeQuery query : ProbeQuery.values()) {
             boolean isDue =
                     query == ProbeQuery.WAITING_APPLIERS ? hasBacklog : isInfrequentDue || !query.isInfrequent();
             isDue |= query == ProbeQuery.GRANTS && isReplica;
-            isDue |= query == ProbeQuery.PERSISTED && System.nanoTime() - persistedReadAt > PERSISTED_PERIOD.toNanos();
-            isDue |= query.isInfrequent() && failed.contains(query);
+            isDue |= query == ProbeQuery.PERSISTED
+                    && System.nanoTime() - persistedReadAt > PERSISTED_VARIABLES_INTERVAL.toNanos();
+            isDue |= query.isInfrequent() && failedQueries.contains(query);
             if (!variants.containsKey(query) || !isDue || (query == ProbeQuery.HELD_LOCKS && !isReplica)) {
-                failed.remove(query);
-            } else if (!failed.isPaused(query)) {
+                failedQueries.remove(query);
+            } else if (!failedQueries.isPaused(query)) {
                 queries.add(query);
             }
         }
         // Skip the binary log position while an earlier query for it still hangs. A log rotation that waits for a
         // semi-sync acknowledgement holds the binary log's mutex, and the other queries can still show that wait.
-        boolean isBinlogBlocked =
-                queries.removeIf(query -> query == ProbeQuery.BINLOG_POSITION && blocked.contains(statement(query)));
-        requireUnblocked(queries.stream().map(this::statement).toList(), blocked);
+        boolean isBinlogBlocked = queries.removeIf(
+                query -> query == ProbeQuery.BINLOG_POSITION && blockedStatements.contains(statement(query)));
+        requireUnblocked(queries.stream().map(this::statement).toList(), blockedStatements);
         Map<ProbeQuery, List<Row>> results = execute(session, queries);
         hasResponded = true;
         if (isBinlogBlocked
@@ -190,12 +192,12 @@ public final class ProbeScript {
                     + " is blocked although no commit is waiting for semi-sync; check the disk and the process list");
         }
         if (haveAccountsChanged(results) && !queries.contains(ProbeQuery.CREDENTIALS)) {
-            results.putAll(executeNow(session, ProbeQuery.CREDENTIALS, blocked));
+            results.putAll(executeNow(session, ProbeQuery.CREDENTIALS, blockedStatements));
         }
         if (isInfrequentDue) {
             infrequentReadAt = System.nanoTime();
         }
-        cacheInfrequent(current, results);
+        cacheInfrequent(currentProfile, results);
         infrequentResults.forEach(results::putIfAbsent);
         hasRoles = results.getOrDefault(ProbeQuery.GRANTS, List.of()).stream()
                 .flatMap(row -> row.first().stream())
@@ -206,27 +208,29 @@ public final class ProbeScript {
         if (hasBacklog && !queries.contains(ProbeQuery.WAITING_APPLIERS)) {
             // Check the appliers now. Otherwise the readiness check could name a blocked replica as the candidate until
             // the next probe.
-            results.putAll(executeNow(session, ProbeQuery.WAITING_APPLIERS, blocked));
+            results.putAll(executeNow(session, ProbeQuery.WAITING_APPLIERS, blockedStatements));
         }
-        Map<UserQuery, String> userResults = userQueries.run(session, blocked);
+        Map<UserQuery, String> userResults = userQueries.run(session, blockedStatements);
         return new ProbeRows(
-                current.version(),
+                currentProfile.version(),
                 results,
                 userResults,
                 uptime.current(),
                 refusesClients || session.usesAdminInterface(),
-                logStart.read(session, current.version(), results, blocked),
+                binlogStartReader.read(session, currentProfile.version(), results, blockedStatements),
                 errors(isBinlogBlocked));
     }
 
     private Map<String, String> errors(boolean isBinlogBlocked) {
         Map<String, String> errors = new TreeMap<>();
-        failed.describe(errors);
+        failedQueries.addErrorsTo(errors);
         userQueries
                 .errors()
                 .forEach((userQuery, error) -> errors.put(userQuery.key().name(), error));
         if (isBinlogBlocked) {
-            errors.put(ProbeQuery.BINLOG_POSITION.description(), "the statement is waiting for a semi-sync acknowledgement");
+            errors.put(
+                    ProbeQuery.BINLOG_POSITION.description(),
+                    "the statement is waiting for a semi-sync acknowledgement");
         }
         return errors;
     }
@@ -236,7 +240,7 @@ public final class ProbeScript {
      * too.
      */
     private boolean haveAccountsChanged(Map<ProbeQuery, List<Row>> results) {
-        int before = channelAccountsHash;
+        int previousHash = channelAccountsHash;
         channelAccountsHash = 0;
         for (Row channel : results.getOrDefault(ProbeQuery.CHANNELS, List.of())) {
             channelAccountsHash += Objects.hash(
@@ -245,28 +249,30 @@ public final class ProbeScript {
                     channel.textOrEmpty("source_user", "master_user"),
                     channel.isYes("replica_io_running", "slave_io_running"));
         }
-        return channelAccountsHash != before;
+        return channelAccountsHash != previousHash;
     }
 
     /** Runs a query that this probe's other results have made necessary. */
-    private Map<ProbeQuery, List<Row>> executeNow(Session session, ProbeQuery query, List<String> blocked)
+    private Map<ProbeQuery, List<Row>> executeNow(Session session, ProbeQuery query, List<String> blockedStatements)
             throws SQLException {
-        return variants.containsKey(query) && !failed.isPaused(query) && !blocked.contains(statement(query))
+        return variants.containsKey(query)
+                        && !failedQueries.isPaused(query)
+                        && !blockedStatements.contains(statement(query))
                 ? execute(session, List.of(query))
                 : Map.of();
     }
 
-    private List<String> blocked(Session session) throws SQLException {
-        List<String> blocked = session.blockedStatements();
-        requireUnblocked(List.of(Variables.namesStatement()), blocked);
-        return blocked;
+    private List<String> blockedStatements(Session session) throws SQLException {
+        List<String> blockedStatements = session.blockedStatements();
+        requireUnblocked(List.of(Variables.namesStatement()), blockedStatements);
+        return blockedStatements;
     }
 
-    private void requireUnblocked(List<String> statements, List<String> blocked) throws SQLException {
+    private void requireUnblocked(List<String> statements, List<String> blockedStatements) throws SQLException {
         for (String statement : statements) {
-            if (Collections.frequency(blocked, statement) >= MAX_BLOCKED) {
+            if (Collections.frequency(blockedStatements, statement) >= MAX_BLOCKED_CONNECTIONS) {
                 hasResponded = true;
-                throw SqlErrors.blocked(MAX_BLOCKED
+                throw SqlErrors.blocked(MAX_BLOCKED_CONNECTIONS
                         + " earlier connections are still waiting for this statement; check the process list: "
                         + statement.substring(0, Math.min(60, statement.length())));
             }
@@ -283,55 +289,55 @@ public final class ProbeScript {
 
     /** The server's admin interface; empty if it has none or its profile has not been read. */
     public Optional<AdminInterface> adminInterface() {
-        ServerProfile known = profile;
-        return known == null ? Optional.empty() : known.adminInterface();
+        ServerProfile cachedProfile = profile;
+        return cachedProfile == null ? Optional.empty() : cachedProfile.adminInterface();
     }
 
     /** Reads only the channels and the variables, in one round trip once the profile is cached. */
     public Map<ProbeQuery, List<Row>> readStatus(Session session) throws SQLException {
-        List<String> blocked = blocked(session);
+        List<String> blockedStatements = blockedStatements(session);
         loadProfile(session);
-        requireUnblocked(List.of(statement(ProbeQuery.VARIABLES), statement(ProbeQuery.CHANNELS)), blocked);
+        requireUnblocked(List.of(statement(ProbeQuery.VARIABLES), statement(ProbeQuery.CHANNELS)), blockedStatements);
         return execute(session, List.of(ProbeQuery.VARIABLES, ProbeQuery.CHANNELS));
     }
 
     private Map<ProbeQuery, List<Row>> execute(Session session, List<ProbeQuery> queries) throws SQLException {
         Map<ProbeQuery, List<Row>> results = new EnumMap<>(ProbeQuery.class);
         List<ProbeQuery> batch = new ArrayList<>();
-        List<ProbeQuery> alone = new ArrayList<>();
-        queries.forEach(query -> (failed.contains(query) ? alone : batch).add(query));
+        List<ProbeQuery> unbatchedQueries = new ArrayList<>();
+        queries.forEach(query -> (failedQueries.contains(query) ? unbatchedQueries : batch).add(query));
         try {
-            List<List<Row>> all = batch.isEmpty()
+            List<List<Row>> batchResults = batch.isEmpty()
                     ? List.of()
                     : session.queryAll(batch.stream().map(this::statement).toList());
             for (int i = 0; i < batch.size(); i++) {
-                results.put(batch.get(i), all.get(i));
+                results.put(batch.get(i), batchResults.get(i));
             }
         } catch (SQLException e) {
             if (!SqlErrors.leavesConnectionUsable(e)) {
                 throw e;
             }
-            alone.addAll(batch);
+            unbatchedQueries.addAll(batch);
         }
-        executeOneByOne(session, alone, results);
+        executeOneByOne(session, unbatchedQueries, results);
         return results;
     }
 
     /** Runs required queries first, so that an error that affects all statements marks no optional query as failed. */
     private void executeOneByOne(Session session, List<ProbeQuery> queries, Map<ProbeQuery, List<Row>> results)
             throws SQLException {
-        List<ProbeQuery> ordered = new ArrayList<>(queries);
-        ordered.sort(Comparator.comparing(ProbeQuery::isRequired).reversed());
-        for (ProbeQuery query : ordered) {
+        List<ProbeQuery> requiredFirst = new ArrayList<>(queries);
+        requiredFirst.sort(Comparator.comparing(ProbeQuery::isRequired).reversed());
+        for (ProbeQuery query : requiredFirst) {
             try {
                 results.put(query, executeFirstSupported(session, query));
-                failed.remove(query);
+                failedQueries.remove(query);
                 hasResponded = true;
             } catch (SQLException e) {
                 if (query.isRequired() || !SqlErrors.leavesConnectionUsable(e)) {
                     throw e;
                 }
-                if (failed.add(query, e)) {
+                if (failedQueries.add(query, e)) {
                     LOG.warn("[{}] failed to report [{}]; the value stays unknown: [{}]", key, query, e.getMessage());
                 }
             }
@@ -360,11 +366,12 @@ public final class ProbeScript {
         return variants.getOrDefault(query, List.of()).get(chosenVariants.getOrDefault(query, 0));
     }
 
-    private static boolean isInfrequentExpired(long since) {
-        return System.nanoTime() - since > ServerProfile.infrequentInterval().toNanos();
+    private static boolean isInfrequentExpired(long readAtNanos) {
+        return System.nanoTime() - readAtNanos
+                > ServerProfile.infrequentInterval().toNanos();
     }
 
-    private void cacheInfrequent(ServerProfile current, Map<ProbeQuery, List<Row>> results) {
+    private void cacheInfrequent(ServerProfile currentProfile, Map<ProbeQuery, List<Row>> results) {
         results.forEach((query, rows) -> {
             if (query.isInfrequent()) {
                 infrequentResults.put(query, query == ProbeQuery.VARIABLE_NAMES ? List.of() : rows);
@@ -373,11 +380,12 @@ public final class ProbeScript {
         if (results.containsKey(ProbeQuery.PERSISTED)) {
             persistedReadAt = System.nanoTime();
         }
-        results.getOrDefault(ProbeQuery.UPTIME, List.of()).forEach(row -> uptime.reported(row.numberOrZero("value")));
-        countRefusals(results.getOrDefault(ProbeQuery.REFUSALS, List.of()));
+        results.getOrDefault(ProbeQuery.UPTIME, List.of())
+                .forEach(row -> uptime.recordReportedUptime(row.numberOrZero("value")));
+        updateRefusedConnections(results.getOrDefault(ProbeQuery.REFUSED_CONNECTIONS, List.of()));
         List<Row> names = results.get(ProbeQuery.VARIABLE_NAMES);
-        if (names != null && !ServerProfile.of(current.version(), names).equals(current)) {
-            setProfile(ServerProfile.of(current.version(), names));
+        if (names != null && !ServerProfile.of(currentProfile.version(), names).equals(currentProfile)) {
+            setProfile(ServerProfile.of(currentProfile.version(), names));
         }
     }
 
@@ -385,11 +393,11 @@ public final class ProbeScript {
      * Sets {@code refusesClients} if the server's count of refused connections has increased. A decrease is ignored,
      * because a server restart resets the counter.
      */
-    private void countRefusals(List<Row> rows) {
+    private void updateRefusedConnections(List<Row> rows) {
         if (!rows.isEmpty()) {
-            long now = rows.get(0).numberOrZero("value");
-            refusesClients = refusals.isPresent() && now > refusals.getAsLong();
-            refusals = OptionalLong.of(now);
+            long currentCount = rows.get(0).numberOrZero("value");
+            refusesClients = refusedConnectionCount.isPresent() && currentCount > refusedConnectionCount.getAsLong();
+            refusedConnectionCount = OptionalLong.of(currentCount);
         }
     }
 }

@@ -19,29 +19,29 @@ import java.util.function.UnaryOperator;
  */
 public final class ReplicaFinder {
 
-    private final UnaryOperator<String> resolve;
+    private final UnaryOperator<String> hostResolver;
     private final int ownPort;
 
-    /** @param resolve normalizes a replica's host name */
-    ReplicaFinder(UnaryOperator<String> resolve, int ownPort) {
-        this.resolve = resolve;
+    /** @param hostResolver normalizes a replica's host name */
+    ReplicaFinder(UnaryOperator<String> hostResolver, int ownPort) {
+        this.hostResolver = hostResolver;
         this.ownPort = ownPort;
     }
 
     /**
-     * @param listed rows of {@code SHOW REPLICAS}
-     * @param isListKnown false if that list could not be read
-     * @param threads rows of the binlog dump threads
+     * @param listedReplicas rows of {@code SHOW REPLICAS}
+     * @param wasListRead false if that list could not be read
+     * @param dumpThreads rows of the binlog dump threads
      */
-    SortedSet<InstanceKey> find(List<Row> listed, boolean isListKnown, List<Row> threads) {
-        SortedSet<InstanceKey> found = new TreeSet<>();
+    SortedSet<InstanceKey> find(List<Row> listedReplicas, boolean wasListRead, List<Row> dumpThreads) {
+        SortedSet<InstanceKey> replicas = new TreeSet<>();
         Set<Integer> portsWithoutHost = new HashSet<>();
         int withoutHostCount = 0;
-        for (Row row : listed) {
+        for (Row row : listedReplicas) {
             String host = row.textOrEmpty("host");
             int port = (int) row.numberOrZero("port");
             if (!host.isEmpty() && port > 0) {
-                found.add(new InstanceKey(resolve.apply(host), port));
+                replicas.add(new InstanceKey(hostResolver.apply(host), port));
             } else {
                 withoutHostCount++;
                 // CDC readers often register with port 0.
@@ -50,37 +50,38 @@ public final class ReplicaFinder {
                 }
             }
         }
-        boolean isListEnough = isListKnown && withoutHostCount == 0;
-        if (!isListEnough) {
+        boolean isListComplete = wasListRead && withoutHostCount == 0;
+        if (!isListComplete) {
             int port =
                     portsWithoutHost.size() == 1 ? portsWithoutHost.iterator().next() : ownPort;
-            unlisted(found, threads).forEach(host -> found.add(new InstanceKey(host, port)));
+            unlistedHosts(replicas, dumpThreads).forEach(host -> replicas.add(new InstanceKey(host, port)));
         }
-        return found;
+        return replicas;
     }
 
     /** The hosts of dump threads that match no listed replica. Each listed replica matches one thread from its host. */
-    private List<String> unlisted(Set<InstanceKey> listed, List<Row> threads) {
-        List<String> accounted =
-                new ArrayList<>(listed.stream().map(InstanceKey::host).toList());
-        List<String> rest = new ArrayList<>();
-        for (Row thread : threads) {
+    private List<String> unlistedHosts(Set<InstanceKey> listedReplicas, List<Row> dumpThreads) {
+        List<String> unmatchedListedHosts =
+                new ArrayList<>(listedReplicas.stream().map(InstanceKey::host).toList());
+        List<String> result = new ArrayList<>();
+        for (Row thread : dumpThreads) {
             String host = host(thread.textOrEmpty("host"));
             if (!host.isEmpty()) {
-                String resolved = resolve.apply(host);
-                if (!accounted.remove(resolved)) {
-                    rest.add(resolved);
+                String resolvedHost = hostResolver.apply(host);
+                if (!unmatchedListedHosts.remove(resolvedHost)) {
+                    result.add(resolvedHost);
                 }
             }
         }
-        return rest;
+        return result;
     }
 
     /** Strips the port from a client address, and the brackets from an IPv6 address. */
-    public static String host(String client) {
-        int colon = client.lastIndexOf(':');
-        String host =
-                colon < 0 || Row.parse(client.substring(colon + 1)).isEmpty() ? client : client.substring(0, colon);
+    public static String host(String clientAddress) {
+        int colon = clientAddress.lastIndexOf(':');
+        String host = colon < 0 || Row.parse(clientAddress.substring(colon + 1)).isEmpty()
+                ? clientAddress
+                : clientAddress.substring(0, colon);
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 }

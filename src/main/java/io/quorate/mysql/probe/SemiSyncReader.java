@@ -19,19 +19,19 @@ final class SemiSyncReader {
     /** @param status rows of {@code SHOW GLOBAL STATUS} */
     static SemiSync read(Row variables, List<Row> status, int priority) {
         Row values = asRow(status);
-        boolean hasSource = variables
+        boolean hasSourcePlugin = variables
                 .text("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled")
                 .isPresent();
-        boolean hasReplica = variables
+        boolean hasReplicaPlugin = variables
                 .text("rpl_semi_sync_replica_enabled", "rpl_semi_sync_slave_enabled")
                 .isPresent();
         return new SemiSync(
-                hasSource && hasReplica,
+                hasSourcePlugin && hasReplicaPlugin,
                 variables.isYes("rpl_semi_sync_source_enabled", "rpl_semi_sync_master_enabled"),
                 values.isYes("rpl_semi_sync_source_status", "rpl_semi_sync_master_status"),
                 Duration.ofMillis(
                         variables.numberOrZero("rpl_semi_sync_source_timeout", "rpl_semi_sync_master_timeout")),
-                waitForReplicas(variables, hasSource),
+                requiredAckCount(variables, hasSourcePlugin),
                 waitsWithoutReplicas(variables),
                 (int) values.numberOrZero("rpl_semi_sync_source_clients", "rpl_semi_sync_master_clients"),
                 (int) values.numberOrZero("rpl_semi_sync_source_wait_sessions", "rpl_semi_sync_master_wait_sessions"),
@@ -44,10 +44,10 @@ final class SemiSyncReader {
     }
 
     /** MariaDB always waits for one replica and has no variable for the count. */
-    private static int waitForReplicas(Row variables, boolean hasSource) {
+    private static int requiredAckCount(Row variables, boolean hasSourcePlugin) {
         return (int) variables
                 .number("rpl_semi_sync_source_wait_for_replica_count", "rpl_semi_sync_master_wait_for_slave_count")
-                .orElse(hasSource ? 1 : 0);
+                .orElse(hasSourcePlugin ? 1 : 0);
     }
 
     /** True if the server lacks the variable, since ON is the default. */

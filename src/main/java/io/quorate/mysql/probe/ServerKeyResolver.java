@@ -11,28 +11,30 @@ public final class ServerKeyResolver {
     private ServerKeyResolver() {}
 
     /** @throws ServerException if the variable that the method requires is empty */
-    public static InstanceKey of(InstanceKey connected, MySqlSettings.Names.OwnName method, ProbeRows probe)
+    public static InstanceKey of(
+            InstanceKey connectedKey, MySqlSettings.NameResolution.OwnNameSource method, ProbeRows probe)
             throws ServerException {
         if (probe.version().isBinlogServer()) {
-            return connected;
+            return connectedKey;
         }
         return switch (method) {
-            case AS_CONNECTED -> connected;
-            case HOSTNAME -> named(connected, probe, "hostname");
-            case REPORT_HOST -> named(connected, probe, "report_host");
+            case AS_CONNECTED -> connectedKey;
+            case HOSTNAME -> keyFromVariable(connectedKey, probe, "hostname");
+            case REPORT_HOST -> keyFromVariable(connectedKey, probe, "report_host");
         };
     }
 
-    private static InstanceKey named(InstanceKey connected, ProbeRows probe, String variable) throws ServerException {
+    private static InstanceKey keyFromVariable(InstanceKey connectedKey, ProbeRows probe, String variable)
+            throws ServerException {
         String name = probe.variables().textOrEmpty(variable).trim();
         if (name.isEmpty()) {
-            String message = connected + " has an empty " + variable
+            String message = connectedKey + " has an empty " + variable
                     + ", which MySQLHostnameResolveMethod requires; set it on the server," + " or use another method";
             throw new ServerException(
                     new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, message, true),
                     0,
                     new IllegalStateException(message));
         }
-        return new InstanceKey(name, connected.port());
+        return new InstanceKey(name, connectedKey.port());
     }
 }

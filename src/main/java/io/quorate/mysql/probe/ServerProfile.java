@@ -14,7 +14,7 @@ import java.util.Set;
 /**
  * The facts about a server that decide which statements are sent to it. Read once for each connection.
  *
- * @param variables the names in {@link Variables#USED} that the server has
+ * @param variables the names in {@link Variables#PROBED_VARIABLES} that the server has
  * @param hasPerformanceSchema whether the performance schema is on; when it is off, its tables exist but are empty
  * @param adminInterface where the server accepts administrators when it has too many connections
  */
@@ -24,12 +24,12 @@ public record ServerProfile(
         boolean hasPerformanceSchema,
         Optional<AdminInterface> adminInterface) {
 
-    private static final String GROUP =
+    private static final String GROUP_MEMBERS_QUERY =
             "SELECT member_id, member_host, member_port, member_state%s FROM performance_schema.replication_group_members";
-    private static final String CREDENTIALS =
+    private static final String CREDENTIALS_QUERY =
             "SELECT user_name%s, IFNULL(user_password, '') != '' OR IFNULL(ssl_cert, '') != '' AS has_secret"
                     + " FROM mysql.slave_master_info";
-    private static final String NDB_NODES =
+    private static final String NDB_NODES_QUERY =
             "SELECT SUBSTRING(service_uri, 9) AS host FROM ndbinfo.processes WHERE process_name = 'mysqld'";
 
     public ServerProfile {
@@ -78,25 +78,28 @@ public record ServerProfile(
             variants.put(ProbeQuery.SEMI_SYNC_STATUS, List.of("SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync%'"));
         }
         if (has("group_replication_group_name")) {
-            variants.put(ProbeQuery.GROUP, List.of(GROUP.formatted(", member_role"), GROUP.formatted("")));
+            variants.put(
+                    ProbeQuery.GROUP,
+                    List.of(GROUP_MEMBERS_QUERY.formatted(", member_role"), GROUP_MEMBERS_QUERY.formatted("")));
         }
         if (has("event_scheduler")) {
             variants.put(ProbeQuery.EVENTS, List.of(EventReader.QUERY));
         }
         if (hasPerformanceSchema && !version.isMariaDb() && version.isAtLeast(8, 0, 0)) {
-            variants.put(ProbeQuery.PERSISTED, List.of(SettingsReader.PERSISTED));
+            variants.put(ProbeQuery.PERSISTED, List.of(SettingsReader.PERSISTED_VARIABLES_QUERY));
         }
         if (version.isNdb()) {
-            variants.put(ProbeQuery.NDB_NODES, List.of(NDB_NODES));
+            variants.put(ProbeQuery.NDB_NODES, List.of(NDB_NODES_QUERY));
         }
         variants.put(ProbeQuery.UPTIME, List.of("SHOW GLOBAL STATUS LIKE 'Uptime'"));
-        variants.put(ProbeQuery.REFUSALS, List.of("SHOW GLOBAL STATUS LIKE 'Connection_errors_max_connections'"));
+        variants.put(
+                ProbeQuery.REFUSED_CONNECTIONS, List.of("SHOW GLOBAL STATUS LIKE 'Connection_errors_max_connections'"));
         variants.put(ProbeQuery.GRANTS, List.of("SHOW GRANTS"));
         variants.put(ProbeQuery.VARIABLE_NAMES, List.of(Variables.namesStatement()));
         if (!version.isMariaDb()) {
             variants.put(
                     ProbeQuery.CREDENTIALS,
-                    List.of(CREDENTIALS.formatted(", channel_name"), CREDENTIALS.formatted("")));
+                    List.of(CREDENTIALS_QUERY.formatted(", channel_name"), CREDENTIALS_QUERY.formatted("")));
         }
         return variants;
     }

@@ -33,7 +33,7 @@ public final class ServerUptime {
         this.startTimes = startTimes;
     }
 
-    void reported(long seconds) {
+    void recordReportedUptime(long seconds) {
         if (startedAt.isPresent()) {
             return;
         }
@@ -50,7 +50,7 @@ public final class ServerUptime {
         startTimes.put(key, start);
     }
 
-    void connectionEnded() {
+    void onConnectionClosed() {
         hasReconnected |= startedAt.isPresent();
         startedAt = OptionalLong.empty();
     }

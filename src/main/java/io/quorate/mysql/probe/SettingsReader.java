@@ -34,51 +34,52 @@ final class SettingsReader {
      * Selects only the persisted variables that depend on whether the server is a primary or a replica, so that no
      * secret is read.
      */
-    static final String PERSISTED = "SELECT variable_name, variable_value FROM performance_schema.persisted_variables"
-            + " WHERE variable_name IN ('read_only', 'super_read_only', 'offline_mode', 'event_scheduler',"
-            + " 'skip_replica_start', 'skip_slave_start') OR variable_name LIKE 'rpl_semi_sync%'";
+    static final String PERSISTED_VARIABLES_QUERY =
+            "SELECT variable_name, variable_value FROM performance_schema.persisted_variables"
+                    + " WHERE variable_name IN ('read_only', 'super_read_only', 'offline_mode', 'event_scheduler',"
+                    + " 'skip_replica_start', 'skip_slave_start') OR variable_name LIKE 'rpl_semi_sync%'";
 
     private static final String COLUMN = "settings";
 
     private String lastText = "";
-    private List<Row> lastPersisted = List.of();
-    private ServerSettings last = ServerSettings.NONE;
+    private List<Row> lastPersistedRows = List.of();
+    private ServerSettings lastSettings = ServerSettings.NONE;
 
     /** The select-list item for a server with these variables; empty if it has none of {@link #NAMES}. */
-    static Optional<String> selectItem(Collection<String> available) {
+    static Optional<String> selectItem(Collection<String> availableVariables) {
         String items = NAMES.stream()
-                .filter(available::contains)
-                .filter(name -> !isSuperseded(name, available))
+                .filter(availableVariables::contains)
+                .filter(name -> !isSuperseded(name, availableVariables))
                 // have_ssl is needed only on MariaDB, and reading it on MySQL causes a deprecation warning.
-                .filter(name -> !name.equals("have_ssl") || available.contains("gtid_strict_mode"))
-                .map(name -> "CONCAT('" + ServerSettings.currentName(name) + "=', @@global." + name + ")")
+                .filter(name -> !name.equals("have_ssl") || availableVariables.contains("gtid_strict_mode"))
+                .map(name -> "CONCAT('" + ServerSettings.normalizeName(name) + "=', @@global." + name + ")")
                 .collect(Collectors.joining(", "));
         return items.isEmpty() ? Optional.empty() : Optional.of("CONCAT_WS(';', " + items + ") AS " + COLUMN);
     }
 
-    private static boolean isSuperseded(String name, Collection<String> available) {
-        String current = ServerSettings.currentName(name);
-        return !current.equals(name) && available.contains(current);
+    private static boolean isSuperseded(String name, Collection<String> availableVariables) {
+        String currentName = ServerSettings.normalizeName(name);
+        return !currentName.equals(name) && availableVariables.contains(currentName);
     }
 
-    ServerSettings read(Row variables, List<Row> persisted) {
+    ServerSettings read(Row variables, List<Row> persistedRows) {
         String text = variables.textOrEmpty(COLUMN);
-        if (!text.equals(lastText) || !persisted.equals(lastPersisted)) {
-            last = new ServerSettings(values(text), parsePersisted(persisted));
+        if (!text.equals(lastText) || !persistedRows.equals(lastPersistedRows)) {
+            lastSettings = new ServerSettings(parseValues(text), parsePersisted(persistedRows));
             lastText = text.intern();
-            lastPersisted = persisted;
+            lastPersistedRows = persistedRows;
         }
-        return last;
+        return lastSettings;
     }
 
-    private static Map<String, String> values(String text) {
+    private static Map<String, String> parseValues(String text) {
         Map<String, String> values = new HashMap<>();
         for (String item : text.split(";")) {
-            int equals = item.indexOf('=');
-            if (equals > 0) {
+            int separatorIndex = item.indexOf('=');
+            if (separatorIndex > 0) {
                 values.put(
-                        item.substring(0, equals).intern(),
-                        item.substring(equals + 1).intern());
+                        item.substring(0, separatorIndex).intern(),
+                        item.substring(separatorIndex + 1).intern());
             }
         }
         return values;
@@ -87,7 +88,8 @@ final class SettingsReader {
     private static Map<String, String> parsePersisted(List<Row> rows) {
         Map<String, String> values = new HashMap<>();
         for (Row row : rows) {
-            values.put(ServerSettings.currentName(row.textOrEmpty("variable_name")), row.textOrEmpty("variable_value"));
+            values.put(
+                    ServerSettings.normalizeName(row.textOrEmpty("variable_name")), row.textOrEmpty("variable_value"));
         }
         return values;
     }

@@ -30,9 +30,9 @@ final class UserQueries {
     private final Map<UserQuery, String> errors = new EnumMap<>(UserQuery.class);
 
     /** @param key used only in messages */
-    UserQueries(InstanceKey key, Map<UserQuery, String> configured) {
+    UserQueries(InstanceKey key, Map<UserQuery, String> configuredQueries) {
         this.key = key;
-        configured.forEach((userQuery, query) -> {
+        configuredQueries.forEach((userQuery, query) -> {
             String text = SqlText.withoutTerminator(query);
             if (userQuery != UserQuery.REPLICATION_CREDENTIALS && !text.isEmpty()) {
                 queries.put(userQuery, text);
@@ -43,24 +43,25 @@ final class UserQueries {
     /**
      * Returns the result of each query that has one.
      *
-     * @param blocked statements that are still running on abandoned connections; they count as failed
+     * @param blockedStatements statements that are still running on abandoned connections; they count as failed
      * @throws SQLException only if the connection is lost
      */
-    Map<UserQuery, String> run(Session session, List<String> blocked) throws SQLException {
+    Map<UserQuery, String> run(Session session, List<String> blockedStatements) throws SQLException {
         List<UserQuery> batch = new ArrayList<>();
-        List<UserQuery> alone = new ArrayList<>();
+        List<UserQuery> unbatchedQueries = new ArrayList<>();
         queries.forEach((userQuery, query) -> {
-            if (blocked.contains(query)) {
-                failed(userQuery, "an earlier execution timed out and is still running");
+            if (blockedStatements.contains(query)) {
+                recordFailure(userQuery, "an earlier execution timed out and is still running");
             } else {
-                (mayReturnSeveralResults(query) || errors.containsKey(userQuery) ? alone : batch).add(userQuery);
+                (mayReturnSeveralResults(query) || errors.containsKey(userQuery) ? unbatchedQueries : batch)
+                        .add(userQuery);
             }
         });
         if (batch.size() == 1 || !runBatch(session, batch)) {
-            alone.addAll(batch);
+            unbatchedQueries.addAll(batch);
         }
-        for (UserQuery userQuery : alone) {
-            runAlone(session, userQuery);
+        for (UserQuery userQuery : unbatchedQueries) {
+            runSeparately(session, userQuery);
         }
         return new EnumMap<>(lastResults);
     }
@@ -97,18 +98,18 @@ final class UserQueries {
         }
     }
 
-    private void runAlone(Session session, UserQuery userQuery) throws SQLException {
+    private void runSeparately(Session session, UserQuery userQuery) throws SQLException {
         try {
             storeResult(userQuery, session.query(query(userQuery)));
         } catch (SQLException e) {
             if (!SqlErrors.leavesConnectionUsable(e)) {
                 throw e;
             }
-            failed(userQuery, String.valueOf(e.getMessage()));
+            recordFailure(userQuery, String.valueOf(e.getMessage()));
         }
     }
 
-    private void failed(UserQuery userQuery, String reason) {
+    private void recordFailure(UserQuery userQuery, String reason) {
         if (errors.put(userQuery, reason) == null) {
             LOG.warn("[{}] failed to run [{}]: [{}]", key, userQuery.key(), reason);
         }

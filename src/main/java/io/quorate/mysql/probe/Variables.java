@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class Variables {
 
     /** Contains both old and new names. If a server has both, the reader uses the first one it finds. */
-    static final List<String> USED = List.of(
+    static final List<String> PROBED_VARIABLES = List.of(
             "hostname",
             "report_host",
             "server_id",
@@ -53,10 +53,10 @@ final class Variables {
             "group_replication_view_change_uuid");
 
     /** The variables that are read only once per connection, because they change only with a restart. */
-    private static final List<String> AT_CONNECT =
+    private static final List<String> READ_ONCE_VARIABLES =
             List.of("performance_schema", "admin_address", "admin_port", "extra_port");
 
-    private static final String NAMES = Stream.of(USED, SettingsReader.NAMES, AT_CONNECT)
+    private static final String NAMES_QUERY = Stream.of(PROBED_VARIABLES, SettingsReader.NAMES, READ_ONCE_VARIABLES)
             .flatMap(List::stream)
             .collect(Collectors.joining("', '", "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('", "')"));
 
@@ -67,7 +67,7 @@ final class Variables {
      * because the server truncates long values in this output.
      */
     static String namesStatement() {
-        return NAMES;
+        return NAMES_QUERY;
     }
 
     static Set<String> names(List<Row> rows) {
@@ -83,7 +83,7 @@ final class Variables {
      */
     static String valuesStatement(Collection<String> names) {
         List<String> items = new ArrayList<>();
-        for (String name : USED) {
+        for (String name : PROBED_VARIABLES) {
             boolean isSuperseded = name.equals("log_slave_updates") && names.contains("log_replica_updates");
             if (names.contains(name) && !isSuperseded) {
                 items.add("@@global." + name + " AS " + name);

@@ -22,23 +22,23 @@ public final class HostnameResolver {
     /** How long lookups are skipped after a DNS timeout. */
     private static final Duration TIMEOUT_BACKOFF = Duration.ofSeconds(10);
 
-    private volatile MySqlSettings.Names settings;
-    private final NameService names;
+    private volatile MySqlSettings.NameResolution settings;
+    private final NameService nameService;
     private final InstantSource clock;
     private final ResolveCache cache;
     private volatile Instant backoffUntil = Instant.MIN;
 
-    public HostnameResolver(MySqlSettings.Names settings, NameService names, InstantSource clock) {
+    public HostnameResolver(MySqlSettings.NameResolution settings, NameService nameService, InstantSource clock) {
         this.settings = settings;
-        this.names = names;
+        this.nameService = nameService;
         this.clock = clock;
         this.cache = new ResolveCache(settings.expiry());
     }
 
     /** Applies to later lookups; cached names stay until they expire. */
-    public void configure(MySqlSettings.Names reloaded) {
-        settings = reloaded;
-        cache.expireNewEntriesAfter(reloaded.expiry());
+    public void configure(MySqlSettings.NameResolution newSettings) {
+        settings = newSettings;
+        cache.setExpiryForNewEntries(newSettings.expiry());
     }
 
     /**
@@ -68,17 +68,17 @@ public final class HostnameResolver {
             return name;
         }
         try {
-            String resolved = switch (settings.resolve()) {
+            String resolvedName = switch (settings.resolve()) {
                 case NONE, DEFAULT -> name;
                 case CNAME -> SystemNameService.isLiteral(name) ? name : canonicalName(name);
                 case ADDR -> canonicalName(name);
-                case IP -> names.preferredAddress(name, settings.dnsTimeout());
+                case IP -> nameService.preferredAddress(name, settings.dnsTimeout());
             };
-            if (isRejected(resolved)) {
+            if (isRejected(resolvedName)) {
                 return name;
             }
-            cache.put(name, resolved, now);
-            return resolved;
+            cache.put(name, resolvedName, now);
+            return resolvedName;
         } catch (SocketTimeoutException e) {
             // Skip lookups for a while. One probe may resolve many names, and should wait for at most one timeout.
             backoffUntil = clock.instant().plus(TIMEOUT_BACKOFF);
@@ -94,14 +94,14 @@ public final class HostnameResolver {
      * kept in that case.
      */
     private String canonicalName(String name) throws IOException {
-        String canonical = names.canonicalName(name, settings.dnsTimeout());
+        String canonical = nameService.canonicalName(name, settings.dnsTimeout());
         return SystemNameService.isLiteral(canonical) ? name : canonical;
     }
 
     /** Records that the server reached by one name reports another name for itself. */
-    public void recordOwnName(String reachedBy, String ownName) {
-        if (!reachedBy.equals(ownName) && !reachedBy.isEmpty() && !ownName.isEmpty()) {
-            cache.put(reachedBy, ownName, clock.instant());
+    public void recordOwnName(String connectedName, String ownName) {
+        if (!connectedName.equals(ownName) && !connectedName.isEmpty() && !ownName.isEmpty()) {
+            cache.put(connectedName, ownName, clock.instant());
         }
     }
 
@@ -116,13 +116,13 @@ public final class HostnameResolver {
     }
 
     /** The unexpired cache entries. */
-    public SortedMap<String, String> known() {
-        return cache.content(clock.instant());
+    public SortedMap<String, String> cachedNames() {
+        return cache.unexpiredEntries(clock.instant());
     }
 
-    private boolean isRejected(String resolved) {
+    private boolean isRejected(String resolvedName) {
         return settings.rejectPattern()
-                .map(pattern -> pattern.isFoundIn(resolved))
+                .map(pattern -> pattern.isFoundIn(resolvedName))
                 .orElse(false);
     }
 }

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 public final class KnownPeers implements PeerNames {
 
     private final HostnameResolver resolver;
-    private final Supplier<? extends Map<InstanceKey, String>> registered;
+    private final Supplier<? extends Map<InstanceKey, String>> registeredNames;
     private final SourceIdentifier identifier;
     /** The UUID of each probed server; an empty string if it has none. */
     private final Map<InstanceKey, String> uuids = new ConcurrentHashMap<>();
@@ -32,19 +32,19 @@ public final class KnownPeers implements PeerNames {
     /** The names under which each source has appeared in channels. */
     private final Map<InstanceKey, Set<InstanceKey>> aliases = new ConcurrentHashMap<>();
 
-    /** @param registered the names by which replicas should connect to servers */
+    /** @param registeredNames the names by which replicas should connect to servers */
     public KnownPeers(
             HostnameResolver resolver,
-            Supplier<? extends Map<InstanceKey, String>> registered,
+            Supplier<? extends Map<InstanceKey, String>> registeredNames,
             SourceIdentifier identifier) {
         this.resolver = resolver;
-        this.registered = registered;
+        this.registeredNames = registeredNames;
         this.identifier = identifier;
     }
 
     /** Records that the server reached by one name reports another name for itself. */
-    public void recordOwnName(InstanceKey reachedBy, InstanceKey ownKey) {
-        resolver.recordOwnName(reachedBy.host(), ownKey.host());
+    public void recordOwnName(InstanceKey connectedKey, InstanceKey ownKey) {
+        resolver.recordOwnName(connectedKey.host(), ownKey.host());
     }
 
     /**
@@ -53,28 +53,28 @@ public final class KnownPeers implements PeerNames {
      * @param uuid empty if the server has no UUID of its own
      */
     public void recordProbe(InstanceKey key, String uuid) {
-        String before = uuids.put(key, uuid);
-        if (uuid.equals(before)) {
+        String previousUuid = uuids.put(key, uuid);
+        if (uuid.equals(previousUuid)) {
             return;
         }
-        if (before != null) {
-            serversByUuid.computeIfPresent(before, (unused, all) -> without(all, key));
+        if (previousUuid != null) {
+            serversByUuid.computeIfPresent(previousUuid, (unused, keys) -> without(keys, key));
         }
         if (!uuid.isEmpty()) {
             serversByUuid.merge(uuid, Set.of(key), KnownPeers::union);
         }
     }
 
-    private static Set<InstanceKey> without(Set<InstanceKey> all, InstanceKey removedKey) {
-        TreeSet<InstanceKey> rest = new TreeSet<>(all);
-        rest.remove(removedKey);
-        return rest;
+    private static Set<InstanceKey> without(Set<InstanceKey> keys, InstanceKey removedKey) {
+        TreeSet<InstanceKey> remainingKeys = new TreeSet<>(keys);
+        remainingKeys.remove(removedKey);
+        return remainingKeys;
     }
 
-    private static Set<InstanceKey> union(Set<InstanceKey> some, Set<InstanceKey> others) {
-        TreeSet<InstanceKey> all = new TreeSet<>(some);
-        all.addAll(others);
-        return all;
+    private static Set<InstanceKey> union(Set<InstanceKey> first, Set<InstanceKey> second) {
+        TreeSet<InstanceKey> combinedKeys = new TreeSet<>(first);
+        combinedKeys.addAll(second);
+        return combinedKeys;
     }
 
     @Override
@@ -83,24 +83,24 @@ public final class KnownPeers implements PeerNames {
     }
 
     @Override
-    public InstanceKey source(InstanceKey named, String uuid, boolean isConnected) {
-        InstanceKey found = find(named, uuid, isConnected);
+    public InstanceKey resolveSource(InstanceKey reportedKey, String uuid, boolean isConnected) {
+        InstanceKey sourceKey = identifySource(reportedKey, uuid, isConnected);
         if (isConnected) {
-            recordAlias(named, found);
+            recordAlias(reportedKey, sourceKey);
         }
-        return found;
+        return sourceKey;
     }
 
-    private void recordAlias(InstanceKey named, InstanceKey source) {
-        if (!source.equals(sources.put(named, source)) && !named.equals(source)) {
-            aliases.merge(source, Set.of(named), KnownPeers::union);
+    private void recordAlias(InstanceKey reportedKey, InstanceKey source) {
+        if (!source.equals(sources.put(reportedKey, source)) && !reportedKey.equals(source)) {
+            aliases.merge(source, Set.of(reportedKey), KnownPeers::union);
         }
     }
 
     /** The other names by which replicas know the server. */
     public List<InstanceKey> aliasesOf(InstanceKey key) {
         return aliases.getOrDefault(key, Set.of()).stream()
-                .filter(named -> key.equals(sources.get(named)))
+                .filter(reportedKey -> key.equals(sources.get(reportedKey)))
                 .toList();
     }
 
@@ -113,50 +113,51 @@ public final class KnownPeers implements PeerNames {
             return;
         }
         recordProbe(key, uuid);
-        for (InstanceKey named : storedAliases) {
-            if (!sources.containsKey(named)) {
-                recordAlias(named, key);
-                identifier.restore(named, key);
+        for (InstanceKey reportedKey : storedAliases) {
+            if (!sources.containsKey(reportedKey)) {
+                recordAlias(reportedKey, key);
+                identifier.restore(reportedKey, key);
             }
         }
     }
 
-    private InstanceKey find(InstanceKey named, String uuid, boolean isConnected) {
-        InstanceKey byName =
-                serverRegisteredAs(named).orElseGet(() -> new InstanceKey(resolver.resolve(named.host()), named.port()));
+    private InstanceKey identifySource(InstanceKey reportedKey, String uuid, boolean isConnected) {
+        InstanceKey resolvedKey = serverRegisteredAs(reportedKey)
+                .orElseGet(() -> new InstanceKey(resolver.resolve(reportedKey.host()), reportedKey.port()));
         // A disconnected replica may still report the UUID of its previous source.
-        boolean isCertain = uuid.isEmpty() || !isConnected || uuid.equals(uuids.get(byName));
-        if (uuids.containsKey(byName) && isCertain) {
-            identifier.remember(named, byName);
-            return byName;
+        boolean isConsistentWithUuid = uuid.isEmpty() || !isConnected || uuid.equals(uuids.get(resolvedKey));
+        if (uuids.containsKey(resolvedKey) && isConsistentWithUuid) {
+            identifier.remember(reportedKey, resolvedKey);
+            return resolvedKey;
         }
-        InstanceKey found = serverWithUuid(uuid)
-                .filter(key -> key.port() == byName.port())
-                .orElseGet(() -> byName.equals(named) ? identifier.of(named, isConnected) : byName);
-        recordOwnName(named, found);
-        return found;
+        InstanceKey sourceKey = serverWithUuid(uuid)
+                .filter(key -> key.port() == resolvedKey.port())
+                .orElseGet(() ->
+                        resolvedKey.equals(reportedKey) ? identifier.identify(reportedKey, isConnected) : resolvedKey);
+        recordOwnName(reportedKey, sourceKey);
+        return sourceKey;
     }
 
     /** The server for which the name was registered, unless a probed server really has that name. */
-    private Optional<InstanceKey> serverRegisteredAs(InstanceKey named) {
-        Map<InstanceKey, String> namesByServer = registered.get();
-        if (namesByServer.isEmpty() || uuids.containsKey(named)) {
+    private Optional<InstanceKey> serverRegisteredAs(InstanceKey reportedKey) {
+        Map<InstanceKey, String> namesByServer = registeredNames.get();
+        if (namesByServer.isEmpty() || uuids.containsKey(reportedKey)) {
             return Optional.empty();
         }
         Set<InstanceKey> matches = new TreeSet<>();
         namesByServer.forEach((key, name) -> {
-            if (key.port() == named.port() && name.equalsIgnoreCase(named.host())) {
+            if (key.port() == reportedKey.port() && name.equalsIgnoreCase(reportedKey.host())) {
                 matches.add(key);
             }
         });
-        return only(matches);
+        return singleElement(matches);
     }
 
     private Optional<InstanceKey> serverWithUuid(String uuid) {
-        return only(serversByUuid.getOrDefault(uuid, Set.of()));
+        return singleElement(serversByUuid.getOrDefault(uuid, Set.of()));
     }
 
-    private static Optional<InstanceKey> only(Set<InstanceKey> keys) {
+    private static Optional<InstanceKey> singleElement(Set<InstanceKey> keys) {
         return keys.size() == 1 ? keys.stream().findFirst() : Optional.empty();
     }
 }

@@ -16,11 +16,11 @@ public interface NameService {
 
     /** The first IPv4 address if there is one, otherwise the first address. */
     default String preferredAddress(String host, Duration timeout) throws IOException {
-        List<InetAddress> all = addresses(host, timeout);
-        return all.stream()
+        List<InetAddress> resolvedAddresses = addresses(host, timeout);
+        return resolvedAddresses.stream()
                 .filter(Inet4Address.class::isInstance)
                 .findFirst()
-                .orElse(all.get(0))
+                .orElse(resolvedAddresses.get(0))
                 .getHostAddress();
     }
 }

@@ -15,7 +15,7 @@ public interface PeerNames {
      * @param uuid the source's UUID as of the replica's last connection; empty if unknown, and on MariaDB
      * @param isConnected whether the replica is connected to the source now
      */
-    default InstanceKey source(InstanceKey named, String uuid, boolean isConnected) {
-        return new InstanceKey(resolve(named.host()), named.port());
+    default InstanceKey resolveSource(InstanceKey reportedKey, String uuid, boolean isConnected) {
+        return new InstanceKey(resolve(reportedKey.host()), reportedKey.port());
     }
 }

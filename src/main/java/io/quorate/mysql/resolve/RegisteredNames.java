@@ -20,23 +20,23 @@ public final class RegisteredNames {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegisteredNames.class);
 
-    private final Supplier<? extends Map<InstanceKey, String>> registered;
-    private final Identification identification;
-    private final BooleanSupplier skipsBinlogServers;
+    private final Supplier<? extends Map<InstanceKey, String>> registeredNames;
+    private final ServerIdentifier identifier;
+    private final BooleanSupplier skipsCheckForBinlogServers;
     private final Set<InstanceKey> binlogServers = ConcurrentHashMap.newKeySet();
 
     /** Connects to an address and returns a string that is unique to the server behind it. */
-    public interface Identification {
-        String of(InstanceKey key) throws ServerException;
+    public interface ServerIdentifier {
+        String identify(InstanceKey key) throws ServerException;
     }
 
     public RegisteredNames(
-            Supplier<? extends Map<InstanceKey, String>> registered,
-            Identification identification,
-            BooleanSupplier skipsBinlogServers) {
-        this.skipsBinlogServers = skipsBinlogServers;
-        this.registered = registered;
-        this.identification = identification;
+            Supplier<? extends Map<InstanceKey, String>> registeredNames,
+            ServerIdentifier identifier,
+            BooleanSupplier skipsCheckForBinlogServers) {
+        this.skipsCheckForBinlogServers = skipsCheckForBinlogServers;
+        this.registeredNames = registeredNames;
+        this.identifier = identifier;
     }
 
     /** Records whether the server is a binlog server, which cannot answer the identifying query. */
@@ -50,7 +50,7 @@ public final class RegisteredNames {
 
     public SourceChange withRegisteredName(SourceChange change) {
         InstanceKey source = change.source();
-        String name = registered.get().getOrDefault(source, "");
+        String name = registeredNames.get().getOrDefault(source, "");
         if (name.isEmpty() || name.equalsIgnoreCase(source.host())) {
             return change;
         }
@@ -61,11 +61,11 @@ public final class RegisteredNames {
     }
 
     private boolean isSameServer(InstanceKey source, InstanceKey alias) {
-        if (binlogServers.contains(source) && skipsBinlogServers.getAsBoolean()) {
+        if (binlogServers.contains(source) && skipsCheckForBinlogServers.getAsBoolean()) {
             return true;
         }
         try {
-            if (identification.of(alias).equals(identification.of(source))) {
+            if (identifier.identify(alias).equals(identifier.identify(source))) {
                 return true;
             }
             LOG.warn(
@@ -73,7 +73,11 @@ public final class RegisteredNames {
                     alias,
                     source);
         } catch (ServerException e) {
-            LOG.warn("Cannot verify the name {} registered for {}; using the server's own name: {}", alias, source, e.getMessage());
+            LOG.warn(
+                    "Cannot verify the name {} registered for {}; using the server's own name: {}",
+                    alias,
+                    source,
+                    e.getMessage());
         }
         return false;
     }

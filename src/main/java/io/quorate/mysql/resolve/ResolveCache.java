@@ -20,13 +20,13 @@ final class ResolveCache {
     private volatile Duration expiry;
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
-    private record Entry(String resolved, Instant expiresAt) {}
+    private record Entry(String resolvedName, Instant expiresAt) {}
 
     ResolveCache(Duration expiry) {
         this.expiry = expiry;
     }
 
-    void expireNewEntriesAfter(Duration newExpiry) {
+    void setExpiryForNewEntries(Duration newExpiry) {
         expiry = newExpiry;
     }
 
@@ -36,14 +36,14 @@ final class ResolveCache {
             return Optional.empty();
         }
         if (now.isBefore(entry.expiresAt())) {
-            return Optional.of(entry.resolved());
+            return Optional.of(entry.resolvedName());
         }
         entries.remove(name, entry);
         return Optional.empty();
     }
 
-    void put(String name, String resolved, Instant now) {
-        store(name, new Entry(resolved, now.plus(expiry)), now);
+    void put(String name, String resolvedName, Instant now) {
+        store(name, new Entry(resolvedName, now.plus(expiry)), now);
     }
 
     /** Records a failed lookup: the name resolves to itself until the lookup is retried. */
@@ -54,7 +54,7 @@ final class ResolveCache {
     /** Bounds the cache, because API callers can submit any number of names. */
     private void store(String name, Entry entry, Instant now) {
         if (entries.size() >= MAX_ENTRIES && !entries.containsKey(name)) {
-            entries.values().removeIf(old -> !now.isBefore(old.expiresAt()));
+            entries.values().removeIf(cachedEntry -> !now.isBefore(cachedEntry.expiresAt()));
             if (entries.size() >= MAX_ENTRIES) {
                 entries.clear();
             }
@@ -72,13 +72,13 @@ final class ResolveCache {
     }
 
     /** The unexpired entries, sorted by name. */
-    SortedMap<String, String> content(Instant now) {
-        SortedMap<String, String> content = new TreeMap<>();
+    SortedMap<String, String> unexpiredEntries(Instant now) {
+        SortedMap<String, String> unexpiredEntries = new TreeMap<>();
         entries.forEach((name, entry) -> {
             if (now.isBefore(entry.expiresAt())) {
-                content.put(name, entry.resolved());
+                unexpiredEntries.put(name, entry.resolvedName());
             }
         });
-        return content;
+        return unexpiredEntries;
     }
 }

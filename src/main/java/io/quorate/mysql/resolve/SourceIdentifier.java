@@ -29,7 +29,7 @@ public final class SourceIdentifier {
 
     /** Connects to an address and returns the key that the server reports for itself. */
     public interface OwnKeyReader {
-        InstanceKey readOwnKey(InstanceKey reachedBy) throws ServerException;
+        InstanceKey readOwnKey(InstanceKey address) throws ServerException;
     }
 
     private record Entry(InstanceKey ownKey, Instant expiresAt) {}
@@ -45,43 +45,43 @@ public final class SourceIdentifier {
      * @param isConnected whether the replica is connected to the server; if not, the server may be dead and is not
      *     contacted
      */
-    InstanceKey of(InstanceKey named, boolean isConnected) {
+    InstanceKey identify(InstanceKey sourceKey, boolean isConnected) {
         Instant now = clock.instant();
-        Entry last = cache.get(named);
-        if (last != null && (!isConnected || now.isBefore(last.expiresAt()))) {
-            return last.ownKey();
+        Entry cachedEntry = cache.get(sourceKey);
+        if (cachedEntry != null && (!isConnected || now.isBefore(cachedEntry.expiresAt()))) {
+            return cachedEntry.ownKey();
         }
-        return isConnected ? readOwnKey(named, now) : named;
+        return isConnected ? readOwnKey(sourceKey, now) : sourceKey;
     }
 
     /** Caches a mapping that was found by other means. */
-    void remember(InstanceKey named, InstanceKey ownKey) {
-        if (!named.equals(ownKey)) {
+    void remember(InstanceKey sourceKey, InstanceKey ownKey) {
+        if (!sourceKey.equals(ownKey)) {
             if (cache.size() >= MAX_ENTRIES) {
                 cache.clear();
             }
-            cache.put(named, new Entry(ownKey, clock.instant().plus(TTL)));
+            cache.put(sourceKey, new Entry(ownKey, clock.instant().plus(TTL)));
         }
     }
 
     /** Loads a stored mapping as already expired, so that it is checked again once a replica is connected. */
-    void restore(InstanceKey named, InstanceKey ownKey) {
-        cache.putIfAbsent(named, new Entry(ownKey, Instant.MIN));
+    void restore(InstanceKey sourceKey, InstanceKey ownKey) {
+        cache.putIfAbsent(sourceKey, new Entry(ownKey, Instant.MIN));
     }
 
-    private InstanceKey readOwnKey(InstanceKey named, Instant now) {
+    private InstanceKey readOwnKey(InstanceKey sourceKey, Instant now) {
         try {
-            InstanceKey ownKey = reader.readOwnKey(named);
+            InstanceKey ownKey = reader.readOwnKey(sourceKey);
             // Also caches a name that maps to itself. Otherwise every probe would query the source until it is
             // monitored.
-            cache.put(named, new Entry(ownKey, now.plus(TTL)));
+            cache.put(sourceKey, new Entry(ownKey, now.plus(TTL)));
             return ownKey;
         } catch (ServerException e) {
-            LOG.debug("Cannot read the host name of the replication source {}: {}", named, e.getMessage());
+            LOG.debug("Cannot read the host name of the replication source {}: {}", sourceKey, e.getMessage());
             return cache.merge(
-                            named,
-                            new Entry(named, now.plus(RETRY_INTERVAL)),
-                            (last, none) -> new Entry(last.ownKey(), none.expiresAt()))
+                            sourceKey,
+                            new Entry(sourceKey, now.plus(RETRY_INTERVAL)),
+                            (cachedEntry, retryEntry) -> new Entry(cachedEntry.ownKey(), retryEntry.expiresAt()))
                     .ownKey();
         }
     }

@@ -24,15 +24,16 @@ public final class SystemNameService implements NameService {
 
     private static final int THREADS = 8;
 
-    private final ThreadPoolExecutor lookups;
+    private final ThreadPoolExecutor lookupPool;
 
     public SystemNameService() {
-        lookups = new ThreadPoolExecutor(THREADS, THREADS, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, "name-lookup");
-            thread.setDaemon(true);
-            return thread;
-        });
-        lookups.allowCoreThreadTimeOut(true);
+        lookupPool =
+                new ThreadPoolExecutor(THREADS, THREADS, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                    Thread thread = new Thread(task, "name-lookup");
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        lookupPool.allowCoreThreadTimeOut(true);
     }
 
     /** All addresses of the host, in the system's order. An IP literal needs no lookup. */
@@ -53,14 +54,14 @@ public final class SystemNameService implements NameService {
     }
 
     private <T> T submit(Duration timeout, String host, Callable<T> lookup) throws IOException {
-        Future<T> result = lookups.submit(lookup);
+        Future<T> result = lookupPool.submit(lookup);
         try {
             return result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             result.cancel(true);
             throw new SocketTimeoutException("the DNS lookup of " + host + " timed out");
         } catch (ExecutionException e) {
-            throw unwrapped(e.getCause(), host);
+            throw asIoException(e.getCause(), host);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted during the DNS lookup of " + host);
@@ -71,19 +72,19 @@ public final class SystemNameService implements NameService {
         try {
             return lookup.call();
         } catch (Exception e) {
-            throw unwrapped(e, host);
+            throw asIoException(e, host);
         }
     }
 
-    private static IOException unwrapped(@Nullable Throwable error, String host) {
+    private static IOException asIoException(@Nullable Throwable error, String host) {
         if (error instanceof IOException io) {
             return io;
         }
-        UnknownHostException unknown = new UnknownHostException(host);
+        UnknownHostException unknownHost = new UnknownHostException(host);
         if (error != null) {
-            unknown.initCause(error);
+            unknownHost.initCause(error);
         }
-        return unknown;
+        return unknownHost;
     }
 
     /** Whether the host is an IPv4 or IPv6 literal. */

@@ -29,28 +29,31 @@ final class Reply {
 
     /** Protocol::HandshakeV10. The server accepts any password, so the nonce is constant. */
     Reply handshake(String version) {
-        integer(10, 1).terminated(version).integer(1, 4).terminated("n".repeat(8));
-        integer(CAPABILITIES, 2).integer(UTF8MB4, 1).integer(AUTOCOMMIT, 2).integer(CAPABILITIES >> 16, 2);
-        return integer(21, 1)
-                .integer(0, 10)
-                .terminated("n".repeat(12))
-                .terminated("caching_sha2_password")
+        writeInteger(10, 1).writeNullTerminated(version).writeInteger(1, 4).writeNullTerminated("n".repeat(8));
+        writeInteger(CAPABILITIES, 2)
+                .writeInteger(UTF8MB4, 1)
+                .writeInteger(AUTOCOMMIT, 2)
+                .writeInteger(CAPABILITIES >> 16, 2);
+        return writeInteger(21, 1)
+                .writeInteger(0, 10)
+                .writeNullTerminated("n".repeat(12))
+                .writeNullTerminated("caching_sha2_password")
                 .endPacket();
     }
 
     /** A result set, or an OK packet if there are no rows. */
     Reply result(List<Map<String, String>> rows, boolean hasMore) {
         if (!rows.isEmpty()) {
-            integer(rows.get(0).size(), 1).endPacket();
-            rows.get(0).keySet().forEach(this::column);
+            writeInteger(rows.get(0).size(), 1).endPacket();
+            rows.get(0).keySet().forEach(this::writeColumnDefinition);
             for (Map<String, String> row : rows) {
-                row.values().forEach(this::text);
+                row.values().forEach(this::writeLengthEncoded);
                 endPacket();
             }
         }
-        integer(rows.isEmpty() ? OK : END_OF_ROWS, 1).integer(0, 2);
-        return integer(AUTOCOMMIT | (hasMore ? MORE_RESULTS : 0), 2)
-                .integer(0, 2)
+        writeInteger(rows.isEmpty() ? OK : END_OF_ROWS, 1).writeInteger(0, 2);
+        return writeInteger(AUTOCOMMIT | (hasMore ? MORE_RESULTS : 0), 2)
+                .writeInteger(0, 2)
                 .endPacket();
     }
 
@@ -59,47 +62,47 @@ final class Reply {
     }
 
     /** Protocol::ColumnDefinition41. */
-    private void column(String name) {
-        List.of("def", "", "", "", name, name).forEach(this::text);
-        integer(12, 1)
-                .integer(UTF8MB4, 2)
-                .integer(1024, 4)
-                .integer(VAR_STRING, 1)
-                .integer(0, 5)
+    private void writeColumnDefinition(String name) {
+        List.of("def", "", "", "", name, name).forEach(this::writeLengthEncoded);
+        writeInteger(12, 1)
+                .writeInteger(UTF8MB4, 2)
+                .writeInteger(1024, 4)
+                .writeInteger(VAR_STRING, 1)
+                .writeInteger(0, 5)
                 .endPacket();
     }
 
-    private void text(String value) {
+    private void writeLengthEncoded(String value) {
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > 250) {
-            integer(TWO_BYTE_LENGTH, 1).integer(bytes.length, 2);
+            writeInteger(TWO_BYTE_LENGTH, 1).writeInteger(bytes.length, 2);
         } else {
-            integer(bytes.length, 1);
+            writeInteger(bytes.length, 1);
         }
         payload.writeBytes(bytes);
     }
 
-    private Reply terminated(String value) {
+    private Reply writeNullTerminated(String value) {
         payload.writeBytes(value.getBytes(StandardCharsets.UTF_8));
-        return integer(0, 1);
+        return writeInteger(0, 1);
     }
 
-    private Reply integer(int value, int bytes) {
-        littleEndian(payload, value, bytes);
+    private Reply writeInteger(int value, int byteCount) {
+        writeLittleEndian(payload, value, byteCount);
         return this;
     }
 
     private Reply endPacket() {
-        littleEndian(packets, payload.size(), 3);
+        writeLittleEndian(packets, payload.size(), 3);
         packets.write(sequence++);
         packets.writeBytes(payload.toByteArray());
         payload.reset();
         return this;
     }
 
-    private static void littleEndian(ByteArrayOutputStream out, int value, int bytes) {
-        for (int i = 0, rest = value; i < bytes; i++, rest >>>= 8) {
-            out.write(rest);
+    private static void writeLittleEndian(ByteArrayOutputStream out, int value, int byteCount) {
+        for (int i = 0, remainingBits = value; i < byteCount; i++, remainingBits >>>= 8) {
+            out.write(remainingBits);
         }
     }
 }

@@ -18,13 +18,13 @@ final class SimulatedServer {
     private static final Pattern VARIABLE = Pattern.compile("@@(?:\\w+\\.)?(\\w+)");
     private static final Pattern ASSIGNMENT = Pattern.compile("SET GLOBAL (\\w+) = (\\d+)");
     private static final Pattern SOURCE_HOST = Pattern.compile("SOURCE_HOST = '([^']+)'");
-    private static final String VARIABLES = """
+    private static final String VARIABLE_DEFAULTS = """
             version_comment=MySQL log_bin=1 log_replica_updates=1 binlog_format=ROW binlog_row_image=FULL gtid_mode=ON
             performance_schema=ON super_read_only=0 slave_net_timeout=60 auto_increment_increment=1 autocommit=1
             character_set_client=utf8mb4 character_set_connection=utf8mb4 character_set_server=utf8mb4
             max_allowed_packet=67108864 transaction_isolation=REPEATABLE-READ sql_mode=STRICT_TRANS_TABLES
             """;
-    private static final String CHANNEL = """
+    private static final String REPLICA_STATUS_DEFAULTS = """
             Source_User=repl Source_Log_File=binlog.000001 Read_Source_Log_Pos=1000 Relay_Source_Log_File=binlog.000001
             Exec_Source_Log_Pos=1000 Relay_Log_File=relay.000002 Relay_Log_Pos=1200 Auto_Position=1 Seconds_Behind_Source=0
             Source_SSL_Allowed=No Get_Source_public_key=0 Channel_Name=
@@ -32,9 +32,9 @@ final class SimulatedServer {
 
     private final String host;
     private final String uuid;
-    private final String executed;
+    private final String executedGtids;
     private final Map<String, SimulatedServer> network;
-    private final Map<String, String> variables = new ConcurrentHashMap<>(pairs(VARIABLES));
+    private final Map<String, String> variables = new ConcurrentHashMap<>(parsePairs(VARIABLE_DEFAULTS));
     private volatile @Nullable SimulatedServer source;
     private volatile boolean isAlive = true;
     private volatile boolean isIoStarted = true;
@@ -44,14 +44,14 @@ final class SimulatedServer {
     SimulatedServer(String host, int id, @Nullable SimulatedServer source, Map<String, SimulatedServer> network) {
         this.host = host;
         this.uuid = new UUID(1, id).toString();
-        this.executed = source == null ? uuid + ":1-100" : source.executed;
+        this.executedGtids = source == null ? uuid + ":1-100" : source.executedGtids;
         this.source = source;
         this.network = network;
         variables.put("version", VERSION);
         variables.put("hostname", host);
         variables.put("server_id", Integer.toString(id));
         variables.put("server_uuid", uuid);
-        variables.put("gtid_executed", executed);
+        variables.put("gtid_executed", executedGtids);
         variables.put("gtid_purged", "");
         variables.put("read_only", source == null ? "0" : "1");
     }
@@ -72,23 +72,23 @@ final class SimulatedServer {
         if (sql.contains("SELECT")) {
             return select(sql);
         }
-        change(sql);
+        applyChange(sql);
         return List.of();
     }
 
     private List<Map<String, String>> show(String sql) {
         if (sql.startsWith("SHOW GLOBAL VARIABLES")) {
             return variables.entrySet().stream()
-                    .map(variable -> pairs("Variable_name=" + variable.getKey() + " Value=" + variable.getValue()))
+                    .map(variable -> parsePairs("Variable_name=" + variable.getKey() + " Value=" + variable.getValue()))
                     .toList();
         }
         return switch (sql) {
             case "SHOW REPLICA STATUS" -> replicaStatus();
-            case "SHOW MASTER STATUS" -> List.of(pairs("File=binlog.000001 Position=1000"));
+            case "SHOW MASTER STATUS" -> List.of(parsePairs("File=binlog.000001 Position=1000"));
             case "SHOW REPLICAS" ->
                 network.values().stream()
                         .filter(other -> equals(other.source) && other.isIoStarted)
-                        .map(other -> pairs("Host=" + other.host + " Port=" + PORT))
+                        .map(other -> parsePairs("Host=" + other.host + " Port=" + PORT))
                         .toList();
             default -> List.of();
         };
@@ -96,7 +96,7 @@ final class SimulatedServer {
 
     private List<Map<String, String>> select(String sql) {
         if (sql.contains("WAIT_FOR_EXECUTED_GTID_SET") || sql.contains("last_error_timestamp")) {
-            return List.of(pairs("result=0"));
+            return List.of(parsePairs("result=0"));
         }
         Map<String, String> row = new LinkedHashMap<>();
         VARIABLE.matcher(sql)
@@ -106,26 +106,26 @@ final class SimulatedServer {
     }
 
     private List<Map<String, String>> replicaStatus() {
-        SimulatedServer current = source;
-        if (current == null) {
+        SimulatedServer currentSource = source;
+        if (currentSource == null) {
             return List.of();
         }
-        Map<String, String> row = pairs(CHANNEL);
-        row.put("Source_Host", current.host);
+        Map<String, String> row = parsePairs(REPLICA_STATUS_DEFAULTS);
+        row.put("Source_Host", currentSource.host);
         row.put("Source_Port", Integer.toString(PORT));
-        row.put("Source_UUID", current.uuid);
-        row.put("Retrieved_Gtid_Set", executed);
+        row.put("Source_UUID", currentSource.uuid);
+        row.put("Retrieved_Gtid_Set", executedGtids);
         row.put("Replica_SQL_Running", isSqlStarted ? "Yes" : "No");
         row.put("Replica_IO_Running", isIoStarted ? "Yes" : "No");
-        if (!current.isAlive) {
+        if (!currentSource.isAlive) {
             row.replace("Replica_IO_Running", "Yes", "Connecting");
             row.put("Last_IO_Errno", "2003");
-            row.put("Last_IO_Error", "Can't connect to MySQL server on '" + current.host + "' (111)");
+            row.put("Last_IO_Error", "Can't connect to MySQL server on '" + currentSource.host + "' (111)");
         }
         return List.of(row);
     }
 
-    private void change(String sql) {
+    private void applyChange(String sql) {
         Matcher assignment = ASSIGNMENT.matcher(sql);
         Matcher newSource = SOURCE_HOST.matcher(sql);
         if (assignment.matches()) {
@@ -144,7 +144,7 @@ final class SimulatedServer {
         }
     }
 
-    private static Map<String, String> pairs(String text) {
+    private static Map<String, String> parsePairs(String text) {
         Map<String, String> pairs = new LinkedHashMap<>();
         for (String pair : text.replace('\n', ' ').split(" ")) {
             int separator = pair.indexOf('=');

@@ -5,10 +5,10 @@ import java.sql.SQLException;
 /** Runs calls on a gateway's connection, within the gateway's call timeout. */
 public interface Calls {
 
-    <T> T call(OnSession<T> call) throws ServerException;
+    <T> T call(SessionCallback<T> call) throws ServerException;
 
     /** Work to run on the session. */
-    interface OnSession<T> {
-        T on(Session session) throws SQLException;
+    interface SessionCallback<T> {
+        T run(Session session) throws SQLException;
     }
 }

@@ -8,9 +8,10 @@ import java.sql.SQLException;
  */
 public record Cleanup(Session session, String statement) implements AutoCloseable {
 
-    public static <T> T after(Session session, String statement, Calls.OnSession<T> work) throws SQLException {
+    public static <T> T runWithCleanup(Session session, String statement, Calls.SessionCallback<T> work)
+            throws SQLException {
         try (Cleanup cleanup = new Cleanup(session, statement)) {
-            return work.on(cleanup.session());
+            return work.run(cleanup.session());
         }
     }
 

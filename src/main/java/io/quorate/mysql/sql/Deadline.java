@@ -5,12 +5,12 @@ import java.time.Duration;
 /** The time by which a call must have ended. */
 public final class Deadline {
 
-    private final long at;
+    private final long expiryNanos;
     private final Duration limit;
 
     private Deadline(Duration limit) {
         this.limit = limit;
-        this.at = System.nanoTime() + limit.toNanos();
+        this.expiryNanos = System.nanoTime() + limit.toNanos();
     }
 
     public static Deadline in(Duration limit) {
@@ -19,7 +19,7 @@ public final class Deadline {
 
     /** Never negative. */
     public Duration remaining() {
-        return Duration.ofNanos(Math.max(0, at - System.nanoTime()));
+        return Duration.ofNanos(Math.max(0, expiryNanos - System.nanoTime()));
     }
 
     public boolean isOver() {
@@ -31,7 +31,7 @@ public final class Deadline {
         return limit;
     }
 
-    public static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
+    public static Duration shorter(Duration first, Duration second) {
+        return first.compareTo(second) < 0 ? first : second;
     }
 }

@@ -22,7 +22,7 @@ public final class SqlErrors {
      * Login denied (1045, 1129, 1130, 1698, 3118, 3159), password expired (1820, 1862), or privilege missing (1044,
      * 1142, 1143, 1227, 1370).
      */
-    private static final Set<Integer> DENIED =
+    private static final Set<Integer> ACCESS_DENIED_ERRORS =
             Set.of(1044, 1045, 1129, 1130, 1142, 1143, 1227, 1370, 1698, 1820, 1862, 3118, 3159);
     /** Unknown syntax (1064), variable (1193), table (1146), column (1054) or function (1305). */
     private static final Set<Integer> UNKNOWN_TO_SERVER = Set.of(1054, 1064, 1146, 1193, 1305);
@@ -61,7 +61,8 @@ public final class SqlErrors {
     }
 
     public static boolean isAccessDenied(SQLException error) {
-        return DENIED.contains(error.getErrorCode()) || (error.getErrorCode() == 0 && Remedies.isUnusablePlugin(error));
+        return ACCESS_DENIED_ERRORS.contains(error.getErrorCode())
+                || (error.getErrorCode() == 0 && Remedies.isUnusablePlugin(error));
     }
 
     /** Whether the same statement may succeed later on the same connection. */
@@ -86,22 +87,22 @@ public final class SqlErrors {
      *
      * @param isPartial whether the server had already returned its variables
      */
-    public static ServerException exception(InstanceKey key, Exception error, boolean isPartial) {
-        int number = error instanceof SQLException sql ? sql.getErrorCode() : 0;
-        if (number == BLOCKED) {
+    public static ServerException toServerException(InstanceKey key, Exception error, boolean isPartial) {
+        int errorNumber = error instanceof SQLException sql ? sql.getErrorCode() : 0;
+        if (errorNumber == BLOCKED) {
             return new ServerException(new ProbeFailure(Kind.TIMEOUT, key + ": " + error.getMessage(), true), 0, error);
         }
-        if (number == NOT_SENT) {
+        if (errorNumber == NOT_SENT) {
             return new ServerException(
                     new ProbeFailure(Kind.SERVER_ERROR, key + ": " + error.getMessage(), isPartial), 0, error);
         }
-        Kind kind = kind(error, number);
-        String message = message(key, kind, error, number);
+        Kind kind = kind(error, errorNumber);
+        String message = message(key, kind, error, errorNumber);
         Optional<String> remedy = error instanceof SQLException sql ? Remedies.of(sql) : Optional.empty();
         if (remedy.isPresent()) {
             message += (message.endsWith(".") ? " " : ". ") + remedy.get();
         }
-        return new ServerException(new ProbeFailure(kind, message, isPartial), number, error);
+        return new ServerException(new ProbeFailure(kind, message, isPartial), errorNumber, error);
     }
 
     public static ServerException timeout(InstanceKey key, Duration limit, Exception error, boolean isPartial) {
@@ -109,59 +110,61 @@ public final class SqlErrors {
         return new ServerException(new ProbeFailure(Kind.TIMEOUT, message, isPartial), 0, error);
     }
 
-    public static Kind kind(Exception error, int number) {
-        if (number != 0) {
-            if (DENIED.contains(number)) {
+    public static Kind kind(Exception error, int errorNumber) {
+        if (errorNumber != 0) {
+            if (ACCESS_DENIED_ERRORS.contains(errorNumber)) {
                 return Kind.ACCESS_DENIED;
             }
-            if (CONNECTION_LIMIT.contains(number)) {
+            if (CONNECTION_LIMIT.contains(errorNumber)) {
                 return Kind.TOO_MANY_CONNECTIONS;
             }
-            return number == SHUTTING_DOWN ? Kind.REFUSED : Kind.SERVER_ERROR;
+            return errorNumber == SHUTTING_DOWN ? Kind.REFUSED : Kind.SERVER_ERROR;
         }
         if (Remedies.isUnusablePlugin(error)) {
             return Kind.ACCESS_DENIED;
         }
-        if (cause(error, SocketTimeoutException.class).isPresent()
-                || cause(error, NoRouteToHostException.class).isPresent()) {
+        if (findCause(error, SocketTimeoutException.class).isPresent()
+                || findCause(error, NoRouteToHostException.class).isPresent()) {
             return Kind.TIMEOUT;
         }
-        if (cause(error, UnknownHostException.class).isPresent()) {
+        if (findCause(error, UnknownHostException.class).isPresent()) {
             return Kind.UNKNOWN_HOST;
         }
-        if (cause(error, SSLException.class).isPresent()) {
+        if (findCause(error, SSLException.class).isPresent()) {
             return Kind.TLS;
         }
         // An error raised by the driver itself has no I/O cause, and says nothing about whether the server is alive.
-        return isNetwork(error) ? Kind.REFUSED : Kind.SERVER_ERROR;
+        return isNetworkError(error) ? Kind.REFUSED : Kind.SERVER_ERROR;
     }
 
     /** Uses the root cause, because the driver's own messages are several lines of generic advice. */
-    private static String message(InstanceKey key, Kind kind, Exception error, int number) {
-        if (number != 0) {
-            return "%s answered with error %d: %s".formatted(key, number, firstLine(error));
+    private static String message(InstanceKey key, Kind kind, Exception error, int errorNumber) {
+        if (errorNumber != 0) {
+            return "%s answered with error %d: %s".formatted(key, errorNumber, firstLine(error));
         }
-        Throwable root = root(error);
+        Throwable rootCause = rootCause(error);
         return switch (kind) {
-            case TIMEOUT -> key + " is unreachable: " + firstLine(root);
+            case TIMEOUT -> key + " is unreachable: " + firstLine(rootCause);
             case UNKNOWN_HOST -> "The name of " + key + " cannot be resolved to an address";
             case TLS ->
                 "Cannot open a TLS connection to " + key + ": "
-                        + firstLine(cause(error, SSLException.class).orElseThrow());
-            case REFUSED -> key + " refused or broke the connection: " + firstLine(root);
-            case ACCESS_DENIED, TOO_MANY_CONNECTIONS, SERVER_ERROR -> key + ": " + firstLine(root);
+                        + firstLine(findCause(error, SSLException.class).orElseThrow());
+            case REFUSED -> key + " refused or broke the connection: " + firstLine(rootCause);
+            case ACCESS_DENIED, TOO_MANY_CONNECTIONS, SERVER_ERROR -> key + ": " + firstLine(rootCause);
         };
     }
 
     /** Why the TLS handshake failed; empty for other errors, including a connection lost during the handshake. */
-    public static Optional<String> tlsRejection(Exception error) {
-        boolean isLost = root(error) instanceof EOFException;
-        return isLost ? Optional.empty() : cause(error, SSLException.class).map(SqlErrors::firstLine);
+    public static Optional<String> tlsHandshakeError(Exception error) {
+        boolean isConnectionLost = rootCause(error) instanceof EOFException;
+        return isConnectionLost
+                ? Optional.empty()
+                : findCause(error, SSLException.class).map(SqlErrors::firstLine);
     }
 
     /** Whether the failure has an I/O cause, as opposed to an error raised by the driver itself. */
-    public static boolean isNetwork(Exception error) {
-        return cause(error, IOException.class).isPresent();
+    public static boolean isNetworkError(Exception error) {
+        return findCause(error, IOException.class).isPresent();
     }
 
     private static String firstLine(Throwable error) {
@@ -171,15 +174,15 @@ public final class SqlErrors {
                 : text.lines().findFirst().orElse(text);
     }
 
-    private static Throwable root(Throwable error) {
-        Throwable root = error;
-        for (int depth = 0; depth < 20 && root.getCause() != null; depth++) {
-            root = root.getCause();
+    private static Throwable rootCause(Throwable error) {
+        Throwable rootCause = error;
+        for (int depth = 0; depth < 20 && rootCause.getCause() != null; depth++) {
+            rootCause = rootCause.getCause();
         }
-        return root;
+        return rootCause;
     }
 
-    private static <T extends Throwable> Optional<T> cause(Throwable error, Class<T> type) {
+    private static <T extends Throwable> Optional<T> findCause(Throwable error, Class<T> type) {
         Throwable current = error;
         for (int depth = 0; depth < 20 && current != null; depth++) {
             if (type.isInstance(current)) {

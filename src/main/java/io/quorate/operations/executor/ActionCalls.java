@@ -46,19 +46,19 @@ public final class ActionCalls implements ServerAction.Visitor<Call> {
     @Override
     public Call skip(ServerAction.SkipTransaction action) {
         return () -> {
-            Optional<FailingTransaction> failing = connection.history().failingTransaction(action.channel());
-            return failing.isEmpty() ? Optional.empty() : skip(action, failing.get());
+            Optional<FailingTransaction> transaction = connection.history().failingTransaction(action.channel());
+            return transaction.isEmpty() ? Optional.empty() : skip(action, transaction.get());
         };
     }
 
-    private Optional<String> skip(ServerAction.SkipTransaction action, FailingTransaction failing)
+    private Optional<String> skip(ServerAction.SkipTransaction action, FailingTransaction transaction)
             throws ServerException {
-        if (failing.errorNumber() != action.errorNumber()) {
+        if (transaction.errorNumber() != action.errorNumber()) {
             return Optional.of(
-                    "it now fails with a different error, " + failing.errorNumber() + ": " + failing.message());
+                    "it now fails with a different error, " + transaction.errorNumber() + ": " + transaction.message());
         }
-        if (failing.gtid().isPresent()) {
-            connection.history().injectEmpty(failing.gtid().get());
+        if (transaction.gtid().isPresent()) {
+            connection.history().injectEmpty(transaction.gtid().get());
             return Optional.empty();
         }
         if (action.byGtid()) {
@@ -116,9 +116,9 @@ public final class ActionCalls implements ServerAction.Visitor<Call> {
     }
 
     public static Optional<String> purge(BinaryLogs logs, ServerAction.PurgeBinaryLogs action) throws ServerException {
-        Optional<String> obstacle = obstacle(logs, action);
-        if (obstacle.isPresent()) {
-            return obstacle;
+        Optional<String> purgeBlocker = purgeBlocker(logs, action);
+        if (purgeBlocker.isPresent()) {
+            return purgeBlocker;
         }
         logs.purgeTo(action.file());
         return checkPurged(logs, action.file());
@@ -138,7 +138,7 @@ public final class ActionCalls implements ServerAction.Visitor<Call> {
                         + " prevent the purge; retry shortly");
     }
 
-    private static Optional<String> obstacle(BinaryLogs logs, ServerAction.PurgeBinaryLogs action)
+    private static Optional<String> purgeBlocker(BinaryLogs logs, ServerAction.PurgeBinaryLogs action)
             throws ServerException {
         List<String> files = logs.list().stream().map(BinaryLogFile::name).toList();
         if (!files.contains(action.file())) {
@@ -149,11 +149,11 @@ public final class ActionCalls implements ServerAction.Visitor<Call> {
             return Optional.empty();
         }
         List<String> readers = logs.dumpThreadHosts();
-        int known = action.maxReaders().getAsInt();
-        return readers.size() <= known
+        int knownReplicas = action.maxReaders().getAsInt();
+        return readers.size() <= knownReplicas
                 ? Optional.empty()
-                : Optional.of(readers.size() + " connection(s) read its binary log, but it has only " + known
-                + " known replica(s); the readers' hosts: " + readers);
+                : Optional.of(readers.size() + " connection(s) read its binary log, but it has only " + knownReplicas
+                        + " known replica(s); the readers' hosts: " + readers);
     }
 
     @Override
@@ -198,19 +198,19 @@ public final class ActionCalls implements ServerAction.Visitor<Call> {
     @Override
     public Call setSlavePosFromCoordinates(ServerAction.SetSlavePosFromCoordinates action) {
         return () -> {
-            Optional<BinlogCoordinates> applied = connection
+            Optional<BinlogCoordinates> appliedCoordinates = connection
                     .readStatus()
                     .channel(action.channel())
                     .map(ReplicationChannel::executedCoordinates)
                     .filter(coordinates -> !coordinates.isEmpty());
-            if (applied.isEmpty()) {
+            if (appliedCoordinates.isEmpty()) {
                 // The channel has never had coordinates, so gtid_slave_pos is all that is known.
                 return Optional.empty();
             }
             Optional<MariaDbGtidSet> position =
-                    connections.to(action.source()).history().positionAt(applied.get());
+                    connections.to(action.source()).history().positionAt(appliedCoordinates.get());
             if (position.isEmpty()) {
-                return Optional.of(action.source() + " has no binary log event at " + applied.get()
+                return Optional.of(action.source() + " has no binary log event at " + appliedCoordinates.get()
                         + ", so the GTID position is unknown; let the replica apply its relay logs, then retry");
             }
             connection.history().setReplicaPosition(position.get());

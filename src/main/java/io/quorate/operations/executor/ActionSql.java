@@ -25,7 +25,7 @@ final class ActionSql implements ServerAction.Visitor<List<String>> {
     /** The GTID is read from the server at run time. */
     @Override
     public List<String> skip(ServerAction.SkipTransaction action) {
-        return action.byGtid() ? injected("<GTID of the failing transaction>") : sql.skipNext(action.channel());
+        return action.byGtid() ? emptyTransaction("<GTID of the failing transaction>") : sql.skipNext(action.channel());
     }
 
     @Override
@@ -35,23 +35,23 @@ final class ActionSql implements ServerAction.Visitor<List<String>> {
 
     @Override
     public List<String> switchEvents(ServerAction.SwitchEvents action) {
-        return sql.switchEvents(action.events(), action.isEnabled());
+        return sql.setEventsEnabled(action.events(), action.isEnabled());
     }
 
     @Override
     public List<String> injectEmpty(ServerAction.InjectEmpty action) {
         Gtid gtid = action.gtid();
-        return injected(gtid.toString());
+        return emptyTransaction(gtid.toString());
     }
 
-    private static List<String> injected(String gtid) {
+    private static List<String> emptyTransaction(String gtid) {
         return List.of(Statements.setGtidNext(gtid), "BEGIN", "COMMIT", Statements.setGtidNext("AUTOMATIC"));
     }
 
     @Override
     public List<String> removeErrantGtids(ServerAction.RemoveErrantGtids action) {
-        String kept = "<gtid_executed without " + action.errant().toLine() + ">";
-        return List.of(sql.resetBinaryLogs(), Statements.setGtidPurged(kept));
+        String remainingGtids = "<gtid_executed without " + action.errant().toLine() + ">";
+        return List.of(sql.resetBinaryLogs(), Statements.setGtidPurged(remainingGtids));
     }
 
     @Override

@@ -53,8 +53,8 @@ final class CallWatchdog implements AutoCloseable {
     }
 
     private void scheduleCheck() {
-        Duration left = deadline.left();
-        tasks.schedule(left.compareTo(pingInterval) < 0 ? left : pingInterval, this::check);
+        Duration remainingTime = deadline.remaining();
+        tasks.schedule(remainingTime.compareTo(pingInterval) < 0 ? remainingTime : pingInterval, this::check);
     }
 
     /**
@@ -68,12 +68,12 @@ final class CallWatchdog implements AutoCloseable {
         if (hasCallEnded) {
             return;
         }
-        boolean hasTime = !deadline.isOver();
-        boolean isBusy = hasTime && answersPing();
+        boolean hasTimeLeft = !deadline.isExpired();
+        boolean isBusy = hasTimeLeft && answersPing();
         if (!hasCallEnded && !isBusy) {
             connection.close();
         }
-        if (!hasCallEnded && hasTime) {
+        if (!hasCallEnded && hasTimeLeft) {
             scheduleCheck();
         }
     }

@@ -46,11 +46,11 @@ final class CloneRunner {
             cloning.prepareDonor();
             return Optional.empty();
         } catch (ServerException e) {
-            return Optional.of(withRemedy(e));
+            return Optional.of(messageWithRemedy(e));
         }
     }
 
-    private static String withRemedy(ServerException e) {
+    private static String messageWithRemedy(ServerException e) {
         return e.getMessage()
                 + switch (e.errorNumber()) {
                     case 1227 -> "; GRANT that privilege to the topology account on that server";
@@ -67,7 +67,7 @@ final class CloneRunner {
         try {
             cloning.prepareRecipient();
         } catch (ServerException e) {
-            return Optional.of(withRemedy(e));
+            return Optional.of(messageWithRemedy(e));
         }
         String previousBeginTime = cloning.status().map(CloneStatus::beginTime).orElse("");
         String startFailure = "the clone did not start";
@@ -81,14 +81,14 @@ final class CloneRunner {
                         restartTimeout.toMinutes());
             }
         } catch (ServerException e) {
-            startFailure = withRemedy(e);
+            startFailure = messageWithRemedy(e);
         }
-        return await(previousBeginTime, startFailure, deadline);
+        return awaitCompletion(previousBeginTime, startFailure, deadline);
     }
 
-    private Optional<String> await(String previousBeginTime, String startFailure, Deadline deadline) {
+    private Optional<String> awaitCompletion(String previousBeginTime, String startFailure, Deadline deadline) {
         Deadline restartDeadline = tasks.deadline(restartTimeout);
-        while (!deadline.isOver()) {
+        while (!deadline.isExpired()) {
             try {
                 Optional<CloneStatus> cloneStatus =
                         cloning.status().filter(c -> !c.beginTime().equals(previousBeginTime));
@@ -100,8 +100,8 @@ final class CloneRunner {
                 }
                 restartDeadline = tasks.deadline(restartTimeout);
             } catch (ServerException e) {
-                if (restartDeadline.isOver()) {
-                    return Optional.of(notRestarted(e));
+                if (restartDeadline.isExpired()) {
+                    return Optional.of(notRestartedMessage(e));
                 }
             }
             tasks.sleep(POLL_INTERVAL);
@@ -117,10 +117,10 @@ final class CloneRunner {
                                 + "; the server's data may be lost: repeat the clone");
     }
 
-    private String notRestarted(ServerException last) {
+    private String notRestartedMessage(ServerException lastError) {
         return "it has not restarted: mysqld restarts after CLONE only under a supervisor process (error 3707)."
                 + " Start it, run set-read-only " + ShellWord.of(connection.key()) + ", then rejoin "
                 + ShellWord.of(connection.key())
-                + " unless it is replicating; last error: " + last.getMessage();
+                + " unless it is replicating; last error: " + lastError.getMessage();
     }
 }

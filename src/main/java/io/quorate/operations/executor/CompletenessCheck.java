@@ -44,35 +44,37 @@ final class CompletenessCheck {
         boolean wasAtLogEnd = false;
         while (true) {
             ReplicationStatus status = replica.readStatus();
-            Optional<ReplicationChannel> found = status.channel(action.channel());
-            if (sourceExecuted.isEmpty() || status.executed().isEmpty() || found.isEmpty()) {
+            Optional<ReplicationChannel> currentChannel = status.channel(action.channel());
+            if (sourceExecuted.isEmpty() || status.executed().isEmpty() || currentChannel.isEmpty()) {
                 return Optional.of("its GTIDs cannot be compared with those of " + source.key()
                         + ": a GTID set or its replication channel is missing");
             }
-            ReplicationChannel channel = found.get();
+            ReplicationChannel channel = currentChannel.get();
             GtidSet replicaExecuted = status.executed().get();
             GtidSet missing = MissingTransactions.of(replicaExecuted, sourceExecuted.get(), channel);
             if (missing.isEmpty()) {
-                return hiddenGap(sourceExecuted.get());
+                return checkForHiddenGap(sourceExecuted.get());
             }
             // Once the replica has reached logEnd, every missing transaction was skipped. Coordinates and GTIDs are not
             // read atomically, so this uses the coordinates of the previous iteration.
             GtidSet skipped = wasAtLogEnd ? missing : MissingTransactions.behindPosition(replicaExecuted, missing);
             if (!skipped.isEmpty()) {
-                return Optional.of(describe(skipped));
+                return Optional.of(describeSkipped(skipped));
             }
-            Optional<String> stopped = StepCalls.whyStopped(channel);
-            if (stopped.isPresent() || !channel.configuredDelay().isZero()) {
-                return stopped;
+            Optional<String> threadError = StepCalls.threadError(channel);
+            if (threadError.isPresent() || !channel.configuredDelay().isZero()) {
+                return threadError;
             }
             initialExecuted = initialExecuted.or(status::executed);
-            if (deadline.isOver()) {
+            if (deadline.isExpired()) {
                 boolean hasProgressed = !initialExecuted.get().equals(replicaExecuted);
-                return hiddenGap(sourceExecuted.get()).or(() -> resultAtTimeout(hasProgressed, missing, action));
+                return checkForHiddenGap(sourceExecuted.get())
+                        .or(() -> resultAtTimeout(hasProgressed, missing, action));
             }
-            BinlogCoordinates applied = channel.executedCoordinates();
-            wasAtLogEnd = !applied.isEmpty()
-                    && logEnd.filter(at -> applied.compareTo(at) >= 0).isPresent();
+            BinlogCoordinates appliedCoordinates = channel.executedCoordinates();
+            wasAtLogEnd = !appliedCoordinates.isEmpty()
+                    && logEnd.filter(end -> appliedCoordinates.compareTo(end) >= 0)
+                            .isPresent();
             tasks.sleep(StepCalls.POLL_INTERVAL);
         }
     }
@@ -81,15 +83,15 @@ final class CompletenessCheck {
      * Reports transactions that a MariaDB replica has skipped although its GTID position is past them. Such a gap shows
      * only in {@code gtid_binlog_state}, and reading that separately from the position takes a full probe.
      */
-    private Optional<String> hiddenGap(GtidSet sourceExecuted) throws ServerException {
+    private Optional<String> checkForHiddenGap(GtidSet sourceExecuted) throws ServerException {
         return sourceExecuted instanceof MariaDbGtidSet
                 ? Optional.of(MissingTransactions.skipped(replica.probe(), sourceExecuted))
                         .filter(gap -> !gap.isEmpty())
-                        .map(this::describe)
+                        .map(this::describeSkipped)
                 : Optional.empty();
     }
 
-    private String describe(GtidSet skipped) {
+    private String describeSkipped(GtidSet skipped) {
         return "it has skipped transactions of " + source.key() + ": " + skipped.toLine()
                 + "; check its server_id and IGNORE_SERVER_IDS, and restore it from a new backup";
     }

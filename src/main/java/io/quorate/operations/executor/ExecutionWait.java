@@ -33,10 +33,10 @@ final class ExecutionWait {
 
     /** Waits until the relay logs are applied. Returns why they were not; empty on success. */
     Optional<String> await(Step.AwaitRelayLogsApplied step) throws ServerException {
-        Duration left = step.timeout();
-        while (!connection.awaitRelayLogsApplied(step.channel(), Deadline.shorter(left, SLICE))) {
-            left = left.minus(SLICE);
-            if (left.isNegative() || left.isZero() || !isApplying(step.channel())) {
+        Duration remainingTime = step.timeout();
+        while (!connection.awaitRelayLogsApplied(step.channel(), Deadline.shorter(remainingTime, SLICE))) {
+            remainingTime = remainingTime.minus(SLICE);
+            if (remainingTime.isNegative() || remainingTime.isZero() || !isApplying(step.channel())) {
                 return Optional.of("its relay logs are still not applied");
             }
             Optional<String> reason = reasonToStop.get();
@@ -51,17 +51,17 @@ final class ExecutionWait {
         return connection
                 .readStatus()
                 .channel(channel)
-                .filter(found -> found.sqlThread().isRunning())
+                .filter(replicationChannel -> replicationChannel.sqlThread().isRunning())
                 .isPresent();
     }
 
     /** Waits until the step's GTID set is executed. Returns why it was not; empty on success. */
     Optional<String> await(Step.AwaitExecuted step) throws ServerException {
-        Duration left = step.timeout();
-        int disconnected = 0;
-        while (!connection.awaitExecuted(step.set(), Deadline.shorter(left, SLICE))) {
-            left = left.minus(SLICE);
-            if (left.isNegative() || left.isZero()) {
+        Duration remainingTime = step.timeout();
+        int disconnectedSlices = 0;
+        while (!connection.awaitExecuted(step.set(), Deadline.shorter(remainingTime, SLICE))) {
+            remainingTime = remainingTime.minus(SLICE);
+            if (remainingTime.isNegative() || remainingTime.isZero()) {
                 return Optional.of("it has not executed the transactions yet");
             }
             Optional<String> reason = reasonToStop.get();
@@ -74,10 +74,10 @@ final class ExecutionWait {
             if (status.channels().size() == 1) {
                 ReplicationChannel channel = status.channels().get(0);
                 if (!channel.sqlThread().isRunning() && channel.sqlError().isPresent()) {
-                    return StepCalls.whyStopped(channel);
+                    return StepCalls.threadError(channel);
                 }
-                disconnected = isStarved(channel, status) ? disconnected + 1 : 0;
-                if (disconnected == MAX_DISCONNECTED_SLICES) {
+                disconnectedSlices = isDisconnectedAndIdle(channel, status) ? disconnectedSlices + 1 : 0;
+                if (disconnectedSlices == MAX_DISCONNECTED_SLICES) {
                     return Optional.of(
                             "its I/O thread cannot read from " + channel.source() + ": " + channel.ioError());
                 }
@@ -86,7 +86,7 @@ final class ExecutionWait {
         return Optional.empty();
     }
 
-    private static boolean isStarved(ReplicationChannel channel, ReplicationStatus status) {
+    private static boolean isDisconnectedAndIdle(ReplicationChannel channel, ReplicationStatus status) {
         boolean isApplied = status.executed()
                 .flatMap(executed -> channel.retrievedGtids().map(executed::contains))
                 .orElseGet(channel::isSqlThreadUpToDate);

@@ -50,26 +50,30 @@ public final class ForcedReadOnly {
      * Returns when the server is read-only.
      *
      * @param secondConnection another connection to the server; closed after each use
-     * @param withSuper also sets {@code super_read_only}
+     * @param superReadOnly also sets {@code super_read_only}
      * @param limit how long the statement may wait for locks
      */
     public static void set(
-            ServerGateway connection, ServerGateway secondConnection, boolean withSuper, Duration limit, Tasks tasks)
+            ServerGateway connection,
+            ServerGateway secondConnection,
+            boolean superReadOnly,
+            Duration limit,
+            Tasks tasks)
             throws ServerException {
-        ForcedReadOnly forced = new ForcedReadOnly(secondConnection, tasks, tasks.deadline(limit.dividedBy(2)));
-        tasks.schedule(CHECK_INTERVAL, forced::releaseCommits);
+        ForcedReadOnly forcedReadOnly = new ForcedReadOnly(secondConnection, tasks, tasks.deadline(limit.dividedBy(2)));
+        tasks.schedule(CHECK_INTERVAL, forcedReadOnly::releaseCommits);
         try {
-            connection.setReadOnly(true, withSuper, limit);
+            connection.setReadOnly(true, superReadOnly, limit);
         } finally {
-            forced.hasStatementEnded = true;
+            forcedReadOnly.hasStatementEnded = true;
         }
     }
 
     private void releaseCommits() {
         try {
-            if (mayRelease() && secondConnection.clients().isSetReadOnlyPending()) {
+            if (mayReleaseCommits() && secondConnection.clients().isSetReadOnlyPending()) {
                 secondConnection.clients().disconnect();
-                if (mayRelease()) {
+                if (mayReleaseCommits()) {
                     secondConnection.setSemiSyncSource(false);
                 }
             }
@@ -81,12 +85,12 @@ public final class ForcedReadOnly {
         } finally {
             secondConnection.close();
         }
-        if (mayRelease()) {
+        if (mayReleaseCommits()) {
             tasks.schedule(CHECK_INTERVAL, this::releaseCommits);
         }
     }
 
-    private boolean mayRelease() {
-        return !hasStatementEnded && !deadline.isOver();
+    private boolean mayReleaseCommits() {
+        return !hasStatementEnded && !deadline.isExpired();
     }
 }

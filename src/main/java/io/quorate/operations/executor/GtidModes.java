@@ -30,8 +30,9 @@ final class GtidModes {
 
     private static boolean endsWithLocalTransaction(ReplicationChannel channel, Optional<GtidSet> executed) {
         return executed.orElse(null) instanceof MariaDbGtidSet executedSet
-                && channel.retrievedGtids().orElse(null) instanceof MariaDbGtidSet received
+                && channel.retrievedGtids().orElse(null) instanceof MariaDbGtidSet receivedSet
                 && executedSet.position().lastGtids().stream()
-                        .anyMatch(last -> received.domainIds().contains(last.domain()) && !received.contains(last));
+                        .anyMatch(lastGtid ->
+                                receivedSet.domainIds().contains(lastGtid.domain()) && !receivedSet.contains(lastGtid));
     }
 }

@@ -42,22 +42,22 @@ final class HistoryReset {
 
     /** Removes these GTIDs from {@code gtid_executed} and keeps all others. */
     Optional<String> remove(GtidSet errant) throws ServerException {
-        ReplicationStatus now = status.read();
-        Optional<GtidSet> executed = now.executed();
+        ReplicationStatus currentStatus = status.read();
+        Optional<GtidSet> executed = currentStatus.executed();
         if (executed.isEmpty()) {
             return Optional.of("its gtid_executed is unknown");
         }
-        if (isReplicating(now)) {
+        if (isReplicating(currentStatus)) {
             return Optional.of("replication is running");
         }
-        GtidSet kept = executed.get().subtract(errant);
-        if (kept.equals(executed.get())) {
+        GtidSet retainedGtids = executed.get().subtract(errant);
+        if (retainedGtids.equals(executed.get())) {
             return Optional.empty();
         }
-        Optional<String> storeFailure = stateStore.storeGtidsToRestore(key, kept);
+        Optional<String> storeFailure = stateStore.storeGtidsToRestore(key, retainedGtids);
         return storeFailure.isPresent()
-                ? storeFailure.map(why -> "failed to store the GTID set to restore: " + why)
-                : replace(kept);
+                ? storeFailure.map(reason -> "failed to store the GTID set to restore: " + reason)
+                : resetAndRestore(retainedGtids);
     }
 
     private static boolean isReplicating(ReplicationStatus status) {
@@ -65,41 +65,42 @@ final class HistoryReset {
                 .anyMatch(c -> c.ioThread() != ThreadState.STOPPED || c.sqlThread() != ThreadState.STOPPED);
     }
 
-    private Optional<String> replace(GtidSet kept) {
-        return attempt(() -> history.reset())
-                .map(why -> "its binary logs could not be reset: " + why + "; if they were reset anyway, " + manualRemedy(kept))
-                .or(() -> restoreOrExplain(kept));
+    private Optional<String> resetAndRestore(GtidSet retainedGtids) {
+        return runWithRetries(() -> history.reset())
+                .map(reason -> "its binary logs could not be reset: " + reason + "; if they were reset anyway, "
+                        + manualRemedy(retainedGtids))
+                .or(() -> restoreOrExplain(retainedGtids));
     }
 
-    private Optional<String> restoreOrExplain(GtidSet kept) {
+    private Optional<String> restoreOrExplain(GtidSet retainedGtids) {
         try {
-            return restore(kept).map(why -> why + "; " + manualRemedy(kept));
+            return restore(retainedGtids).map(reason -> reason + "; " + manualRemedy(retainedGtids));
         } catch (ServerException e) {
-            return Optional.of(e.getMessage() + "; " + manualRemedy(kept));
+            return Optional.of(e.getMessage() + "; " + manualRemedy(retainedGtids));
         }
     }
 
     /** Sets {@code gtid_purged} on a server whose {@code gtid_executed} is empty. */
-    Optional<String> restore(GtidSet kept) throws ServerException {
-        GtidSet present = status.read().executed().orElse(kept);
-        if (!present.isEmpty()) {
-            return Optional.of("its gtid_executed is not empty: " + present.toLine());
+    Optional<String> restore(GtidSet retainedGtids) throws ServerException {
+        GtidSet currentGtids = status.read().executed().orElse(retainedGtids);
+        if (!currentGtids.isEmpty()) {
+            return Optional.of("its gtid_executed is not empty: " + currentGtids.toLine());
         }
-        Optional<String> failure = attempt(() -> history.setPurged(kept));
+        Optional<String> failure = runWithRetries(() -> history.setPurged(retainedGtids));
         if (failure.isPresent()) {
             return failure;
         }
-        GtidSet result = status.read().executed().orElse(present);
-        if (result.contains(kept)) {
-            stateStore.gtidsRestored(key);
+        GtidSet result = status.read().executed().orElse(currentGtids);
+        if (result.contains(retainedGtids)) {
+            stateStore.markGtidsRestored(key);
             return Optional.empty();
         }
-        return Optional.of("its gtid_executed is " + result.toLine() + " instead of " + kept.toLine());
+        return Optional.of("its gtid_executed is " + result.toLine() + " instead of " + retainedGtids.toLine());
     }
 
-    private static String manualRemedy(GtidSet kept) {
+    private static String manualRemedy(GtidSet retainedGtids) {
         return "restore its GTID set before starting replication: repeat the operation, or SET GLOBAL"
-                + " gtid_purged = '" + kept.toLine() + "'";
+                + " gtid_purged = '" + retainedGtids.toLine() + "'";
     }
 
     private interface Statement {
@@ -107,7 +108,7 @@ final class HistoryReset {
     }
 
     /** Retries the statement. Returns the last failure; empty on success. */
-    private Optional<String> attempt(Statement statement) {
+    private Optional<String> runWithRetries(Statement statement) {
         Optional<String> failure = Optional.empty();
         for (int i = 0; i < ATTEMPTS; i++) {
             if (i > 0) {

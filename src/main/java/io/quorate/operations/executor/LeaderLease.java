@@ -8,25 +8,26 @@ import java.util.Optional;
  * A guard that lets this node change servers only while it remains the leader. The lease is taken when an operation or
  * recovery begins, and ends when leadership changes or is lost.
  *
- * @param self this node's name in the replicated log; empty if it was not the leader when the lease was taken
+ * @param nodeName this node's name in the replicated log; empty if it was not the leader when the lease was taken
  */
-public record LeaderLease(ReplicatedLog log, long epoch, Optional<String> self) implements StepGuard {
+public record LeaderLease(ReplicatedLog log, long epoch, Optional<String> nodeName) implements StepGuard {
 
-    public static LeaderLease now(ReplicatedLog log) {
+    public static LeaderLease acquire(ReplicatedLog log) {
         Leadership leadership = log.leadership();
         return new LeaderLease(log, leadership.epoch(), leadership.isLeader() ? leadership.leader() : Optional.empty());
     }
 
     @Override
-    public Optional<String> objection() {
-        Leadership now = log.leadership();
-        if (now.isLeader() && now.epoch() == epoch) {
+    public Optional<String> rejectionReason() {
+        Leadership leadership = log.leadership();
+        if (leadership.isLeader() && leadership.epoch() == epoch) {
             return Optional.empty();
         }
-        if (isUnsure(now)) {
+        if (isAwaitingConfirmation(leadership)) {
             return Optional.of("a majority has not confirmed this node's leadership");
         }
-        return Optional.of(now.leader()
+        return Optional.of(leadership
+                .leader()
                 .map(leader -> "leadership has changed, " + leader + " is now the leader")
                 .orElse("this node is not the leader"));
     }
@@ -36,14 +37,14 @@ public record LeaderLease(ReplicatedLog log, long epoch, Optional<String> self) 
      * such as a long garbage collection.
      */
     @Override
-    public boolean isInDoubt() {
-        return isUnsure(log.leadership());
+    public boolean isRejectionTemporary() {
+        return isAwaitingConfirmation(log.leadership());
     }
 
-    private boolean isUnsure(Leadership now) {
-        return !now.isLeader()
-                && now.epoch() == epoch
-                && self.isPresent()
-                && now.leader().equals(self);
+    private boolean isAwaitingConfirmation(Leadership leadership) {
+        return !leadership.isLeader()
+                && leadership.epoch() == epoch
+                && nodeName.isPresent()
+                && leadership.leader().equals(nodeName);
     }
 }

@@ -54,33 +54,34 @@ public final class PlanExecutor {
      * @param listener receives each step as it ends, on any thread; must not block or throw
      */
     public PlanReport run(Plan plan, StepGuard guard, Consumer<StepReport> listener) {
-        ServerStepsRun.Shared shared = new ServerStepsRun.Shared(
+        ServerStepsRun.Context context = new ServerStepsRun.Context(
                 connections, tasks, timeouts, guard, listener, results.forNextPlan(), stateStore);
-        PlanReport report = runStages(plan, shared);
-        List<ServerSteps> remaining = plan.finallySteps().stream()
+        PlanReport report = runStages(plan, context);
+        List<ServerSteps> remainingSteps = plan.finallySteps().stream()
                 .filter(steps -> !isDone(steps, report))
                 .toList();
-        if (remaining.isEmpty() || report.interruption().isPresent()) {
+        if (remainingSteps.isEmpty() || report.interruption().isPresent()) {
             return report;
         }
-        List<ServerStepsReport> last = tasks.inParallel(remaining, steps -> new ServerStepsRun(steps, shared).run());
-        return new PlanReport(report.servers(), shared.results().statuses(), last);
+        List<ServerStepsReport> finallyReports =
+                tasks.inParallel(remainingSteps, steps -> new ServerStepsRun(steps, context).run());
+        return new PlanReport(report.servers(), context.results().statuses(), finallyReports);
     }
 
     /**
      * Returns the end coordinates of the server's binary log as last read by a plan of this executor; empty if no plan
      * has read them.
      */
-    public Optional<BinlogCoordinates> logEndRead(InstanceKey server) {
+    public Optional<BinlogCoordinates> lastReadLogEnd(InstanceKey server) {
         return results.resolve(new Position.EndOfLog(server));
     }
 
-    private PlanReport runStages(Plan plan, ServerStepsRun.Shared shared) {
+    private PlanReport runStages(Plan plan, ServerStepsRun.Context context) {
         PlanReport report = new PlanReport(List.of(), Map.of());
         for (Stage stage : plan.stages()) {
-            List<ServerStepsReport> ended = tasks.inParallel(
-                    stage.stepsPerServer(), stage.maxConcurrency(), steps -> new ServerStepsRun(steps, shared).run());
-            report = report.then(new PlanReport(ended, shared.results().statuses()));
+            List<ServerStepsReport> stageReports = tasks.inParallel(
+                    stage.stepsPerServer(), stage.maxConcurrency(), steps -> new ServerStepsRun(steps, context).run());
+            report = report.then(new PlanReport(stageReports, context.results().statuses()));
             if (!report.isDone()) {
                 break;
             }
@@ -89,11 +90,11 @@ public final class PlanExecutor {
     }
 
     private static boolean isDone(ServerSteps serverSteps, PlanReport report) {
-        List<Step> done = report.servers().stream()
+        List<Step> completedSteps = report.servers().stream()
                 .flatMap(s -> s.steps().stream())
                 .filter(s -> s.outcome().isDone())
                 .map(StepReport::step)
                 .toList();
-        return done.containsAll(serverSteps.steps());
+        return completedSteps.containsAll(serverSteps.steps());
     }
 }

@@ -43,12 +43,12 @@ public final class PlanPreview {
         List<Preview.Line> lines = new ArrayList<>();
         plan.stages()
                 .forEach(stage -> stage.stepsPerServer()
-                        .forEach(serverSteps -> add(serverSteps, stage.purpose(), topology, lines)));
-        plan.finallySteps().forEach(serverSteps -> add(serverSteps, "In any case", topology, lines));
+                        .forEach(serverSteps -> addLines(serverSteps, stage.purpose(), topology, lines)));
+        plan.finallySteps().forEach(serverSteps -> addLines(serverSteps, "In any case", topology, lines));
         return lines;
     }
 
-    private static void add(ServerSteps serverSteps, String stage, Topology topology, List<Preview.Line> lines) {
+    private static void addLines(ServerSteps serverSteps, String stage, Topology topology, List<Preview.Line> lines) {
         for (Step step : serverSteps.steps()) {
             List<String> sql = topology.member(step.key())
                     .flatMap(Member::instance)

@@ -15,34 +15,34 @@ import java.util.TreeMap;
  * The result of a plan.
  *
  * @param servers one report for each server of each stage that started, in the plan's order
- * @param readings the last replication status that a step read from each server, ordered by key
+ * @param statuses the last replication status that a step read from each server, ordered by key
  * @param finalSteps the reports of the plan's finally steps
  */
 public record PlanReport(
         List<ServerStepsReport> servers,
-        Map<InstanceKey, ReplicationStatus> readings,
+        Map<InstanceKey, ReplicationStatus> statuses,
         List<ServerStepsReport> finalSteps) {
 
     public PlanReport {
         servers = List.copyOf(servers);
-        readings = Collections.unmodifiableSortedMap(new TreeMap<>(readings));
+        statuses = Collections.unmodifiableSortedMap(new TreeMap<>(statuses));
         finalSteps = List.copyOf(finalSteps);
     }
 
     /** For a plan without finally steps. */
-    public PlanReport(List<ServerStepsReport> servers, Map<InstanceKey, ReplicationStatus> readings) {
-        this(servers, readings, List.of());
+    public PlanReport(List<ServerStepsReport> servers, Map<InstanceKey, ReplicationStatus> statuses) {
+        this(servers, statuses, List.of());
     }
 
     /** Appends the report of the next plan. */
     public PlanReport then(PlanReport next) {
-        List<ServerStepsReport> all = new ArrayList<>(servers);
-        all.addAll(next.servers);
-        Map<InstanceKey, ReplicationStatus> latest = new HashMap<>(readings);
-        latest.putAll(next.readings);
-        List<ServerStepsReport> last = new ArrayList<>(finalSteps);
-        last.addAll(next.finalSteps);
-        return new PlanReport(all, latest, last);
+        List<ServerStepsReport> reports = new ArrayList<>(servers);
+        reports.addAll(next.servers);
+        Map<InstanceKey, ReplicationStatus> latestStatuses = new HashMap<>(statuses);
+        latestStatuses.putAll(next.statuses);
+        List<ServerStepsReport> mergedFinalSteps = new ArrayList<>(finalSteps);
+        mergedFinalSteps.addAll(next.finalSteps);
+        return new PlanReport(reports, latestStatuses, mergedFinalSteps);
     }
 
     /** All reports, including those of the finally steps, in the order of the plan. */
@@ -58,7 +58,7 @@ public record PlanReport(
     }
 
     /** The report whose failure aborted the plan; empty if the plan ran to its end. */
-    public Optional<ServerStepsReport> abortedAt() {
+    public Optional<ServerStepsReport> abortingFailure() {
         return servers.stream().filter(s -> !s.isDone() && abortsPlan(s)).findFirst();
     }
 
@@ -77,6 +77,6 @@ public record PlanReport(
     }
 
     public boolean isDone() {
-        return abortedAt().isEmpty();
+        return abortingFailure().isEmpty();
     }
 }

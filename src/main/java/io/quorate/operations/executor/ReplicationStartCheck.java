@@ -49,20 +49,20 @@ final class ReplicationStartCheck {
         for (int polls = 1; ; polls++) {
             ReplicationStatus status = connection.readStatus();
             Optional<ReplicationChannel> channel = status.channel(step.channel());
-            if (channel.filter(ReplicationStartCheck::isAccepted).isPresent()) {
+            if (channel.filter(ReplicationStartCheck::isConnectedAndAccepted).isPresent()) {
                 return awaitFirstTransaction(step, status, channel.get());
             }
-            Optional<String> stopped = channel.flatMap(StepCalls::whyStopped);
-            if (stopped.isPresent() || deadline.isOver()) {
+            Optional<String> threadError = channel.flatMap(StepCalls::threadError);
+            if (threadError.isPresent() || deadline.isExpired()) {
                 String ioError = channel.map(ReplicationChannel::ioError)
                         .filter(ReplicationError::isPresent)
                         .map(error -> ": I/O error " + error)
                         .orElse("");
-                return Optional.of(stopped.orElse("it does not replicate yet" + ioError));
+                return Optional.of(threadError.orElse("it does not replicate yet" + ioError));
             }
             if (channel.isPresent() && polls % POLLS_PER_PING == 0) {
                 InstanceKey source = channel.get().source();
-                failedPings = answers(source) ? 0 : failedPings + 1;
+                failedPings = isReachable(source) ? 0 : failedPings + 1;
                 if (failedPings == MAX_FAILED_PINGS) {
                     return Optional.of("it does not replicate yet, because " + source + " is unreachable");
                 }
@@ -78,12 +78,12 @@ final class ReplicationStartCheck {
      * tells the difference: a change of source clears it, and the source sends a file name only after it has accepted
      * the position.
      */
-    private static boolean isAccepted(ReplicationChannel channel) {
+    private static boolean isConnectedAndAccepted(ReplicationChannel channel) {
         return channel.isReplicating()
                 && !(channel.usesGtid() && channel.readCoordinates().isEmpty());
     }
 
-    private boolean answers(InstanceKey source) {
+    private boolean isReachable(InstanceKey source) {
         try (ServerGateway pingConnection = connections.openForPing(source)) {
             pingConnection.ping(PING_TIMEOUT);
             return true;
@@ -98,20 +98,21 @@ final class ReplicationStartCheck {
      * has passed.
      */
     private Optional<String> awaitFirstTransaction(
-            Step.AwaitReplicating step, ReplicationStatus first, ReplicationChannel channel) throws ServerException {
+            Step.AwaitReplicating step, ReplicationStatus initialStatus, ReplicationChannel channel)
+            throws ServerException {
         if (step.settleTime().isZero() || !channel.configuredDelay().isZero()) {
             return Optional.empty();
         }
         Deadline deadline = tasks.deadline(step.settleTime());
-        Optional<Predicate<ReplicationStatus>> progressTest = progressTest(first, channel);
-        while (progressTest.isPresent() && !deadline.isOver()) {
+        Optional<Predicate<ReplicationStatus>> progressTest = progressTest(initialStatus, channel);
+        while (progressTest.isPresent() && !deadline.isExpired()) {
             tasks.sleep(StepCalls.POLL_INTERVAL);
-            ReplicationStatus now = connection.readStatus();
-            Optional<String> stopped = now.channel(step.channel()).flatMap(StepCalls::whyStopped);
-            if (stopped.isPresent()) {
-                return stopped;
+            ReplicationStatus currentStatus = connection.readStatus();
+            Optional<String> threadError = currentStatus.channel(step.channel()).flatMap(StepCalls::threadError);
+            if (threadError.isPresent()) {
+                return threadError;
             }
-            progressTest = progressTest.filter(wanted -> !wanted.test(now));
+            progressTest = progressTest.filter(hasProgressed -> !hasProgressed.test(currentStatus));
         }
         return Optional.empty();
     }
@@ -120,24 +121,31 @@ final class ReplicationStartCheck {
      * Returns a predicate that becomes true once the replica has applied a transaction that it lacks now. Empty if the
      * replica lacks nothing, or if the source's position is unknown.
      */
-    private Optional<Predicate<ReplicationStatus>> progressTest(ReplicationStatus first, ReplicationChannel channel) {
+    private Optional<Predicate<ReplicationStatus>> progressTest(
+            ReplicationStatus initialStatus, ReplicationChannel channel) {
         ServerGateway source = connections.to(channel.source());
         try {
-            Optional<Predicate<ReplicationStatus>> byGtid = byGtid(first, source);
-            return byGtid.isPresent() || channel.usesGtid() ? byGtid : byPosition(channel, source);
-        } catch (ServerException unknown) {
+            Optional<Predicate<ReplicationStatus>> gtidProgressTest = gtidProgressTest(initialStatus, source);
+            return gtidProgressTest.isPresent() || channel.usesGtid()
+                    ? gtidProgressTest
+                    : positionProgressTest(channel, source);
+        } catch (ServerException e) {
             return Optional.empty();
         }
     }
 
-    private static Optional<Predicate<ReplicationStatus>> byGtid(ReplicationStatus first, ServerGateway source)
-            throws ServerException {
-        Optional<GtidSet> all = source.readStatus().executed();
-        return first.executed()
-                .flatMap(before -> all.map(set -> set.subtract(before))
-                        .filter(lacking -> !lacking.isEmpty())
-                        .map(lacking -> now -> now.executed()
-                                .filter(after -> hasAppliedSample(lacking, after.subtract(before)))
+    private static Optional<Predicate<ReplicationStatus>> gtidProgressTest(
+            ReplicationStatus initialStatus, ServerGateway source) throws ServerException {
+        Optional<GtidSet> sourceExecuted = source.readStatus().executed();
+        return initialStatus
+                .executed()
+                .flatMap(executedBefore -> sourceExecuted
+                        .map(set -> set.subtract(executedBefore))
+                        .filter(missingGtids -> !missingGtids.isEmpty())
+                        .map(missingGtids -> currentStatus -> currentStatus
+                                .executed()
+                                .filter(executedAfter ->
+                                        hasAppliedSample(missingGtids, executedAfter.subtract(executedBefore)))
                                 .isPresent()));
     }
 
@@ -146,19 +154,22 @@ final class ReplicationStartCheck {
      * transaction). Waiting for all missing transactions would take too long on a lagging replica. Each UUID is tested
      * because errant transactions of the source have a separate UUID.
      */
-    private static boolean hasAppliedSample(GtidSet lacking, GtidSet executed) {
-        return lacking.fold(
-                oracle -> executed.fold(since -> since.sources().containsAll(oracle.sources()), mariaDb -> false),
+    private static boolean hasAppliedSample(GtidSet missingGtids, GtidSet executed) {
+        return missingGtids.fold(
+                missingSet -> executed.fold(
+                        newlyExecuted -> newlyExecuted.sources().containsAll(missingSet.sources()), mariaDb -> false),
                 mariaDb -> !executed.isEmpty());
     }
 
-    private static Optional<Predicate<ReplicationStatus>> byPosition(ReplicationChannel channel, ServerGateway source)
-            throws ServerException {
-        BinlogCoordinates before = channel.executedCoordinates();
+    private static Optional<Predicate<ReplicationStatus>> positionProgressTest(
+            ReplicationChannel channel, ServerGateway source) throws ServerException {
+        BinlogCoordinates executedBefore = channel.executedCoordinates();
         return source.readBinlogEnd()
-                .filter(end -> end.compareTo(before) > 0)
-                .map(end -> now -> now.channel(channel.name())
-                        .filter(current -> !current.executedCoordinates().equals(before))
+                .filter(end -> end.compareTo(executedBefore) > 0)
+                .map(end -> currentStatus -> currentStatus
+                        .channel(channel.name())
+                        .filter(currentChannel ->
+                                !currentChannel.executedCoordinates().equals(executedBefore))
                         .isPresent());
     }
 }

@@ -35,52 +35,53 @@ final class RunUntilCall {
      * made no progress for {@code STALL_TIMEOUT} when {@code reasonToStop} ends the wait: then only the I/O thread is
      * stopped.
      */
-    Optional<String> run(Step.RunUntil step, BinlogCoordinates until) throws ServerException {
-        if (hasReached(executed(step), until)) {
+    Optional<String> run(Step.RunUntil step, BinlogCoordinates targetCoordinates) throws ServerException {
+        if (hasReached(readExecutedCoordinates(step), targetCoordinates)) {
             return Optional.empty();
         }
         Deadline deadline = tasks.deadline(step.timeout());
-        connection.startUntil(step.channel(), until);
-        Optional<BinlogCoordinates> last = Optional.empty();
-        Deadline stall = tasks.deadline(STALL_TIMEOUT);
+        connection.startUntil(step.channel(), targetCoordinates);
+        Optional<BinlogCoordinates> lastCoordinates = Optional.empty();
+        Deadline stallDeadline = tasks.deadline(STALL_TIMEOUT);
         while (true) {
             Optional<ReplicationChannel> channel = connection.readStatus().channel(step.channel());
-            if (!last.equals(channel.map(ReplicationChannel::executedCoordinates))) {
-                last = channel.map(ReplicationChannel::executedCoordinates);
-                stall = tasks.deadline(STALL_TIMEOUT);
+            if (!lastCoordinates.equals(channel.map(ReplicationChannel::executedCoordinates))) {
+                lastCoordinates = channel.map(ReplicationChannel::executedCoordinates);
+                stallDeadline = tasks.deadline(STALL_TIMEOUT);
             }
-            if (hasReached(channel.map(ReplicationChannel::executedCoordinates), until)) {
+            if (hasReached(channel.map(ReplicationChannel::executedCoordinates), targetCoordinates)) {
                 return Optional.empty();
             }
-            Optional<String> why = channel.isEmpty()
+            Optional<String> failureReason = channel.isEmpty()
                     ? Optional.of("it no longer has a source")
-                    : channel.flatMap(StepCalls::whyStopped)
-                            .or(() -> stopped(channel.get()))
+                    : channel.flatMap(StepCalls::threadError)
+                            .or(() -> sqlThreadStopReason(channel.get()))
                             .or(reasonToStop);
-            if (why.isPresent() || deadline.isOver()) {
+            if (failureReason.isPresent() || deadline.isExpired()) {
                 // STOP REPLICA would block on a stuck SQL thread and delay the failover, so only the I/O thread is
                 // stopped then.
-                boolean isStuck = reasonToStop.get().isPresent() && stall.isOver();
+                boolean isStuck = reasonToStop.get().isPresent() && stallDeadline.isExpired();
                 connection.stopReplication(step.channel(), isStuck ? ReplicationThreads.IO : ReplicationThreads.BOTH);
-                return Optional.of(why.orElse("it has reached "
+                return Optional.of(failureReason.orElse("it has reached "
                         + channel.map(c -> c.executedCoordinates().toString()).orElse("no position") + " instead of "
-                        + until));
+                        + targetCoordinates));
             }
             tasks.sleep(StepCalls.POLL_INTERVAL);
         }
     }
 
-    private static Optional<String> stopped(ReplicationChannel channel) {
+    private static Optional<String> sqlThreadStopReason(ReplicationChannel channel) {
         return channel.sqlThread() == ThreadState.STOPPED
                 ? Optional.of("its SQL thread has stopped at " + channel.executedCoordinates())
                 : Optional.empty();
     }
 
-    private Optional<BinlogCoordinates> executed(Step.RunUntil step) throws ServerException {
+    private Optional<BinlogCoordinates> readExecutedCoordinates(Step.RunUntil step) throws ServerException {
         return connection.readStatus().channel(step.channel()).map(ReplicationChannel::executedCoordinates);
     }
 
-    private static boolean hasReached(Optional<BinlogCoordinates> executed, BinlogCoordinates until) {
-        return executed.filter(at -> at.compareTo(until) >= 0).isPresent();
+    private static boolean hasReached(Optional<BinlogCoordinates> executed, BinlogCoordinates targetCoordinates) {
+        return executed.filter(coordinates -> coordinates.compareTo(targetCoordinates) >= 0)
+                .isPresent();
     }
 }

@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 public final class ServerConnections implements AutoCloseable {
 
     private final ServerGateways gateways;
-    private final ConcurrentMap<InstanceKey, ServerGateway> open;
+    private final ConcurrentMap<InstanceKey, ServerGateway> openConnections;
     private final BiConsumer<InstanceKey, ServerGateway> onUse;
 
     public ServerConnections(ServerGateways gateways) {
@@ -26,21 +26,21 @@ public final class ServerConnections implements AutoCloseable {
 
     private ServerConnections(
             ServerGateways gateways,
-            ConcurrentMap<InstanceKey, ServerGateway> open,
+            ConcurrentMap<InstanceKey, ServerGateway> openConnections,
             BiConsumer<InstanceKey, ServerGateway> onUse) {
         this.gateways = gateways;
-        this.open = open;
+        this.openConnections = openConnections;
         this.onUse = onUse;
     }
 
     /** The same connections, for one step. The listener is called for each use of {@link #to}. */
-    ServerConnections reportingTo(BiConsumer<InstanceKey, ServerGateway> listener) {
-        return new ServerConnections(gateways, open, listener);
+    ServerConnections withListener(BiConsumer<InstanceKey, ServerGateway> listener) {
+        return new ServerConnections(gateways, openConnections, listener);
     }
 
     /** The shared connection to the server; it connects on first use. */
     public ServerGateway to(InstanceKey key) {
-        ServerGateway connection = open.computeIfAbsent(key, gateways::forOperations);
+        ServerGateway connection = openConnections.computeIfAbsent(key, gateways::forOperations);
         onUse.accept(key, connection);
         return connection;
     }
@@ -51,7 +51,7 @@ public final class ServerConnections implements AutoCloseable {
     }
 
     /** A separate connection for statements while a call blocks the shared one. The caller closes it. */
-    ServerGateway openSecond(InstanceKey key) {
+    ServerGateway openSecondConnection(InstanceKey key) {
         return gateways.forOperations(key);
     }
 
@@ -73,7 +73,7 @@ public final class ServerConnections implements AutoCloseable {
 
     @Override
     public void close() {
-        open.values().forEach(ServerGateway::close);
-        open.clear();
+        openConnections.values().forEach(ServerGateway::close);
+        openConnections.clear();
     }
 }

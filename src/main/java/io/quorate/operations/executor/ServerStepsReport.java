@@ -45,22 +45,23 @@ public record ServerStepsReport(ServerSteps serverSteps, List<StepReport> steps,
     }
 
     /** Whether a step of the given type succeeded. */
-    public boolean hasDone(Class<? extends Step> kind) {
+    public boolean hasCompleted(Class<? extends Step> stepType) {
         return steps.stream()
-                .anyMatch(s -> kind.isInstance(s.step()) && s.outcome().isDone());
+                .anyMatch(s -> stepType.isInstance(s.step()) && s.outcome().isDone());
     }
 
     /** Describes the server's state for an operator: the steps that succeeded, failed and did not start. */
     public String describeState() {
-        List<StepReport> done = steps.stream().filter(s -> s.outcome().isDone()).toList();
+        List<StepReport> completedSteps =
+                steps.stream().filter(s -> s.outcome().isDone()).toList();
         List<Step> notStarted =
                 serverSteps.steps().subList(steps.size(), serverSteps.steps().size());
         StringBuilder text = new StringBuilder(failure()
                 .map(StepReport::describe)
                 .orElse(key() + ": " + (notStarted.isEmpty() ? "all done" : "not started")));
-        if (!done.isEmpty()) {
+        if (!completedSteps.isEmpty()) {
             text.append("; done before: ")
-                    .append(join(done.stream().map(StepReport::step).toList()));
+                    .append(join(completedSteps.stream().map(StepReport::step).toList()));
         }
         if (!notStarted.isEmpty()) {
             text.append("; not done: ").append(join(notStarted));

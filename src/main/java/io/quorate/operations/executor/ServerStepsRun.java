@@ -27,14 +27,14 @@ final class ServerStepsRun {
     private static final Duration LEADERSHIP_CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 
     private final ServerSteps serverSteps;
-    private final Shared shared;
+    private final Context context;
     private final Tasks tasks;
     private final List<StepReport> reports = new ArrayList<>();
     private final List<StepReport> rollbackReports = new ArrayList<>();
     private volatile boolean isAbandoned;
 
     /** The collaborators and state shared by the runs on all servers of one plan. */
-    record Shared(
+    record Context(
             ServerConnections connections,
             Tasks tasks,
             Timeouts timeouts,
@@ -43,22 +43,22 @@ final class ServerStepsRun {
             StepResults results,
             StepStateStore stateStore) {}
 
-    ServerStepsRun(ServerSteps serverSteps, Shared shared) {
+    ServerStepsRun(ServerSteps serverSteps, Context context) {
         this.serverSteps = serverSteps;
-        this.shared = shared;
-        this.tasks = shared.tasks();
+        this.context = context;
+        this.tasks = context.tasks();
     }
 
     /** Returns when the steps have ended or the sum of their time limits has passed. Failures are in the report. */
     ServerStepsReport run() {
         Duration limit = Stream.concat(serverSteps.steps().stream(), serverSteps.rollback().stream())
-                .map(step -> step.timeout().plus(shared.timeouts().grace().multipliedBy(2)))
+                .map(step -> step.timeout().plus(context.timeouts().grace().multipliedBy(2)))
                 .reduce(Duration.ZERO, Duration::plus);
         // The steps run on a separate thread, because a call can hang even after the watchdog has closed its
         // connection.
-        CompletableFuture<ServerStepsReport> running = tasks.fork(this::runSteps);
+        CompletableFuture<ServerStepsReport> pendingReport = tasks.fork(this::runSteps);
         try {
-            return tasks.await(running, limit).orElseGet(() -> abandon("the step did not finish"));
+            return tasks.await(pendingReport, limit).orElseGet(() -> abandon("the step did not finish"));
         } catch (CancellationException interrupted) {
             abandon(interrupted.toString());
             throw interrupted;
@@ -87,7 +87,7 @@ final class ServerStepsRun {
         if (!addUnlessAbandoned(report, target)) {
             return false;
         }
-        shared.listener().accept(report);
+        context.listener().accept(report);
         return report.outcome().isDone();
     }
 
@@ -123,12 +123,12 @@ final class ServerStepsRun {
     }
 
     private StepReport runStep(Step step) {
-        Instant started = tasks.instant();
-        Optional<String> objection = step.changesServer() ? objection() : Optional.empty();
-        StepOutcome outcome = objection.isPresent()
-                ? new StepOutcome.Fenced(objection.get())
-                : call(step, shared.connections().to(step.key()));
-        return new StepReport(step, started, Duration.between(started, tasks.instant()), outcome);
+        Instant startedAt = tasks.instant();
+        Optional<String> rejectionReason = step.changesServer() ? rejectionReason() : Optional.empty();
+        StepOutcome outcome = rejectionReason.isPresent()
+                ? new StepOutcome.Fenced(rejectionReason.get())
+                : call(step, context.connections().to(step.key()));
+        return new StepReport(step, startedAt, Duration.between(startedAt, tasks.instant()), outcome);
     }
 
     /**
@@ -136,21 +136,21 @@ final class ServerStepsRun {
      * waits up to {@code LEADERSHIP_CONFIRMATION_TIMEOUT} for it to end, because a half-finished plan is worse than a
      * late plan.
      */
-    private Optional<String> objection() {
+    private Optional<String> rejectionReason() {
         Deadline deadline = tasks.deadline(LEADERSHIP_CONFIRMATION_TIMEOUT);
-        Optional<String> objection = shared.guard().objection();
-        while (objection.isPresent() && shared.guard().isInDoubt() && !deadline.isOver()) {
+        Optional<String> rejectionReason = context.guard().rejectionReason();
+        while (rejectionReason.isPresent() && context.guard().isRejectionTemporary() && !deadline.isExpired()) {
             tasks.sleep(StepCalls.POLL_INTERVAL);
-            objection = shared.guard().objection();
+            rejectionReason = context.guard().rejectionReason();
         }
-        return objection;
+        return rejectionReason;
     }
 
     private StepOutcome call(Step step, ServerGateway connection) {
-        try (StepWatchdogs watchdogs = new StepWatchdogs(shared, step.timeout())) {
+        try (StepWatchdogs watchdogs = new StepWatchdogs(context, step.timeout())) {
             watchdogs.watch(step.key(), connection);
             StepCalls calls = new StepCalls(
-                    connection, shared.connections().reportingTo(watchdogs::watch), shared, this::objection);
+                    connection, context.connections().withListener(watchdogs::watch), context, this::rejectionReason);
             return step.accept(calls)
                     .run()
                     .<StepOutcome>map(reason ->

@@ -47,15 +47,15 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     StepCalls(
             ServerGateway connection,
             ServerConnections connections,
-            ServerStepsRun.Shared shared,
+            ServerStepsRun.Context context,
             Supplier<Optional<String>> guard) {
         this.guard = guard;
-        this.reasonToStopWaiting = shared.guard()::reasonToStopWaiting;
+        this.reasonToStopWaiting = context.guard()::reasonToStopWaiting;
         this.connections = connections;
         this.connection = connection;
-        this.tasks = shared.tasks();
-        this.results = shared.results();
-        this.stateStore = shared.stateStore();
+        this.tasks = context.tasks();
+        this.results = context.results();
+        this.stateStore = context.stateStore();
     }
 
     /** Whether the guard stopped the call. */
@@ -99,17 +99,17 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
      * handshake.
      */
     private Optional<String> startWithLowTimeout(Step.StartReplication step) throws ServerException {
-        long original = connection.netTimeout();
-        boolean mayLower = original > ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS
-                && stateStore.storeNetTimeout(step.key(), original);
-        Optional<String> objection = guard.get();
-        if (objection.isPresent()) {
+        long originalTimeout = connection.netTimeout();
+        boolean mayLowerTimeout = originalTimeout > ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS
+                && stateStore.storeNetTimeout(step.key(), originalTimeout);
+        Optional<String> rejectionReason = guard.get();
+        if (rejectionReason.isPresent()) {
             wasFenced = true;
-            return objection;
+            return rejectionReason;
         }
-        if (mayLower) {
+        if (mayLowerTimeout) {
             connection.startReplicationWithShortTimeout(step.channel());
-            stateStore.netTimeoutRestored(step.key());
+            stateStore.markNetTimeoutRestored(step.key());
         } else {
             connection.startReplication(step.channel(), threads(step.threads()));
         }
@@ -134,29 +134,32 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     @Override
     public Call awaitSource(Step.AwaitSource step) {
         return () -> {
-            Optional<GtidSet> wanted = results.executed(step.key());
-            if (wanted.isEmpty()) {
+            Optional<GtidSet> replicaExecuted = results.executed(step.key());
+            if (replicaExecuted.isEmpty()) {
                 return Optional.of("its executed GTID set is unknown");
             }
             boolean isMultiSource = Optional.ofNullable(results.statuses().get(step.key()))
-                    .filter(status -> ClusterScope.withSource(status.channels()).size() > 1)
+                    .filter(status ->
+                            ClusterScope.channelsWithSource(status.channels()).size() > 1)
                     .isPresent();
             Deadline deadline = tasks.deadline(step.timeout());
             while (true) {
                 Optional<GtidSet> sourceExecuted =
                         connections.to(step.source()).readStatus().executed();
-                GtidSet needed = sourceExecuted
-                        .filter(all -> isMultiSource)
-                        .map(all -> ClusterScope.comparableWith(wanted.get(), all))
-                        .orElse(wanted.get());
-                if (sourceExecuted.filter(all -> all.contains(needed)).isPresent()) {
+                GtidSet requiredGtids = sourceExecuted
+                        .filter(sourceGtids -> isMultiSource)
+                        .map(sourceGtids -> ClusterScope.restrictToCommonOrigins(replicaExecuted.get(), sourceGtids))
+                        .orElse(replicaExecuted.get());
+                if (sourceExecuted
+                        .filter(sourceGtids -> sourceGtids.contains(requiredGtids))
+                        .isPresent()) {
                     return Optional.empty();
                 }
-                if (deadline.isOver()) {
+                if (deadline.isExpired()) {
                     return Optional.of(step.source() + " lacks "
                             + sourceExecuted
-                                    .map(needed::subtract)
-                                    .orElse(needed)
+                                    .map(requiredGtids::subtract)
+                                    .orElse(requiredGtids)
                                     .toLine());
                 }
                 tasks.sleep(POLL_INTERVAL);
@@ -168,12 +171,13 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
      * Returns the error of a replication thread that has stopped with an error. An I/O thread that only lost its
      * connection is not reported, because it may still reconnect.
      */
-    static Optional<String> whyStopped(ReplicationChannel channel) {
+    static Optional<String> threadError(ReplicationChannel channel) {
         if (!channel.sqlThread().isRunning() && channel.sqlError().isPresent()) {
             return Optional.of("its SQL thread stopped with error " + channel.sqlError());
         }
-        boolean hasGivenUp = channel.ioError().isPresent() && !channel.ioError().isLostConnection();
-        return !channel.ioThread().isRunning() && hasGivenUp
+        boolean hasFatalIoError =
+                channel.ioError().isPresent() && !channel.ioError().isLostConnection();
+        return !channel.ioThread().isRunning() && hasFatalIoError
                 ? Optional.of("its I/O thread stopped with error " + channel.ioError())
                 : Optional.empty();
     }
@@ -187,7 +191,7 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     public Call readLogEnd(Step.ReadLogEnd step) {
         return () -> {
             Optional<BinlogCoordinates> end = connection.readBinlogEnd();
-            end.ifPresent(at -> results.logEnd(step.key(), at));
+            end.ifPresent(binlogCoordinates -> results.recordLogEnd(step.key(), binlogCoordinates));
             return end.isPresent() ? Optional.empty() : Optional.of("it has no binary log");
         };
     }
@@ -197,12 +201,12 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         return () -> {
             Optional<BinlogCoordinates> until = results.resolve(step.until());
             return until.isEmpty()
-                    ? notRead(step.until())
+                    ? unknownCoordinatesError(step.until())
                     : new RunUntilCall(connection, tasks, reasonToStopWaiting).run(step, until.get());
         };
     }
 
-    private static Optional<String> notRead(Position position) {
+    private static Optional<String> unknownCoordinatesError(Position position) {
         return Optional.of("unknown coordinates: " + position.describe());
     }
 
@@ -211,13 +215,15 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         return () -> {
             boolean isMariaDbGtid = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID;
             Positioning positioning = positioning(step, isMariaDbGtid ? channelsKeepingMode() : Set.of());
-            Optional<BinlogCoordinates> at = step.position().flatMap(results::resolve);
-            if (step.position().isPresent() && at.isEmpty()) {
-                return notRead(step.position().get());
+            Optional<BinlogCoordinates> binlogCoordinates = step.position().flatMap(results::resolve);
+            if (step.position().isPresent() && binlogCoordinates.isEmpty()) {
+                return unknownCoordinatesError(step.position().get());
             }
-            at.ifPresent(coordinates -> results.recordStartCoordinates(step.key(), coordinates));
-            connection.changeSource(step.channel(), new SourceChange(step.source(), positioning, at));
-            at.filter(coordinates -> isVerified(step)).ifPresent(coordinates -> recordEquivalence(step, coordinates));
+            binlogCoordinates.ifPresent(coordinates -> results.recordStartCoordinates(step.key(), coordinates));
+            connection.changeSource(step.channel(), new SourceChange(step.source(), positioning, binlogCoordinates));
+            binlogCoordinates
+                    .filter(coordinates -> isVerified(step))
+                    .ifPresent(coordinates -> recordEquivalence(step, coordinates));
             return Optional.empty();
         };
     }
@@ -237,17 +243,21 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     private void recordEquivalence(Step.ChangeSource step, BinlogCoordinates coordinates) {
         Optional.ofNullable(results.statuses().get(step.key()))
                 .flatMap(status -> status.channel(step.channel()))
-                .filter(before -> !before.source().reattached().equals(step.source()))
-                .ifPresent(before -> stateStore.recordEquivalence(
-                        before.source().reattached(), before.executedCoordinates(), step.source(), coordinates));
+                .filter(previousChannel ->
+                        !previousChannel.source().reattached().equals(step.source()))
+                .ifPresent(previousChannel -> stateStore.recordEquivalence(
+                        previousChannel.source().reattached(),
+                        previousChannel.executedCoordinates(),
+                        step.source(),
+                        coordinates));
     }
 
     /**
-     * @param keepingMode the MariaDB channels that keep their {@code MASTER_USE_GTID} mode, from {@link GtidModes#channelsKeepingMode}
+     * @param channelsKeepingGtidMode the MariaDB channels that keep their {@code MASTER_USE_GTID} mode, from {@link GtidModes#channelsKeepingMode}
      */
-    static Positioning positioning(Step.ChangeSource step, Set<String> keepingMode) {
+    static Positioning positioning(Step.ChangeSource step, Set<String> channelsKeepingGtidMode) {
         boolean keepsMode = step.positioning() == ReplicationChannel.Positioning.MARIADB_GTID
-                && keepingMode.contains(step.channel());
+                && channelsKeepingGtidMode.contains(step.channel());
         if (step.isReceiverOnly() || keepsMode) {
             return Positioning.UNCHANGED;
         }
@@ -263,10 +273,10 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         return () -> {
             ChannelSettings accountSource = connections.to(step.accountSource()).channelSettings();
             Optional<ReplicationCredentials> account = accountSource.readCredentials(step.accountChannel());
-            ChannelSettings own = connection.channelSettings();
-            own.copyOptions(step.channel(), accountSource.readOptions(step.accountChannel()));
+            ChannelSettings channelSettings = connection.channelSettings();
+            channelSettings.copyOptions(step.channel(), accountSource.readOptions(step.accountChannel()));
             if (account.isPresent()) {
-                own.setCredentials(step.channel(), account.get());
+                channelSettings.setCredentials(step.channel(), account.get());
             }
 
             return Optional.empty();
@@ -280,14 +290,14 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     @Override
     public Call detach(Step.DetachSource step) {
         return statement(() -> {
-            Optional<ReplicationChannel> byPosition =
+            Optional<ReplicationChannel> nonGtidChannel =
                     connection.readStatus().channel(step.channel()).filter(c -> !c.usesGtid());
             connection.changeSource(
                     step.channel(),
                     new SourceChange(
                             step.source().detached(),
-                            byPosition.isPresent() ? Positioning.FILE_AND_POSITION : Positioning.UNCHANGED,
-                            byPosition.map(ReplicationChannel::executedCoordinates)));
+                            nonGtidChannel.isPresent() ? Positioning.FILE_AND_POSITION : Positioning.UNCHANGED,
+                            nonGtidChannel.map(ReplicationChannel::executedCoordinates)));
         });
     }
 
@@ -301,10 +311,14 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
         return statement(() -> {
             if (step.isForced()) {
                 ForcedReadOnly.set(
-                        connection, connections.openSecond(step.key()), step.superReadOnly(), step.timeout(), tasks);
+                        connection,
+                        connections.openSecondConnection(step.key()),
+                        step.superReadOnly(),
+                        step.timeout(),
+                        tasks);
             } else {
                 if (!step.readOnly()) {
-                    connection.history().continueNumbering();
+                    connection.history().continueSequenceNumbers();
                 }
                 connection.setReadOnly(step.readOnly(), step.superReadOnly(), step.timeout());
             }
@@ -341,19 +355,21 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     @Override
     public Call returnToSource(ReturnToSource step) {
         return () -> {
-            Optional<ReplicationChannel> now = connection.readStatus().channel(step.channel());
-            if (now.filter(c -> c.source().equals(step.source())).isPresent()) {
+            Optional<ReplicationChannel> currentChannel =
+                    connection.readStatus().channel(step.channel());
+            if (currentChannel.filter(c -> c.source().equals(step.source())).isPresent()) {
                 return Optional.empty();
             }
-            Optional<String> objection = now.flatMap(channel -> checkNothingApplied(step, channel));
-            if (objection.isPresent()) {
-                return objection;
+            Optional<String> rejectionReason = currentChannel.flatMap(channel -> checkNothingApplied(step, channel));
+            if (rejectionReason.isPresent()) {
+                return rejectionReason;
             }
-            Optional<BinlogCoordinates> at = results.resolve(step.position());
-            if (at.isEmpty()) {
-                return notRead(step.position());
+            Optional<BinlogCoordinates> binlogCoordinates = results.resolve(step.position());
+            if (binlogCoordinates.isEmpty()) {
+                return unknownCoordinatesError(step.position());
             }
-            connection.changeSource(step.channel(), new SourceChange(step.source(), Positioning.FILE_AND_POSITION, at));
+            connection.changeSource(
+                    step.channel(), new SourceChange(step.source(), Positioning.FILE_AND_POSITION, binlogCoordinates));
             return Optional.empty();
         };
     }
@@ -362,12 +378,13 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
      * Returns an error if the replica has applied events from its new source. The replica must not be moved back then,
      * because its former source would send those events again.
      */
-    private Optional<String> checkNothingApplied(ReturnToSource step, ReplicationChannel now) {
+    private Optional<String> checkNothingApplied(ReturnToSource step, ReplicationChannel currentChannel) {
         return results.startCoordinatesOf(step.key())
-                .filter(startCoordinates -> !startCoordinates.equals(now.executedCoordinates()))
-                .map(startCoordinates -> "it has since applied the binary log of " + now.source() + " from "
+                .filter(startCoordinates -> !startCoordinates.equals(currentChannel.executedCoordinates()))
+                .map(startCoordinates -> "it has since applied the binary log of " + currentChannel.source() + " from "
                         + startCoordinates + " to "
-                        + now.executedCoordinates() + ", and would apply those changes twice below " + step.source()
+                        + currentChannel.executedCoordinates() + ", and would apply those changes twice below "
+                        + step.source()
                         + ", so it is not moved back");
     }
 

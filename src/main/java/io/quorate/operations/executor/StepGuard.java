@@ -13,12 +13,12 @@ public interface StepGuard {
     StepGuard ALLOW_ALL = Optional::empty;
 
     /** Why the step must not run; empty if it may. */
-    Optional<String> objection();
+    Optional<String> rejectionReason();
 
     /**
      * Whether the current rejection may be temporary, so that the caller should wait briefly and check again.
      */
-    default boolean isInDoubt() {
+    default boolean isRejectionTemporary() {
         return false;
     }
 
@@ -35,12 +35,12 @@ public interface StepGuard {
         StepGuard first = this;
         return new StepGuard() {
             @Override
-            public Optional<String> objection() {
-                return first.objection().or(other::objection);
+            public Optional<String> rejectionReason() {
+                return first.rejectionReason().or(other::rejectionReason);
             }
 
             @Override
-            public boolean isInDoubt() {
+            public boolean isRejectionTemporary() {
                 return mayAllow(first) && mayAllow(other);
             }
 
@@ -50,7 +50,7 @@ public interface StepGuard {
             }
 
             private static boolean mayAllow(StepGuard guard) {
-                return guard.isInDoubt() || guard.objection().isEmpty();
+                return guard.isRejectionTemporary() || guard.rejectionReason().isEmpty();
             }
         };
     }

@@ -5,18 +5,18 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** One attempted step and its outcome. */
-public record StepReport(Step step, Instant startedAt, Duration took, StepOutcome outcome) {
+public record StepReport(Step step, Instant startedAt, Duration duration, StepOutcome outcome) {
 
     /** Returns a line such as {@code db2:3306: stop replication: 3 ms} or {@code …: failed after 3 ms: reason}. */
     public String describe() {
-        String what = step.key() + ": " + step.describe();
+        String prefix = step.key() + ": " + step.describe();
         if (outcome.isDone()) {
-            return what + ": " + took.toMillis() + " ms";
+            return prefix + ": " + duration.toMillis() + " ms";
         }
-        String unknown = outcome.isEffectUnknown() ? "; it may still have taken effect" : "";
-        return what
-                + (outcome.isFenced() ? ": not started: " : ": failed after " + took.toMillis() + " ms: ")
+        String unknownEffectNote = outcome.isEffectUnknown() ? "; it may still have taken effect" : "";
+        return prefix
+                + (outcome.isFenced() ? ": not started: " : ": failed after " + duration.toMillis() + " ms: ")
                 + outcome.reason()
-                + unknown;
+                + unknownEffectNote;
     }
 }

@@ -44,13 +44,13 @@ final class StepResults {
         statuses.put(key, status);
     }
 
-    void logEnd(InstanceKey key, BinlogCoordinates end) {
+    void recordLogEnd(InstanceKey key, BinlogCoordinates end) {
         logEnds.put(key, end);
     }
 
     /** Records the coordinates at which the replica starts to read from its new source. */
-    void recordStartCoordinates(InstanceKey replica, BinlogCoordinates at) {
-        startCoordinates.put(replica, at);
+    void recordStartCoordinates(InstanceKey replica, BinlogCoordinates coordinates) {
+        startCoordinates.put(replica, coordinates);
     }
 
     /**
@@ -72,18 +72,18 @@ final class StepResults {
 
     /** The coordinates of the position; empty if they were not read or the server has none. */
     Optional<BinlogCoordinates> resolve(Position position) {
-        Optional<BinlogCoordinates> found = Optional.empty();
+        Optional<BinlogCoordinates> resolvedCoordinates = Optional.empty();
         if (position instanceof Position.Fixed fixed) {
-            found = Optional.of(fixed.coordinates());
-        } else if (position instanceof Position.ExecutedBy by) {
-            found = Optional.ofNullable(statuses.get(by.replica()))
-                    .flatMap(status -> status.channel(by.channel()))
+            resolvedCoordinates = Optional.of(fixed.coordinates());
+        } else if (position instanceof Position.ExecutedBy executedBy) {
+            resolvedCoordinates = Optional.ofNullable(statuses.get(executedBy.replica()))
+                    .flatMap(status -> status.channel(executedBy.channel()))
                     .map(ReplicationChannel::executedCoordinates);
         } else if (position instanceof Position.EndOfLog end) {
-            found = Optional.ofNullable(logEnds.get(end.server()));
+            resolvedCoordinates = Optional.ofNullable(logEnds.get(end.server()));
         } else if (position instanceof Position.CorrelatedWith correlated) {
-            found = correlationCache.matchedCoordinates(correlated.replica(), correlated.source());
+            resolvedCoordinates = correlationCache.matchedCoordinates(correlated.replica(), correlated.source());
         }
-        return found.filter(c -> !c.isEmpty());
+        return resolvedCoordinates.filter(c -> !c.isEmpty());
     }
 }

@@ -26,13 +26,13 @@ final class StepSql implements Step.Visitor<List<String>> {
     private static final long UNKNOWN_POSITION = Long.MAX_VALUE;
 
     private final Statements sql;
-    private final Set<String> keepingMode;
+    private final Set<String> channelsKeepingGtidMode;
     private final UnaryOperator<InstanceKey> sourceNames;
 
     /** @param sourceNames maps a source to the name that its replicas connect to */
-    StepSql(ServerVersion version, Set<String> keepingMode, UnaryOperator<InstanceKey> sourceNames) {
+    StepSql(ServerVersion version, Set<String> channelsKeepingGtidMode, UnaryOperator<InstanceKey> sourceNames) {
         this.sql = Statements.of(version);
-        this.keepingMode = keepingMode;
+        this.channelsKeepingGtidMode = channelsKeepingGtidMode;
         this.sourceNames = sourceNames;
     }
 
@@ -87,7 +87,7 @@ final class StepSql implements Step.Visitor<List<String>> {
     public List<String> changeSource(Step.ChangeSource step) {
         SourceChange change = new SourceChange(
                 sourceNames.apply(step.source()),
-                StepCalls.positioning(step, keepingMode),
+                StepCalls.positioning(step, channelsKeepingGtidMode),
                 step.position().map(StepSql::coordinates));
         return List.of(withPlaceholder(sql.changeSource(step.channel(), change)));
     }
@@ -104,10 +104,11 @@ final class StepSql implements Step.Visitor<List<String>> {
 
     @Override
     public List<String> copyAccount(Step.CopyAccount step) {
-        ReplicationCredentials shown =
+        ReplicationCredentials placeholderCredentials =
                 ReplicationCredentials.of("<account of " + step.accountSource() + ">", Secret.of("<hidden>"));
         return List.of(
-                sql.copyOptions(step.channel(), step.accountSource()), sql.setCredentials(step.channel(), shown));
+                sql.copyOptions(step.channel(), step.accountSource()),
+                sql.setCredentials(step.channel(), placeholderCredentials));
     }
 
     @Override
@@ -124,7 +125,7 @@ final class StepSql implements Step.Visitor<List<String>> {
 
     @Override
     public List<String> setReadOnly(Step.SetReadOnly step) {
-        List<String> statements = new ArrayList<>(step.readOnly() ? List.of() : sql.continueNumbering());
+        List<String> statements = new ArrayList<>(step.readOnly() ? List.of() : sql.continueSequenceNumbers());
         statements.addAll(sql.setReadOnly(step.readOnly(), step.superReadOnly(), step.timeout()));
         return statements;
     }
@@ -147,10 +148,10 @@ final class StepSql implements Step.Visitor<List<String>> {
 
     @Override
     public List<String> returnToSource(ReturnToSource step) {
-        SourceChange back = new SourceChange(
+        SourceChange change = new SourceChange(
                 sourceNames.apply(step.source()),
                 SourceChange.Positioning.FILE_AND_POSITION,
                 Optional.of(coordinates(step.position())));
-        return List.of(withPlaceholder(sql.changeSource(step.channel(), back)));
+        return List.of(withPlaceholder(sql.changeSource(step.channel(), change)));
     }
 }

@@ -16,12 +16,12 @@ public interface StepStateStore {
      *
      * @return why the set could not be stored; empty on success
      */
-    default Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet kept) {
+    default Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) {
         return Optional.of("this plan has no store for step state");
     }
 
     /** The server's GTID set is restored, so the stored copy can be deleted. */
-    default void gtidsRestored(InstanceKey key) {}
+    default void markGtidsRestored(InstanceKey key) {}
 
     /**
      * Durably stores the replica's original {@code replica_net_timeout}. Returns false if that failed; the caller must
@@ -31,9 +31,12 @@ public interface StepStateStore {
         return false;
     }
 
-    default void netTimeoutRestored(InstanceKey replica) {}
+    default void markNetTimeoutRestored(InstanceKey replica) {}
 
     /** Records that coordinates in the binary logs of two servers are equivalent. */
     default void recordEquivalence(
-            InstanceKey one, BinlogCoordinates at, InstanceKey other, BinlogCoordinates otherAt) {}
+            InstanceKey firstServer,
+            BinlogCoordinates firstCoordinates,
+            InstanceKey secondServer,
+            BinlogCoordinates secondCoordinates) {}
 }

@@ -9,13 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 /** One {@link CallWatchdog} for each server that a step calls, such as the replica and its new source. */
 final class StepWatchdogs implements AutoCloseable {
 
-    private final ServerStepsRun.Shared shared;
+    private final ServerStepsRun.Context context;
     private final Duration limit;
     private final Map<InstanceKey, CallWatchdog> watchdogs = new ConcurrentHashMap<>();
 
-    StepWatchdogs(ServerStepsRun.Shared shared, Duration stepTimeout) {
-        this.shared = shared;
-        this.limit = stepTimeout.plus(shared.timeouts().grace());
+    StepWatchdogs(ServerStepsRun.Context context, Duration stepTimeout) {
+        this.context = context;
+        this.limit = stepTimeout.plus(context.timeouts().grace());
     }
 
     /** Watches the connection until {@link #close}, unless it is watched already. Does not block. */
@@ -24,9 +24,9 @@ final class StepWatchdogs implements AutoCloseable {
                 server,
                 key -> CallWatchdog.start(
                         connection,
-                        shared.connections().openForPing(key),
-                        shared.tasks(),
-                        shared.timeouts().pingInterval(),
+                        context.connections().openForPing(key),
+                        context.tasks(),
+                        context.timeouts().pingInterval(),
                         limit));
     }
 

@@ -25,7 +25,7 @@ public enum Cause {
     GROUP_SECONDARY,
     SAME_GROUP,
     SAME_SERVER,
-    DESCENDANT,
+    TARGET_IS_DESCENDANT,
     NOT_SIBLINGS,
     NO_BINARY_LOG,
     NO_REPLICA_UPDATES,
@@ -40,7 +40,7 @@ public enum Cause {
     NO_EQUIVALENT_COORDINATES,
     NO_MOVE_METHOD,
     BINLOG_SERVER_BEHIND,
-    NONE_MOVABLE,
+    NO_MOVABLE_REPLICA,
     NO_REPLICAS,
     NO_CANDIDATE,
     ALREADY_CO_PRIMARY,
@@ -57,9 +57,9 @@ public enum Cause {
     GTID_ALREADY_OFF,
     CANNOT_ENABLE_GTID,
     CANNOT_DISABLE_GTID,
-    NO_ERRANT,
+    NO_ERRANT_GTIDS,
     NO_MYSQL_GTID,
-    ERRANT_PURGED,
+    ERRANT_GTIDS_PURGED,
     HAS_REPLICAS,
     NO_WRITABLE_PRIMARY,
     NO_PSEUDO_GTID_PATTERN,
@@ -73,8 +73,8 @@ public enum Cause {
     NO_SINGLE_PRIMARY,
     PRIMARY_WITHOUT_REPLICAS,
     NO_TAKEOVER_CANDIDATE,
-    TARGET_NOT_DIRECT,
-    FORCED_TARGET_NOT_DIRECT,
+    TARGET_NOT_DIRECT_REPLICA,
+    FORCED_TARGET_NOT_DIRECT_REPLICA,
     TARGET_BANNED,
     TARGET_LAGS,
     SIBLING_NOT_MOVABLE,
@@ -102,7 +102,7 @@ public enum Cause {
      * Returns the cause for a probe that failed at the network level. The list is empty if the server responded,
      * because the server's own error then identifies the failure.
      */
-    public static List<Detail> ofNetwork(InstanceKey key, ProbeFailure.Kind failure) {
+    public static List<Detail> ofNetworkFailure(InstanceKey key, ProbeFailure.Kind failure) {
         return switch (failure) {
             case TIMEOUT -> List.of(TIMED_OUT.of(key));
             case UNKNOWN_HOST -> List.of(UNKNOWN_HOST.of(key));

@@ -47,7 +47,7 @@ public record Correlate(
      * the fallback.
      */
     private static List<Kind> logKinds(Instance replica, Instance target) {
-        boolean canUseBinaryLog = replica.binaryLog().canFeedReplicas()
+        boolean canUseBinaryLog = replica.binaryLog().canBeIntermediateSource()
                 && replica.binaryLog().formatRank() == target.binaryLog().formatRank()
                 && replica.channels().size() == 1;
         return canUseBinaryLog ? List.of(Kind.BINARY_LOG, Kind.RELAY_LOG) : List.of(Kind.RELAY_LOG);

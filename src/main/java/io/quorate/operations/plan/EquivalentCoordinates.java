@@ -18,5 +18,5 @@ public interface EquivalentCoordinates {
     record ServerCoordinates(InstanceKey server, String uuid, BinlogCoordinates coordinates) {}
 
     /** Returns the equivalent coordinates on other servers. */
-    List<ServerCoordinates> of(InstanceKey server, BinlogCoordinates coordinates);
+    List<ServerCoordinates> find(InstanceKey server, BinlogCoordinates coordinates);
 }

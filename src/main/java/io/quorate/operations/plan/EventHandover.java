@@ -33,14 +33,14 @@ public final class EventHandover {
         this.newPrimary = newPrimary;
         this.shouldMove = shouldMove;
         // An event that already runs on both servers is not tied to the primary role, so it is not moved.
-        Set<Name> shared = Set.copyOf(newPrimary.events().running());
+        Set<Name> runningOnNewPrimary = Set.copyOf(newPrimary.events().running());
         this.events = oldPrimary.events().running().stream()
-                .filter(name -> !shared.contains(name))
+                .filter(name -> !runningOnNewPrimary.contains(name))
                 .toList();
     }
 
     /** Returns why the events cannot be moved; empty if they can, or if there is nothing to move. */
-    public Optional<String> obstacle() {
+    public Optional<String> blockingReason() {
         if (!shouldMove || events.isEmpty()) {
             return Optional.empty();
         }
@@ -51,22 +51,24 @@ public final class EventHandover {
     private Optional<String> cause() {
         for (Instance server : List.of(newPrimary, oldPrimary)) {
             if (server.events().access() != Access.FULL) {
-                return Optional.of("the account needs " + privileges(server) + " on " + server.key());
+                return Optional.of("the account needs " + requiredPrivileges(server) + " on " + server.key());
             }
         }
         if (newPrimary.events().scheduler() == ScheduledEvents.Scheduler.DISABLED) {
             return Optional.of(
                     "its event_scheduler cannot be started (it is DISABLED, or MariaDB requires SUPER); set it to ON there");
         }
-        Set<Name> present = newPrimary.events().events().stream()
+        Set<Name> existingEvents = newPrimary.events().events().stream()
                 .map(ScheduledEvents.Event::name)
                 .collect(Collectors.toSet());
-        List<Name> missing =
-                events.stream().filter(name -> !present.contains(name)).toList();
-        return missing.isEmpty() ? Optional.empty() : Optional.of("it lacks " + missing + "; create these events there");
+        List<Name> missingEvents =
+                events.stream().filter(name -> !existingEvents.contains(name)).toList();
+        return missingEvents.isEmpty()
+                ? Optional.empty()
+                : Optional.of("it lacks " + missingEvents + "; create these events there");
     }
 
-    /** Returns why events may stop running after the change of primary, including any {@link #obstacle}. */
+    /** Returns why events may stop running after the change of primary, including any {@link #blockingReason}. */
     public Optional<String> warning() {
         if (!shouldMove) {
             return events.isEmpty()
@@ -75,17 +77,17 @@ public final class EventHandover {
                             + newPrimary.key()
                             + ": moveScheduledEvents (or ApplyMySQLPromotionAfterMasterFailover) is off");
         }
-        boolean isHidden = oldPrimary.events().access() == Access.HIDDEN
+        boolean mayHaveHiddenEvents = oldPrimary.events().access() == Access.HIDDEN
                 && oldPrimary.events().scheduler() == ScheduledEvents.Scheduler.ON;
-        return obstacle()
-                .or(() -> isHidden
+        return blockingReason()
+                .or(() -> mayHaveHiddenEvents
                         ? Optional.of(
                                 "scheduled events of " + oldPrimary.key() + ", if it has any, would not move: grant "
-                                        + privileges(oldPrimary) + ", or turn moveScheduledEvents off")
+                                        + requiredPrivileges(oldPrimary) + ", or turn moveScheduledEvents off")
                         : Optional.empty());
     }
 
-    private static String privileges(Instance server) {
+    private static String requiredPrivileges(Instance server) {
         ServerVersion version = server.version();
         if (version.isMariaDb()) {
             return "EVENT and SET USER";

@@ -47,11 +47,11 @@ public final class MissingTransactions {
      * request. Always empty on MySQL, where parallel appliers leave temporary gaps.
      */
     public static GtidSet behindPosition(GtidSet replica, GtidSet missing) {
-        if (replica instanceof MariaDbGtidSet replicaSet && missing instanceof MariaDbGtidSet lacking) {
-            return MariaDbGtidSet.of(lacking.lastGtids().stream()
+        if (replica instanceof MariaDbGtidSet replicaSet && missing instanceof MariaDbGtidSet missingSet) {
+            return MariaDbGtidSet.of(missingSet.lastGtids().stream()
                     .filter(gtid -> replicaSet
                             .last(gtid.domain())
-                            .filter(last -> last.sequence() >= gtid.sequence())
+                            .filter(lastGtid -> lastGtid.sequence() >= gtid.sequence())
                             .isPresent())
                     .toList());
         }

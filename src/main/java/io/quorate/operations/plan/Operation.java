@@ -26,9 +26,9 @@ public interface Operation {
     /**
      * The servers to lock and to probe before planning.
      *
-     * @param known the last observed topology, which may be seconds old
+     * @param knownTopology the last observed topology, which may be seconds old
      */
-    default OperationScope scope(Topology known) {
+    default OperationScope scope(Topology knownTopology) {
         return OperationScope.changing(namedServers());
     }
 

@@ -65,7 +65,7 @@ public record OperationPolicy(
     }
 
     public static OperationPolicy of(Values values) {
-        List<UserPattern> banned = values.patterns(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS);
+        List<UserPattern> excludedPatterns = values.patterns(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS);
         return new OperationPolicy(
                 new ReplicationCompatibility(
                         values.get(ClassificationKeys.VERIFY_REPLICATION_FILTERS),
@@ -77,7 +77,7 @@ public record OperationPolicy(
                 DEFAULTS.catchUpTimeout(),
                 semiSync(values),
                 values.get(TopologyKeys.USE_SUPER_READ_ONLY),
-                key -> banned.stream().anyMatch(p -> p.mayBeFoundIn(key.toString())),
+                key -> excludedPatterns.stream().anyMatch(p -> p.mayBeFoundIn(key.toString())),
                 new PseudoGtidSettings(
                         pseudoGtidPattern(values),
                         values.get(PseudoGtidKeys.SKIP_BINLOG_EVENTS_CONTAINING).stream()
@@ -114,8 +114,8 @@ public record OperationPolicy(
         return copy(semiSync, pseudoGtidSettings, newRanking, movesEvents);
     }
 
-    public OperationPolicy withPseudoGtid(PseudoGtidSettings rule) {
-        return copy(semiSync, rule, ranking, movesEvents);
+    public OperationPolicy withPseudoGtid(PseudoGtidSettings newSettings) {
+        return copy(semiSync, newSettings, ranking, movesEvents);
     }
 
     public OperationPolicy withMovesEvents(Predicate<InstanceKey> newMovesEvents) {
@@ -123,18 +123,21 @@ public record OperationPolicy(
     }
 
     private OperationPolicy copy(
-            SemiSyncRule rule, PseudoGtidSettings matching, ReplicaRanking order, Predicate<InstanceKey> events) {
+            SemiSyncRule newSemiSync,
+            PseudoGtidSettings newSettings,
+            ReplicaRanking newRanking,
+            Predicate<InstanceKey> newMovesEvents) {
         return new OperationPolicy(
                 compatibility,
                 thresholds,
                 maxConcurrency,
                 replicaTimeout,
                 catchUpTimeout,
-                rule,
+                newSemiSync,
                 useSuperReadOnly,
                 isExcludedFromPromotion,
-                matching,
-                order,
-                events);
+                newSettings,
+                newRanking,
+                newMovesEvents);
     }
 }

@@ -9,16 +9,16 @@ import java.util.TreeSet;
 /**
  * The servers that an operation involves. A plan may change only the servers that were locked for it.
  *
- * @param changed the servers to lock and probe before planning
- * @param probed the servers to probe before planning; always includes the changed servers
+ * @param serversToChange the servers to lock and probe before planning
+ * @param serversToProbe the servers to probe before planning; always includes the changed servers
  */
-public record OperationScope(NavigableSet<InstanceKey> changed, NavigableSet<InstanceKey> probed) {
+public record OperationScope(NavigableSet<InstanceKey> serversToChange, NavigableSet<InstanceKey> serversToProbe) {
 
     public OperationScope {
-        changed = Collections.unmodifiableNavigableSet(new TreeSet<>(changed));
-        NavigableSet<InstanceKey> all = new TreeSet<>(probed);
-        all.addAll(changed);
-        probed = Collections.unmodifiableNavigableSet(all);
+        serversToChange = Collections.unmodifiableNavigableSet(new TreeSet<>(serversToChange));
+        NavigableSet<InstanceKey> allServers = new TreeSet<>(serversToProbe);
+        allServers.addAll(serversToChange);
+        serversToProbe = Collections.unmodifiableNavigableSet(allServers);
     }
 
     public static OperationScope changing(Collection<InstanceKey> keys) {
@@ -27,8 +27,8 @@ public record OperationScope(NavigableSet<InstanceKey> changed, NavigableSet<Ins
 
     /** Returns a copy that also probes the given servers. Invalid keys are ignored. */
     public OperationScope alsoProbing(Collection<InstanceKey> keys) {
-        NavigableSet<InstanceKey> all = new TreeSet<>(probed);
-        keys.stream().filter(InstanceKey::isValid).forEach(all::add);
-        return new OperationScope(changed, all);
+        NavigableSet<InstanceKey> allServers = new TreeSet<>(serversToProbe);
+        keys.stream().filter(InstanceKey::isValid).forEach(allServers::add);
+        return new OperationScope(serversToChange, allServers);
     }
 }

@@ -75,8 +75,8 @@ public record PlanContext(
                                 RefusalCode.UNREACHABLE,
                                 key + " is unreachable"
                                         + failure.map(f -> ": " + f.message()).orElse(""))
-                        .because(failure.map(f -> Cause.ofNetwork(key, f.kind()))
-                                .filter(found -> !found.isEmpty())
+                        .because(failure.map(f -> Cause.ofNetworkFailure(key, f.kind()))
+                                .filter(causes -> !causes.isEmpty())
                                 .orElseGet(() -> List.of(Cause.LAST_PROBE_FAILED.of(key)))));
     }
 

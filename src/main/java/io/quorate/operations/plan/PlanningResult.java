@@ -35,12 +35,12 @@ public sealed interface PlanningResult {
             return because(List.of(cause));
         }
 
-        public Refusal because(List<Cause.Detail> more) {
+        public Refusal because(List<Cause.Detail> additionalCauses) {
             return new Refusal(
                     code,
                     reason,
                     remedy,
-                    Stream.concat(causes.stream(), more.stream()).toList());
+                    Stream.concat(causes.stream(), additionalCauses.stream()).toList());
         }
 
         public static Refusal of(RefusalCode code, String reason) {

@@ -32,10 +32,12 @@ public final class PredictedTree {
 
     private String draw() {
         StringBuilder text = new StringBuilder();
-        Set<InstanceKey> drawn = new TreeSet<>();
-        sources.keySet().stream().filter(key -> sourceOf(key).isEmpty()).forEach(root -> draw(root, 0, text, drawn));
+        Set<InstanceKey> drawnServers = new TreeSet<>();
+        sources.keySet().stream()
+                .filter(key -> sourceOf(key).isEmpty())
+                .forEach(root -> draw(root, 0, text, drawnServers));
         // A ring has no root. Start with a member of the ring, not with one of its replicas.
-        sources.keySet().stream().filter(this::isOnRing).forEach(key -> draw(key, 0, text, drawn));
+        sources.keySet().stream().filter(this::isOnRing).forEach(key -> draw(key, 0, text, drawnServers));
         return text.toString();
     }
 
@@ -52,8 +54,8 @@ public final class PredictedTree {
         return sources.getOrDefault(key, Optional.empty()).filter(sources::containsKey);
     }
 
-    private void draw(InstanceKey key, int indent, StringBuilder text, Set<InstanceKey> drawn) {
-        if (!drawn.add(key)) {
+    private void draw(InstanceKey key, int indent, StringBuilder text, Set<InstanceKey> drawnServers) {
+        if (!drawnServers.add(key)) {
             return;
         }
         text.append("  ".repeat(Math.max(0, indent - 1)))
@@ -66,6 +68,6 @@ public final class PredictedTree {
         text.append('\n');
         sources.keySet().stream()
                 .filter(other -> sourceOf(other).equals(Optional.of(key)))
-                .forEach(other -> draw(other, indent + 1, text, drawn));
+                .forEach(other -> draw(other, indent + 1, text, drawnServers));
     }
 }

@@ -46,21 +46,21 @@ public record Prediction(
     }
 
     private Prediction withEntry(InstanceKey replica, Optional<InstanceKey> source) {
-        SortedMap<InstanceKey, Optional<InstanceKey>> all = new TreeMap<>(sources);
-        all.put(replica, source);
-        return new Prediction(all, skipped, risks, chosen);
+        SortedMap<InstanceKey, Optional<InstanceKey>> newSources = new TreeMap<>(sources);
+        newSources.put(replica, source);
+        return new Prediction(newSources, skipped, risks, chosen);
     }
 
-    public Prediction withSkipped(Map<InstanceKey, String> more) {
-        SortedMap<InstanceKey, String> all = new TreeMap<>(skipped);
-        all.putAll(more);
-        return new Prediction(sources, all, risks, chosen);
+    public Prediction withSkipped(Map<InstanceKey, String> additionalServers) {
+        SortedMap<InstanceKey, String> newSkipped = new TreeMap<>(skipped);
+        newSkipped.putAll(additionalServers);
+        return new Prediction(sources, newSkipped, risks, chosen);
     }
 
-    public Prediction withRisks(List<String> more) {
-        List<String> all = new ArrayList<>(risks);
-        all.addAll(more);
-        return new Prediction(sources, skipped, all, chosen);
+    public Prediction withRisks(List<String> additionalRisks) {
+        List<String> newRisks = new ArrayList<>(risks);
+        newRisks.addAll(additionalRisks);
+        return new Prediction(sources, skipped, newRisks, chosen);
     }
 
     public Prediction withChosen(InstanceKey key) {

@@ -13,25 +13,25 @@ public enum RefusalCode {
     /** The server is a Group Replication member, which the operation does not support. */
     GROUP_MEMBER,
     /** The move would create a cycle: the target is the replica itself or one of its descendants. */
-    RING,
+    REPLICATION_CYCLE,
     /** Versions, binary log settings, server IDs, filters or delays are incompatible. */
     CANNOT_REPLICATE,
     /** The required transactions have been purged from the binary logs. */
     PURGED,
     /** The server has transactions that the other server never executed. */
-    OWN_TRANSACTIONS,
+    ERRANT_TRANSACTIONS,
     /** The servers have no compatible GTIDs. */
     NO_GTID,
     /** The logs cannot be matched by Pseudo-GTID. */
-    NO_MARKERS,
+    NO_PSEUDO_GTID,
     /** The server is not in the state that the operation requires. */
     WRONG_STATE,
     /** The replication lag is too high or unknown. */
-    LAGS,
+    REPLICATION_LAG,
     /** No safe method is known for this move. */
-    TOO_COMPLEX,
+    NO_MOVE_METHOD,
     /** Something that the operation needs does not exist, such as a replica or a candidate. */
-    NOBODY,
+    NO_SUITABLE_SERVER,
     /** Another operation or an operator has locked one of the servers. */
     LOCKED,
     /** A recovery is running. */
@@ -43,19 +43,19 @@ public enum RefusalCode {
     /** The same request was started earlier, and its outcome is unknown. */
     OUTCOME_UNKNOWN,
     /** This node is not the leader. */
-    NOT_LEADING;
+    NOT_LEADER;
 
     /** The name in the API, such as {@code cannot-replicate}. API names are released and must not change. */
     public String apiName() {
         return switch (this) {
-        case RING -> "ring";
-        case OWN_TRANSACTIONS -> "own-transactions";
-        case NO_MARKERS -> "no-markers";
-        case LAGS -> "lags";
-        case TOO_COMPLEX -> "too-complex";
-        case NOBODY -> "nobody";
-        case NOT_LEADING -> "not-leading";
-        default -> name().toLowerCase(Locale.ROOT).replace('_', '-');
+            case REPLICATION_CYCLE -> "ring";
+            case ERRANT_TRANSACTIONS -> "own-transactions";
+            case NO_PSEUDO_GTID -> "no-markers";
+            case REPLICATION_LAG -> "lags";
+            case NO_MOVE_METHOD -> "too-complex";
+            case NO_SUITABLE_SERVER -> "nobody";
+            case NOT_LEADER -> "not-leading";
+            default -> name().toLowerCase(Locale.ROOT).replace('_', '-');
         };
     }
 }

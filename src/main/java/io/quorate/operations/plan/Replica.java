@@ -62,12 +62,12 @@ public record Replica(Instance instance, ReplicationChannel channel) {
     }
 
     /** Stops both threads. */
-    public Step stop() {
+    public Step stopStep() {
         return new Step.StopReplication(key(), channel.name(), Step.Threads.BOTH);
     }
 
     /** Starts the threads that were running at the probe. Returns no step if both were stopped. */
-    public List<Step> restart() {
+    public List<Step> restartSteps() {
         return runningThreads()
                 .map(threads -> List.<Step>of(new Step.StartReplication(key(), channel.name(), threads)))
                 .orElse(List.of());

@@ -86,7 +86,7 @@ public record ReplicationCompatibility(boolean verifiesFilters, Duration reasona
         }
         // Only a replica with binlog_format=STATEMENT stops at row events (error 1666). A MIXED replica logs them as
         // rows.
-        if (replica.binaryLog().canFeedReplicas()
+        if (replica.binaryLog().canBeIntermediateSource()
                 && replica.binaryLog().formatRank() == 0
                 && source.binaryLog().formatRank() > 0) {
             reasons.add(new Reason(

@@ -136,7 +136,7 @@ public sealed interface Step {
          * Creates a step that starts both threads with a lowered network timeout. If the source hangs while the replica
          * connects, the replica can still be stopped and repointed.
          */
-        public static StartReplication guardingAgainstHang(InstanceKey key, String channel) {
+        public static StartReplication withShortNetTimeout(InstanceKey key, String channel) {
             return new StartReplication(key, channel, Threads.BOTH, true);
         }
 

@@ -10,7 +10,7 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.plan.Correlate;
 import io.quorate.operations.plan.pseudogtid.EventMatcher;
 import io.quorate.operations.plan.pseudogtid.LogComparison;
-import io.quorate.operations.plan.pseudogtid.LogComparison.Pair;
+import io.quorate.operations.plan.pseudogtid.LogComparison.MatchedCoordinates;
 import io.quorate.operations.plan.pseudogtid.LoggedEvent;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class Correlation {
         String reason = "the replica has no binary log or relay log to match";
         for (Kind kind : step.logKinds()) {
             try {
-                Optional<BinlogCoordinates> end = end(kind);
+                Optional<BinlogCoordinates> end = executedPosition(kind);
                 if (end.isEmpty()) {
                     continue;
                 }
@@ -91,11 +91,11 @@ public final class Correlation {
     }
 
     /** The replica's executed position in its own binary log or relay log. */
-    private Optional<BinlogCoordinates> end(Kind kind) throws ServerException {
+    private Optional<BinlogCoordinates> executedPosition(Kind kind) throws ServerException {
         Optional<BinlogCoordinates> end = kind == Kind.BINARY_LOG
                 ? replicaServer.logEnd()
                 : replicaServer.status().channel(step.channel()).map(ReplicationChannel::relayCoordinates);
-        return end.filter(at -> !at.isEmpty());
+        return end.filter(coordinates -> !coordinates.isEmpty());
     }
 
     /**
@@ -105,7 +105,7 @@ public final class Correlation {
      */
     private Optional<Optional<String>> compare(Kind kind, BinlogCoordinates end)
             throws ServerException, CorrelationException {
-        Optional<Pair> precheckEnd = correlationCache.lastMatch(replica(), step.target(), kind);
+        Optional<MatchedCoordinates> precheckEnd = correlationCache.lastMatch(replica(), step.target(), kind);
         if (precheckEnd.isPresent()) {
             try {
                 return Optional.of(compareFrom(kind, precheckEnd.get(), end));
@@ -117,61 +117,64 @@ public final class Correlation {
                 }
             }
         }
-        Optional<Pair> start = start(kind, end);
+        Optional<MatchedCoordinates> start = findStartingPoint(kind, end);
         return start.isPresent() ? Optional.of(compareFrom(kind, start.get(), end)) : Optional.empty();
     }
 
-    private Optional<Pair> start(Kind kind, BinlogCoordinates end) throws ServerException, CorrelationException {
-        Optional<LoggedEvent> replicaSide = new PseudoGtidSearch(replicaLog(kind), timeLimit)
-                .last(step.settings().pattern(), end);
-        return replicaSide.isEmpty()
+    private Optional<MatchedCoordinates> findStartingPoint(Kind kind, BinlogCoordinates end)
+            throws ServerException, CorrelationException {
+        Optional<LoggedEvent> replicaEntry = new PseudoGtidSearch(replicaLog(kind), timeLimit)
+                .findLast(step.settings().pattern(), end);
+        return replicaEntry.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Pair(
-                        replicaSide.get().coordinates(),
-                        findOnTarget(replicaSide.get()).coordinates()));
+                : Optional.of(new MatchedCoordinates(
+                        replicaEntry.get().coordinates(),
+                        findOnTarget(replicaEntry.get()).coordinates()));
     }
 
-    private LoggedEvent findOnTarget(LoggedEvent replicaSide) throws ServerException, CorrelationException {
-        Optional<LoggedEvent> targetSide = correlationCache.entry(step.target(), replicaSide.text());
-        while (targetSide.isEmpty()) {
-            targetSide = new PseudoGtidSearch(targetLog(), timeLimit)
-                    .find(replicaSide.text(), step.settings().pattern());
-            if (targetSide.isEmpty()) {
-                String missing = "the binary logs of " + step.target() + " lack '" + replicaSide.text()
+    private LoggedEvent findOnTarget(LoggedEvent replicaEntry) throws ServerException, CorrelationException {
+        Optional<LoggedEvent> targetEntry = correlationCache.entry(step.target(), replicaEntry.text());
+        while (targetEntry.isEmpty()) {
+            targetEntry = new PseudoGtidSearch(targetLog(), timeLimit)
+                    .find(replicaEntry.text(), step.settings().pattern());
+            if (targetEntry.isEmpty()) {
+                String missingEntryMessage = "the binary logs of " + step.target() + " lack '" + replicaEntry.text()
                         + "', the last Pseudo-GTID entry of " + replica();
                 if (!isTargetReplicating() || timeLimit.isExpired()) {
-                    throw new CorrelationException(missing + ": the target is lagging, has purged the entry, or never received it");
+                    throw new CorrelationException(missingEntryMessage
+                            + ": the target is lagging, has purged the entry, or never received it");
                 }
                 tasks.sleep(Duration.ofMillis(200));
             }
         }
-        correlationCache.putEntry(step.target(), targetSide.get());
-        return targetSide.get();
+        correlationCache.putEntry(step.target(), targetEntry.get());
+        return targetEntry.get();
     }
 
-    private Optional<String> compareFrom(Kind kind, Pair start, BinlogCoordinates end)
+    private Optional<String> compareFrom(Kind kind, MatchedCoordinates start, BinlogCoordinates end)
             throws ServerException, CorrelationException {
         LogComparison comparison =
                 new LogComparison(new EventMatcher(step.settings().skipTexts()));
-        EventCursor replicaSide = new EventCursor(replicaLog(kind), start.replicaSide());
-        EventCursor targetSide = new EventCursor(targetLog(), start.targetSide());
+        EventCursor replicaCursor = new EventCursor(replicaLog(kind), start.replicaCoordinates());
+        EventCursor targetCursor = new EventCursor(targetLog(), start.targetCoordinates());
         while (true) {
             switch (comparison.advance()) {
-                case NEEDS_REPLICA_EVENTS -> readReplicaLog(comparison, replicaSide, end);
+                case NEEDS_REPLICA_EVENTS -> readReplicaLog(comparison, replicaCursor, end);
                 case NEEDS_TARGET_EVENTS -> {
-                    if (!readTargetLog(comparison, targetSide) && !waitForTarget()) {
-                        remember(kind, comparison);
+                    if (!readTargetLog(comparison, targetCursor) && !waitForTarget()) {
+                        cacheLastMatch(kind, comparison);
                         return targetBehindReason(comparison);
                     }
                 }
                 case DIFFERENT -> {
                     return comparison
                             .difference()
-                            .map(what -> "the logs of " + replica() + " and " + step.target() + " differ " + what);
+                            .map(difference ->
+                                    "the logs of " + replica() + " and " + step.target() + " differ " + difference);
                 }
                 case FOUND -> {
-                remember(kind, comparison);
-                correlationCache.putMatchedCoordinates(
+                    cacheLastMatch(kind, comparison);
+                    correlationCache.putMatchedCoordinates(
                             replica(), step.target(), comparison.coordinates().orElseThrow());
                     return Optional.empty();
                 }
@@ -179,7 +182,7 @@ public final class Correlation {
         }
     }
 
-    private void remember(Kind kind, LogComparison comparison) {
+    private void cacheLastMatch(Kind kind, LogComparison comparison) {
         comparison.lastMatch().ifPresent(pair -> correlationCache.putLastMatch(replica(), step.target(), kind, pair));
     }
 
@@ -246,8 +249,9 @@ public final class Correlation {
         if (step.isPrecheck() && isTargetReplicating()) {
             return Optional.empty();
         }
-        String more = comparison.pendingReplicaEvent().map(e -> ": " + e).orElse("");
-        return Optional.of(step.target() + " is behind " + replica() + ", which has executed more" + more
+        String pendingEventText =
+                comparison.pendingReplicaEvent().map(e -> ": " + e).orElse("");
+        return Optional.of(step.target() + " is behind " + replica() + ", which has executed more" + pendingEventText
                 + (isTargetReplicating() ? "" : "; match " + step.target() + " below " + replica() + " instead"));
     }
 }

@@ -3,7 +3,7 @@ package io.quorate.operations.pseudogtid;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.BinlogCoordinates.Kind;
 import io.quorate.model.InstanceKey;
-import io.quorate.operations.plan.pseudogtid.LogComparison.Pair;
+import io.quorate.operations.plan.pseudogtid.LogComparison.MatchedCoordinates;
 import io.quorate.operations.plan.pseudogtid.LoggedEvent;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +19,7 @@ public final class CorrelationCache {
     private record EntryKey(InstanceKey server, String text) {}
 
     private final Map<ServerPair, BinlogCoordinates> coordinates = new ConcurrentHashMap<>();
-    private final Map<ComparisonKey, Pair> pairs = new ConcurrentHashMap<>();
+    private final Map<ComparisonKey, MatchedCoordinates> lastMatches = new ConcurrentHashMap<>();
     private final Map<EntryKey, LoggedEvent> entries = new ConcurrentHashMap<>();
 
     /** The replica's position in the target's binary log; empty if it has not been found. */
@@ -27,17 +27,17 @@ public final class CorrelationCache {
         return Optional.ofNullable(coordinates.get(new ServerPair(replica, target)));
     }
 
-    void putMatchedCoordinates(InstanceKey replica, InstanceKey target, BinlogCoordinates matched) {
-        coordinates.put(new ServerPair(replica, target), matched);
+    void putMatchedCoordinates(InstanceKey replica, InstanceKey target, BinlogCoordinates targetCoordinates) {
+        coordinates.put(new ServerPair(replica, target), targetCoordinates);
     }
 
     /** The last matched event, from which the next comparison resumes. */
-    Optional<Pair> lastMatch(InstanceKey replica, InstanceKey target, Kind kind) {
-        return Optional.ofNullable(pairs.get(new ComparisonKey(new ServerPair(replica, target), kind)));
+    Optional<MatchedCoordinates> lastMatch(InstanceKey replica, InstanceKey target, Kind kind) {
+        return Optional.ofNullable(lastMatches.get(new ComparisonKey(new ServerPair(replica, target), kind)));
     }
 
-    void putLastMatch(InstanceKey replica, InstanceKey target, Kind kind, Pair last) {
-        pairs.put(new ComparisonKey(new ServerPair(replica, target), kind), last);
+    void putLastMatch(InstanceKey replica, InstanceKey target, Kind kind, MatchedCoordinates lastMatchedPair) {
+        lastMatches.put(new ComparisonKey(new ServerPair(replica, target), kind), lastMatchedPair);
     }
 
     /** A Pseudo-GTID entry that was found earlier in the server's binary log. */

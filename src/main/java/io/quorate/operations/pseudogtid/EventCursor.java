@@ -54,11 +54,11 @@ final class EventCursor {
     /** Returns an empty list at the current end of the file. */
     List<LoggedEvent> nextPageOfFile() throws ServerException {
         List<LoggedEvent> page = log.page(position);
-        List<LoggedEvent> fresh = isFirstEventReturned && !page.isEmpty() ? page.subList(1, page.size()) : page;
-        if (!fresh.isEmpty()) {
-            position = fresh.get(fresh.size() - 1).coordinates();
+        List<LoggedEvent> newEvents = isFirstEventReturned && !page.isEmpty() ? page.subList(1, page.size()) : page;
+        if (!newEvents.isEmpty()) {
+            position = newEvents.get(newEvents.size() - 1).coordinates();
             isFirstEventReturned = true;
         }
-        return fresh;
+        return newEvents;
     }
 }

@@ -48,10 +48,10 @@ public record EventLog(BinaryLogs logs, Kind kind, String channel, int chunkSize
 
     private List<String> relayFilesUpTo(String file) throws ServerException {
         ArrayDeque<String> files = new ArrayDeque<>();
-        Optional<String> at = Optional.of(file);
-        while (at.isPresent() && exists(at.get())) {
-            files.addFirst(at.get());
-            at = FileNumber.previous(at.get());
+        Optional<String> currentFile = Optional.of(file);
+        while (currentFile.isPresent() && exists(currentFile.get())) {
+            files.addFirst(currentFile.get());
+            currentFile = FileNumber.previous(currentFile.get());
         }
         return List.copyOf(files);
     }

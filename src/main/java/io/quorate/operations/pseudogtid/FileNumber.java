@@ -9,23 +9,23 @@ final class FileNumber {
 
     /** Empty when the name has no number. */
     static Optional<String> next(String file) {
-        return shifted(file, 1);
+        return withNumberOffset(file, 1);
     }
 
     /** Empty if the name has no number, or if the number is 1. */
     static Optional<String> previous(String file) {
-        return shifted(file, -1);
+        return withNumberOffset(file, -1);
     }
 
-    private static Optional<String> shifted(String file, int by) {
-        int digits = file.lastIndexOf('.') + 1;
-        String number = file.substring(digits);
-        if (digits == 0 || !number.matches("\\d{1,18}")) {
+    private static Optional<String> withNumberOffset(String file, int offset) {
+        int numberStart = file.lastIndexOf('.') + 1;
+        String number = file.substring(numberStart);
+        if (numberStart == 0 || !number.matches("\\d{1,18}")) {
             return Optional.empty();
         }
-        long newNumber = Long.parseLong(number) + by;
+        long newNumber = Long.parseLong(number) + offset;
         return newNumber < 1
                 ? Optional.empty()
-                : Optional.of(file.substring(0, digits) + ("%0" + number.length() + "d").formatted(newNumber));
+                : Optional.of(file.substring(0, numberStart) + ("%0" + number.length() + "d").formatted(newNumber));
     }
 }

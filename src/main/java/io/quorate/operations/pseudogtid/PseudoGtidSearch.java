@@ -23,17 +23,17 @@ public final class PseudoGtidSearch {
     }
 
     /** Returns the last entry before the coordinates, also searching older files. */
-    public Optional<LoggedEvent> last(PseudoGtidPattern pattern, BinlogCoordinates end)
+    public Optional<LoggedEvent> findLast(PseudoGtidPattern pattern, BinlogCoordinates end)
             throws ServerException, CorrelationException {
-        return last(event -> pattern.isEntry().test(event.text()), end);
+        return findLast(event -> pattern.isEntry().test(event.text()), end);
     }
 
     /** Returns the last event before the coordinates that matches the filter. */
-    public Optional<LoggedEvent> last(Predicate<LoggedEvent> filter, BinlogCoordinates end)
+    public Optional<LoggedEvent> findLast(Predicate<LoggedEvent> filter, BinlogCoordinates end)
             throws ServerException, CorrelationException {
         List<String> files = new ArrayList<>(log.filesUpTo(end.file()));
         for (int i = files.size() - 1; i >= 0; i--) {
-            Optional<LoggedEvent> found = lastIn(files.get(i), filter, end);
+            Optional<LoggedEvent> found = findLastInFile(files.get(i), filter, end);
             if (found.isPresent()) {
                 return found;
             }
@@ -41,11 +41,11 @@ public final class PseudoGtidSearch {
         return Optional.empty();
     }
 
-    private Optional<LoggedEvent> lastIn(String file, Predicate<LoggedEvent> filter, BinlogCoordinates end)
+    private Optional<LoggedEvent> findLastInFile(String file, Predicate<LoggedEvent> filter, BinlogCoordinates end)
             throws ServerException, CorrelationException {
         Optional<LoggedEvent> last = Optional.empty();
         EventCursor cursor = new EventCursor(log, log.startOf(file));
-        List<LoggedEvent> page = page(cursor);
+        List<LoggedEvent> page = readPage(cursor);
         while (!page.isEmpty()) {
             for (LoggedEvent event : page) {
                 if (event.coordinates().compareTo(end) >= 0) {
@@ -53,12 +53,12 @@ public final class PseudoGtidSearch {
                 }
                 last = filter.test(event) ? Optional.of(event) : last;
             }
-            page = page(cursor);
+            page = readPage(cursor);
         }
         return last;
     }
 
-    private List<LoggedEvent> page(EventCursor cursor) throws ServerException, CorrelationException {
+    private List<LoggedEvent> readPage(EventCursor cursor) throws ServerException, CorrelationException {
         timeLimit.check();
         return cursor.nextPageOfFile();
     }
@@ -72,23 +72,23 @@ public final class PseudoGtidSearch {
         List<String> files = log.files();
         Optional<String> sortKey = pattern.sortKey(text);
         if (sortKey.isEmpty()) {
-            return newestWith(text, files);
+            return findNewestInFiles(text, files);
         }
-        int index = new BinarySearch(files, pattern).lastNotAfter(sortKey.get());
+        int index = new BinarySearch(files, pattern).lastFileNotAfter(sortKey.get());
         // Entries from two writers in the same second may be out of order, so the previous file is searched too.
-        return index < 0 ? Optional.empty() : newestWith(text, files.subList(Math.max(0, index - 1), index + 1));
+        return index < 0 ? Optional.empty() : findNewestInFiles(text, files.subList(Math.max(0, index - 1), index + 1));
     }
 
     /** Returns the first event with exactly this text in the newest binary log file that contains one. */
-    public Optional<LoggedEvent> newest(String text) throws ServerException, CorrelationException {
-        return newestWith(text, log.files());
+    public Optional<LoggedEvent> findNewest(String text) throws ServerException, CorrelationException {
+        return findNewestInFiles(text, log.files());
     }
 
-    private Optional<LoggedEvent> newestWith(String text, List<String> files)
+    private Optional<LoggedEvent> findNewestInFiles(String text, List<String> files)
             throws ServerException, CorrelationException {
         for (int i = files.size() - 1; i >= 0; i--) {
             Optional<LoggedEvent> found =
-                    firstIn(files.get(i), event -> event.text().equals(text));
+                    findFirstInFile(files.get(i), event -> event.text().equals(text));
             if (found.isPresent()) {
                 return found;
             }
@@ -96,16 +96,16 @@ public final class PseudoGtidSearch {
         return Optional.empty();
     }
 
-    private Optional<LoggedEvent> firstIn(String file, Predicate<LoggedEvent> filter)
+    private Optional<LoggedEvent> findFirstInFile(String file, Predicate<LoggedEvent> filter)
             throws ServerException, CorrelationException {
         EventCursor cursor = new EventCursor(log, log.startOf(file));
-        List<LoggedEvent> page = page(cursor);
+        List<LoggedEvent> page = readPage(cursor);
         while (!page.isEmpty()) {
             Optional<LoggedEvent> found = page.stream().filter(filter).findFirst();
             if (found.isPresent()) {
                 return found;
             }
-            page = page(cursor);
+            page = readPage(cursor);
         }
         return Optional.empty();
     }
@@ -118,7 +118,7 @@ public final class PseudoGtidSearch {
 
         private final List<String> files;
         private final PseudoGtidPattern pattern;
-        private final Map<Integer, Optional<String>> firstKeys = new HashMap<>();
+        private final Map<Integer, Optional<String>> firstSortKeys = new HashMap<>();
 
         BinarySearch(List<String> files, PseudoGtidPattern pattern) {
             this.files = files;
@@ -126,12 +126,12 @@ public final class PseudoGtidSearch {
         }
 
         /** Returns the index of the last file whose first entry is not after the key; -1 if there is none. */
-        int lastNotAfter(String sortKey) throws ServerException, CorrelationException {
+        int lastFileNotAfter(String sortKey) throws ServerException, CorrelationException {
             int low = -1;
             int high = files.size();
             while (high - low > 1) {
                 int middle = (low + high) >>> 1;
-                if (beginsLater(middle, sortKey)) {
+                if (startsAfter(middle, sortKey)) {
                     high = middle;
                 } else {
                     low = middle;
@@ -140,9 +140,9 @@ public final class PseudoGtidSearch {
             return low;
         }
 
-        private boolean beginsLater(int index, String sortKey) throws ServerException, CorrelationException {
+        private boolean startsAfter(int index, String sortKey) throws ServerException, CorrelationException {
             for (int i = index; i < files.size(); i++) {
-                Optional<String> first = first(i);
+                Optional<String> first = firstSortKey(i);
                 if (first.isPresent()) {
                     return first.get().compareTo(sortKey) > 0;
                 }
@@ -150,12 +150,13 @@ public final class PseudoGtidSearch {
             return true;
         }
 
-        private Optional<String> first(int index) throws ServerException, CorrelationException {
-            Optional<String> cached = firstKeys.get(index);
+        private Optional<String> firstSortKey(int index) throws ServerException, CorrelationException {
+            Optional<String> cached = firstSortKeys.get(index);
             if (cached == null) {
-                cached = firstIn(files.get(index), e -> pattern.isEntry().test(e.text()))
+                cached = findFirstInFile(
+                                files.get(index), e -> pattern.isEntry().test(e.text()))
                         .flatMap(event -> pattern.sortKey(event.text()));
-                firstKeys.put(index, cached);
+                firstSortKeys.put(index, cached);
             }
             return cached;
         }

@@ -19,7 +19,7 @@ public final class TimeLimit {
     }
 
     boolean isExpired() {
-        return deadline.isOver();
+        return deadline.isExpired();
     }
 
     void check() throws CorrelationException {

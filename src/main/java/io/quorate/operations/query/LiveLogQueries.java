@@ -65,9 +65,9 @@ final class LiveLogQueries implements LogQueries {
             return search.run(connections);
         } catch (ServerException e) {
             return Checked.refused(Refusal.of(RefusalCode.UNREACHABLE, String.valueOf(e.getMessage()))
-                    .because(Cause.ofNetwork(key, e.failure().kind())));
+                    .because(Cause.ofNetworkFailure(key, e.failure().kind())));
         } catch (CorrelationException e) {
-            return Checked.refused(RefusalCode.NO_MARKERS, e.reason());
+            return Checked.refused(RefusalCode.NO_PSEUDO_GTID, e.reason());
         }
     }
 
@@ -83,7 +83,7 @@ final class LiveLogQueries implements LogQueries {
     public CompletionStage<Checked<Entry>> lastPseudoGtid(InstanceKey key) {
         if (!settings().pattern().isConfigured()) {
             return CompletableFuture.completedFuture(Checked.refused(Refusal.of(
-                            RefusalCode.NO_MARKERS,
+                            RefusalCode.NO_PSEUDO_GTID,
                             "PseudoGTIDPattern is empty: Pseudo-GTID entries cannot be recognized")
                     .because(Cause.NO_PSEUDO_GTID_PATTERN.of())));
         }
@@ -93,13 +93,13 @@ final class LiveLogQueries implements LogQueries {
             for (LogRange range : ranges(instance, gateway)) {
                 PseudoGtidSearch search =
                         new PseudoGtidSearch(range.log(), TimeLimit.of(services.tasks(), SEARCH_TIMEOUT));
-                Optional<LoggedEvent> found = search.last(settings().pattern(), range.end());
+                Optional<LoggedEvent> found = search.findLast(settings().pattern(), range.end());
                 if (found.isPresent()) {
                     return Checked.of(entry(found.get()));
                 }
             }
             return Checked.refused(
-                    Refusal.of(RefusalCode.NO_MARKERS, "there is no Pseudo-GTID entry in the logs of " + key)
+                    Refusal.of(RefusalCode.NO_PSEUDO_GTID, "there is no Pseudo-GTID entry in the logs of " + key)
                             .because(Cause.NO_PSEUDO_GTID_ENTRY.of()));
         });
     }
@@ -111,7 +111,7 @@ final class LiveLogQueries implements LogQueries {
      */
     private List<LogRange> ranges(Instance instance, ServerGateway gateway) throws ServerException {
         List<LogRange> ranges = new ArrayList<>();
-        if (!instance.isReplica() || instance.binaryLog().canFeedReplicas()) {
+        if (!instance.isReplica() || instance.binaryLog().canBeIntermediateSource()) {
             gateway.readBinlogEnd().ifPresent(end -> ranges.add(new LogRange(log(gateway, Kind.BINARY_LOG, ""), end)));
         }
         instance.channel()
@@ -131,26 +131,27 @@ final class LiveLogQueries implements LogQueries {
                 connections -> new PseudoGtidSearch(
                                 log(connections.to(key), Kind.BINARY_LOG, ""),
                                 TimeLimit.of(services.tasks(), SEARCH_TIMEOUT))
-                        .newest(text)
+                        .findNewest(text)
                         .map(found -> Checked.of(entry(found)))
                         .orElseGet(() -> Checked.refused(
-                                RefusalCode.NOBODY,
+                                RefusalCode.NO_SUITABLE_SERVER,
                                 "no event in the binary logs of " + key + " has the text '" + text + "'")));
     }
 
     @Override
-    public CompletionStage<Checked<Entry>> lastExecuted(InstanceKey key) {
+    public CompletionStage<Checked<Entry>> lastExecutedEvent(InstanceKey key) {
         return search(key, connections -> {
             Checked<Replica> replica = Replica.of(connections.to(key).probe());
             if (replica.value().isEmpty()) {
                 return replica.map(r -> entry(new LoggedEvent(BinlogCoordinates.NONE, "", 0, "", 0)));
             }
             RelayLogs relayLogs = relayLogs(replica.value().get(), connections);
-            Optional<RelayLogs.Executed> last = relayLogs.lastBefore(relayLogs.executed());
+            Optional<RelayLogs.ExecutedEvent> last = relayLogs.lastEventBefore(relayLogs.executedCoordinates());
             return last.map(e -> Checked.of(
                             new Entry(e.event().coordinates(), e.event().text(), e.next())))
                     .orElseGet(() -> Checked.refused(
-                            RefusalCode.NOBODY, "the relay logs of " + key + " no longer contain any executed event"));
+                            RefusalCode.NO_SUITABLE_SERVER,
+                            "the relay logs of " + key + " no longer contain any executed event"));
         });
     }
 
@@ -164,7 +165,7 @@ final class LiveLogQueries implements LogQueries {
 
     @Override
     public CompletionStage<Checked<BinlogCoordinates>> correlate(
-            InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> at) {
+            InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> position) {
         return search(key, connections -> {
             Correlate step = new Correlate(
                     key,
@@ -177,12 +178,13 @@ final class LiveLogQueries implements LogQueries {
             CorrelationCache correlationCache = new CorrelationCache();
             Optional<String> failure = new Correlation(
                             step,
-                            LogServer.of(connections.to(key)).upTo(at),
+                            LogServer.of(connections.to(key)).upTo(position),
                             LogServer.of(connections.to(other)),
                             correlationCache,
                             services.tasks())
                     .run();
-            return failure.<Checked<BinlogCoordinates>>map(reason -> Checked.refused(RefusalCode.NO_MARKERS, reason))
+            return failure.<Checked<BinlogCoordinates>>map(
+                            reason -> Checked.refused(RefusalCode.NO_PSEUDO_GTID, reason))
                     .orElseGet(() -> Checked.of(
                             correlationCache.matchedCoordinates(key, other).orElseThrow()));
         });
@@ -190,7 +192,7 @@ final class LiveLogQueries implements LogQueries {
 
     @Override
     public CompletionStage<Checked<List<BinlogCoordinates>>> correlateRelayLogs(
-            InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> at) {
+            InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> position) {
         return search(key, connections -> {
             Checked<Replica> replica = Replica.of(connections.to(key).probe());
             Checked<Replica> otherReplica = Replica.of(connections.to(other).probe());
@@ -204,19 +206,20 @@ final class LiveLogQueries implements LogQueries {
             }
             RelayLogs replicaLogs = relayLogs(replica.value().orElseThrow(), connections);
             RelayLogs otherLogs = relayLogs(otherReplica.value().orElseThrow(), connections);
-            return Checked.of(replicaLogs.correlateWith(otherLogs, at.orElse(replicaLogs.executed())));
+            return Checked.of(replicaLogs.correlateWith(otherLogs, position.orElse(replicaLogs.executedCoordinates())));
         });
     }
 
-    private static Optional<String> checkSameSource(Replica one, Replica other) {
-        return one.source().equals(other.source())
+    private static Optional<String> checkSameSource(Replica replica, Replica otherReplica) {
+        return replica.source().equals(otherReplica.source())
                 ? Optional.empty()
-                : Optional.of(one.key() + " replicates from " + one.source() + " but " + other.key() + " replicates from "
-                        + other.source() + ", so their relay logs have nothing in common");
+                : Optional.of(replica.key() + " replicates from " + replica.source() + " but " + otherReplica.key()
+                        + " replicates from " + otherReplica.source() + ", so their relay logs have nothing in common");
     }
 
     @Override
-    public List<EquivalentCoordinates.ServerCoordinates> equivalents(InstanceKey server, BinlogCoordinates at) {
-        return services.equivalences().of(server, at);
+    public List<EquivalentCoordinates.ServerCoordinates> equivalentCoordinates(
+            InstanceKey server, BinlogCoordinates position) {
+        return services.equivalences().find(server, position);
     }
 }

@@ -61,23 +61,24 @@ public final class LiveServerQueries implements ServerQueries {
     }
 
     @Override
-    public CompletionStage<Checked<List<String>>> errantLogs(InstanceKey key) {
+    public CompletionStage<Checked<List<String>>> logsWithErrantTransactions(InstanceKey key) {
         LocateErrantGtids query = new LocateErrantGtids(key);
         return probeAndQuery(key, query::serversToProbe, (connections, planContext) -> {
-            Checked<OracleGtidSet> wanted = query.errantGtids(planContext);
-            return wanted.then(set -> search(connections.to(key).binaryLogs(), key, set));
+            Checked<OracleGtidSet> errantGtids = query.errantGtids(planContext);
+            return errantGtids.then(
+                    set -> findFilesContaining(connections.to(key).binaryLogs(), key, set));
         });
     }
 
-    private static Checked<List<String>> search(BinaryLogs logs, InstanceKey key, OracleGtidSet wanted) {
+    private static Checked<List<String>> findFilesContaining(BinaryLogs logs, InstanceKey key, OracleGtidSet gtids) {
         try {
-            List<GtidLogLocator.LogStart> starts = new ArrayList<>();
+            List<GtidLogLocator.LogStart> logStarts = new ArrayList<>();
             for (BinaryLogFile file : logs.list()) {
-                Optional<OracleGtidSet> previous =
-                        logs.previousGtids(file.name()).flatMap(set -> set.fold(Optional::of, m -> Optional.empty()));
-                previous.ifPresent(set -> starts.add(new GtidLogLocator.LogStart(file.name(), set)));
+                Optional<OracleGtidSet> previousGtids = logs.previousGtids(file.name())
+                        .flatMap(set -> set.fold(Optional::of, mariaDbSet -> Optional.empty()));
+                previousGtids.ifPresent(set -> logStarts.add(new GtidLogLocator.LogStart(file.name(), set)));
             }
-            return Checked.of(GtidLogLocator.locate(starts, wanted));
+            return Checked.of(GtidLogLocator.locate(logStarts, gtids));
         } catch (ServerException e) {
             return Checked.refused(
                     RefusalCode.UNREACHABLE, "The binary logs of " + key + " cannot be searched: " + e.getMessage());
@@ -86,34 +87,34 @@ public final class LiveServerQueries implements ServerQueries {
 
     @Override
     public CompletionStage<Checked<Scripts>> transactions(
-            InstanceKey key, OracleGtidSet wanted, Optional<BinlogCoordinates> from, int maxCount) {
+            InstanceKey key, OracleGtidSet gtids, Optional<BinlogCoordinates> from, int maxCount) {
         ServerConnections connections = new ServerConnections(services.gateways());
         return CompletableFuture.supplyAsync(
                         () -> {
                             BinaryLogs logs = connections.to(key).binaryLogs();
                             return from.map(Checked::of)
-                                    .orElseGet(() -> findStart(logs, key, wanted))
-                                    .then(start -> read(logs, key, wanted, start, maxCount));
+                                    .orElseGet(() -> findStart(logs, key, gtids))
+                                    .then(start -> readTransactions(logs, key, gtids, start, maxCount));
                         },
                         executor)
-                .whenComplete((answer, failure) -> connections.close());
+                .whenComplete((result, failure) -> connections.close());
     }
 
-    private static Checked<BinlogCoordinates> findStart(BinaryLogs logs, InstanceKey key, OracleGtidSet wanted) {
-        return search(logs, key, wanted)
+    private static Checked<BinlogCoordinates> findStart(BinaryLogs logs, InstanceKey key, OracleGtidSet gtids) {
+        return findFilesContaining(logs, key, gtids)
                 .then(files -> files.isEmpty()
                         ? Checked.refused(
                                 RefusalCode.PURGED,
-                                "the binary logs of " + key + " no longer contain " + wanted.toLine())
+                                "the binary logs of " + key + " no longer contain " + gtids.toLine())
                         : Checked.of(BinlogCoordinates.binary(files.get(0), 4)));
     }
 
-    private static Checked<Scripts> read(
-            BinaryLogs logs, InstanceKey key, OracleGtidSet wanted, BinlogCoordinates from, int maxCount) {
-        TransactionScriptCollector scripts = new TransactionScriptCollector(wanted, from.file(), maxCount);
+    private static Checked<Scripts> readTransactions(
+            BinaryLogs logs, InstanceKey key, OracleGtidSet gtids, BinlogCoordinates from, int maxCount) {
+        TransactionScriptCollector scripts = new TransactionScriptCollector(gtids, from.file(), maxCount);
         try {
             logs.replay(from, scripts::accept);
-            return Checked.of(new Scripts(scripts.found(), scripts.next()));
+            return Checked.of(new Scripts(scripts.scripts(), scripts.nextPageStart()));
         } catch (ServerException e) {
             return Checked.refused(
                     RefusalCode.UNREACHABLE,
@@ -125,7 +126,7 @@ public final class LiveServerQueries implements ServerQueries {
     public CompletionStage<Checked<List<String>>> restartStatements(InstanceKey key, String statement) {
         return probeAndQuery(
                 key,
-                known -> List.of(key),
+                knownTopology -> List.of(key),
                 (connections, planContext) ->
                         planContext.requireReachable(key).map(instance -> wrapInRestart(instance, statement)));
     }
@@ -133,67 +134,67 @@ public final class LiveServerQueries implements ServerQueries {
     private static List<String> wrapInRestart(Instance instance, String statement) {
         Statements sql = Statements.of(instance.version());
         Optional<ReplicationChannel> channel = instance.channel();
-        String name = channel.map(ReplicationChannel::name).orElse("");
+        String channelName = channel.map(ReplicationChannel::name).orElse("");
         boolean isIoRunning =
                 channel.map(c -> c.ioThread() != ThreadState.STOPPED).orElse(false);
         boolean isSqlRunning =
                 channel.map(c -> c.sqlThread() != ThreadState.STOPPED).orElse(false);
-        List<String> all = new ArrayList<>();
+        List<String> statements = new ArrayList<>();
         if (isIoRunning) {
-            all.add(sql.stop(name, ReplicationThreads.IO));
+            statements.add(sql.stop(channelName, ReplicationThreads.IO));
         }
         if (isSqlRunning) {
-            all.add(sql.stop(name, ReplicationThreads.SQL));
+            statements.add(sql.stop(channelName, ReplicationThreads.SQL));
         }
         String userStatement = statement.strip();
         if (!userStatement.isEmpty()) {
-            all.add(
+            statements.add(
                     userStatement.endsWith(";")
                             ? userStatement.substring(0, userStatement.length() - 1)
                             : userStatement);
         }
         if (isSqlRunning) {
-            all.add(sql.start(name, ReplicationThreads.SQL));
+            statements.add(sql.start(channelName, ReplicationThreads.SQL));
         }
         if (isIoRunning) {
-            all.add(sql.start(name, ReplicationThreads.IO));
+            statements.add(sql.start(channelName, ReplicationThreads.IO));
         }
-        all.replaceAll(text -> text + ";");
-        return all;
+        statements.replaceAll(text -> text + ";");
+        return statements;
     }
 
     @Override
     public CompletionStage<Checked<BinlogCoordinates>> awaitPosition(
-            InstanceKey key, BinlogCoordinates wanted, Duration timeout) {
+            InstanceKey key, BinlogCoordinates target, Duration timeout) {
         return services.view().clusterOf(key).isEmpty()
-                ? CompletableFuture.completedFuture(Checked.refused(unknown(key)))
-                : new PositionWatch(services, executor, key, wanted, timeout).run();
+                ? CompletableFuture.completedFuture(Checked.refused(unknownServerRefusal(key)))
+                : new PositionWatch(services, executor, key, target, timeout).run();
     }
 
-    private static Refusal unknown(InstanceKey key) {
+    private static Refusal unknownServerRefusal(InstanceKey key) {
         return new Refusal(RefusalCode.UNKNOWN_SERVER, key + " is not known", "discover it first, or check its name")
                 .because(Cause.UNKNOWN_SERVER.of(key));
     }
 
     private interface ProbedQuery {
-        Checked<List<String>> answer(ServerConnections connections, PlanContext planContext);
+        Checked<List<String>> run(ServerConnections connections, PlanContext planContext);
     }
 
     private CompletionStage<Checked<List<String>>> probeAndQuery(
             InstanceKey key, Function<Topology, List<InstanceKey>> serversToProbe, ProbedQuery query) {
-        Optional<Topology> known = services.view().clusterOf(key);
-        if (known.isEmpty()) {
-            return CompletableFuture.completedFuture(Checked.refused(unknown(key)));
+        Optional<Topology> knownTopology = services.view().clusterOf(key);
+        if (knownTopology.isEmpty()) {
+            return CompletableFuture.completedFuture(Checked.refused(unknownServerRefusal(key)));
         }
         return CompletableFuture.supplyAsync(
                 () -> {
                     try (ServerConnections connections = new ServerConnections(services.gateways())) {
-                        Topology fresh = new TopologyProbe(connections, services.tasks())
-                                .refresh(known.get(), serversToProbe.apply(known.get()));
-                        return query.answer(
+                        Topology probedTopology = new TopologyProbe(connections, services.tasks())
+                                .refresh(knownTopology.get(), serversToProbe.apply(knownTopology.get()));
+                        return query.run(
                                 connections,
                                 new PlanContext(
-                                        fresh,
+                                        probedTopology,
                                         services.policy(),
                                         services.tasks().instant()));
                     }

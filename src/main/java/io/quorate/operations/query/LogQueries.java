@@ -19,7 +19,7 @@ public interface LogQueries {
      *
      * @param next the start of the following event; empty if there is none or it was not read
      */
-    record Entry(BinlogCoordinates at, String text, Optional<BinlogCoordinates> next) {}
+    record Entry(BinlogCoordinates coordinates, String text, Optional<BinlogCoordinates> next) {}
 
     /** Returns the last Pseudo-GTID entry in the binary log, or else in the applied part of the relay logs. */
     CompletionStage<Checked<Entry>> lastPseudoGtid(InstanceKey key);
@@ -28,25 +28,26 @@ public interface LogQueries {
     CompletionStage<Checked<Entry>> find(InstanceKey key, String text);
 
     /** Returns the last relay log event that the replica has applied. */
-    CompletionStage<Checked<Entry>> lastExecuted(InstanceKey key);
+    CompletionStage<Checked<Entry>> lastExecutedEvent(InstanceKey key);
 
     /**
      * Translates binlog coordinates of one server to those of another by Pseudo-GTID.
      *
-     * @param at empty for the end of the binary log
+     * @param coordinates empty for the end of the binary log
      */
     CompletionStage<Checked<BinlogCoordinates>> correlate(
-            InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> at);
+            InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> coordinates);
 
     /**
      * Locates an event in the relay logs of two replicas of the same source. Returns its start on the first replica,
      * its start on the other replica, and the start of the other replica's next event.
      *
-     * @param at coordinates in the first replica's relay logs; empty for its executed position
+     * @param coordinates coordinates in the first replica's relay logs; empty for its executed position
      */
     CompletionStage<Checked<List<BinlogCoordinates>>> correlateRelayLogs(
-            InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> at);
+            InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> coordinates);
 
     /** Returns the equivalent coordinates on other servers that this node recorded during earlier moves. */
-    List<EquivalentCoordinates.ServerCoordinates> equivalents(InstanceKey server, BinlogCoordinates at);
+    List<EquivalentCoordinates.ServerCoordinates> equivalentCoordinates(
+            InstanceKey server, BinlogCoordinates coordinates);
 }

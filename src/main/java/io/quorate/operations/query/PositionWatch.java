@@ -82,10 +82,10 @@ final class PositionWatch {
                         key + " has executed up to " + executed + ", not " + target
                                 + ", and its SQL thread is not running");
             }
-            return !deadline.isOver()
+            return !deadline.isExpired()
                     ? Optional.empty()
                     : refused(
-                            RefusalCode.LAGS,
+                            RefusalCode.REPLICATION_LAG,
                             key + " has executed up to " + executed + "; timed out waiting for " + target);
         } catch (ServerException e) {
             return refused(

@@ -21,7 +21,7 @@ public interface ServerQueries {
     CompletionStage<Optional<Instance>> probe(InstanceKey key);
 
     /** Returns the binary log files that contain the server's errant transactions, oldest first. */
-    CompletionStage<Checked<List<String>>> errantLogs(InstanceKey key);
+    CompletionStage<Checked<List<String>>> logsWithErrantTransactions(InstanceKey key);
 
     /**
      * Reads one page of transactions from the server's binary log, as scripts that another server can execute.
@@ -30,7 +30,7 @@ public interface ServerQueries {
      * @param maxCount the page size
      */
     CompletionStage<Checked<Scripts>> transactions(
-            InstanceKey key, OracleGtidSet wanted, Optional<BinlogCoordinates> from, int maxCount);
+            InstanceKey key, OracleGtidSet gtids, Optional<BinlogCoordinates> from, int maxCount);
 
     /**
      * One page of transactions.
@@ -51,7 +51,7 @@ public interface ServerQueries {
      * @return the executed coordinates, or a refusal if the SQL thread stops or the timeout expires
      */
     CompletionStage<Checked<BinlogCoordinates>> awaitPosition(
-            InstanceKey key, BinlogCoordinates wanted, Duration timeout);
+            InstanceKey key, BinlogCoordinates target, Duration timeout);
 
     LogQueries logs();
 }

@@ -2,7 +2,7 @@ package io.quorate.operations.run;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Topology;
-import io.quorate.operations.run.OperationReport.Ended;
+import io.quorate.operations.run.OperationReport.FinishedRun;
 import io.quorate.statemachine.MetadataChange.SetAliasOverride;
 import java.util.Map;
 import java.util.Optional;
@@ -27,18 +27,18 @@ final class ClusterAliasMover {
      * Moves the alias if the finished operation joined one cluster to another. Blocks until the change is committed or
      * has failed. A failure does not affect the operation's result.
      */
-    void after(Ended ended) {
-        ended.operation()
+    void moveAliasIfJoined(FinishedRun report) {
+        report.operation()
                 .joiningServer()
-                .filter(key -> ended.isDone())
-                .ifPresent(key -> ended.prediction()
+                .filter(key -> report.isDone())
+                .ifPresent(key -> report.prediction()
                         .sources()
                         .getOrDefault(key, Optional.empty())
                         .ifPresent(source -> moveAlias(key, source)));
     }
 
     private void moveAlias(InstanceKey formerPrimary, InstanceKey source) {
-        Map<String, String> overrides = services.log().state().notes().aliasOverrides();
+        Map<String, String> overrides = services.log().state().metadata().aliasOverrides();
         String formerCluster = formerPrimary.toString();
         String alias = overrides.getOrDefault(formerCluster, "");
         String cluster = services.view().clusterOf(source).map(Topology::name).orElseGet(source::toString);

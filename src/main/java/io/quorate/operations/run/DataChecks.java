@@ -100,19 +100,19 @@ final class DataChecks {
                     "a clone copies only InnoDB tables, and the topology account cannot list all tables on " + donor,
                     "GRANT REFERENCES ON *.* to the topology account, which gives no access to rows"));
         }
-        return tables.filter(found -> !found.isEmpty())
-                .map(found -> new Refusal(
+        return tables.filter(tableNames -> !tableNames.isEmpty())
+                .map(tableNames -> new Refusal(
                         RefusalCode.CANNOT_REPLICATE,
                         "a clone copies only InnoDB tables, and would leave these tables of " + donor + " empty: "
-                                + abbreviated(found),
+                                + abbreviatedList(tableNames),
                         "convert them to InnoDB, or restore the server from a backup"));
     }
 
-    private static String abbreviated(List<String> tables) {
-        int more = tables.size() - MAX_TABLES_NAMED;
-        return more <= 0
+    private static String abbreviatedList(List<String> tables) {
+        int omittedCount = tables.size() - MAX_TABLES_NAMED;
+        return omittedCount <= 0
                 ? String.join(", ", tables)
-                : String.join(", ", tables.subList(0, MAX_TABLES_NAMED)) + " and " + more + " more";
+                : String.join(", ", tables.subList(0, MAX_TABLES_NAMED)) + " and " + omittedCount + " more";
     }
 
     private Optional<Instance> instance(InstanceKey key) {

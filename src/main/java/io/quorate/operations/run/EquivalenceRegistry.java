@@ -18,32 +18,33 @@ public final class EquivalenceRegistry implements EquivalentCoordinates {
     private static final Duration RETENTION = Duration.ofDays(1);
     private static final int MAX_ENTRIES = 5_000;
 
-    private record Entry(ServerCoordinates one, ServerCoordinates other, Instant at) {}
+    private record Entry(ServerCoordinates first, ServerCoordinates second, Instant recordedAt) {}
 
     private final Deque<Entry> entries = new ArrayDeque<>();
 
-    synchronized void add(ServerCoordinates one, ServerCoordinates other, Instant now) {
-        entries.removeIf(entry -> entry.at().isBefore(now.minus(RETENTION)));
+    synchronized void add(ServerCoordinates first, ServerCoordinates second, Instant now) {
+        entries.removeIf(entry -> entry.recordedAt().isBefore(now.minus(RETENTION)));
         if (entries.size() == MAX_ENTRIES) {
             entries.removeFirst();
         }
-        entries.addLast(new Entry(one, other, now));
+        entries.addLast(new Entry(first, second, now));
     }
 
     @Override
-    public synchronized List<ServerCoordinates> of(InstanceKey server, BinlogCoordinates coordinates) {
+    public synchronized List<ServerCoordinates> find(InstanceKey server, BinlogCoordinates coordinates) {
         return entries.stream()
-                .flatMap(entry -> is(entry.one(), server, coordinates)
-                        ? List.of(entry.other()).stream()
-                        : is(entry.other(), server, coordinates)
-                                ? List.of(entry.one()).stream()
+                .flatMap(entry -> matches(entry.first(), server, coordinates)
+                        ? List.of(entry.second()).stream()
+                        : matches(entry.second(), server, coordinates)
+                                ? List.of(entry.first()).stream()
                                 : List.<ServerCoordinates>of().stream())
                 .distinct()
                 .toList();
     }
 
-    private static boolean is(ServerCoordinates serverCoordinates, InstanceKey server, BinlogCoordinates at) {
+    private static boolean matches(
+            ServerCoordinates serverCoordinates, InstanceKey server, BinlogCoordinates coordinates) {
         return serverCoordinates.server().equals(server)
-                && serverCoordinates.coordinates().equals(at);
+                && serverCoordinates.coordinates().equals(coordinates);
     }
 }

@@ -6,7 +6,7 @@ import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.Preview;
-import io.quorate.statemachine.OperationRegistry.Ending;
+import io.quorate.statemachine.OperationRegistry.OperationResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,7 +18,7 @@ public sealed interface OperationReport {
     Operation operation();
 
     /** The result to store under the request ID; empty if no server was changed. */
-    default Optional<Ending> ending() {
+    default Optional<OperationResult> resultToStore() {
         return Optional.empty();
     }
 
@@ -29,28 +29,28 @@ public sealed interface OperationReport {
     record Previewed(Operation operation, Preview preview) implements OperationReport {}
 
     /** An internal error or a shutdown interrupted the operation. The state of the servers is unknown. */
-    record Broken(Operation operation, String reason) implements OperationReport {
+    record InterruptedRun(Operation operation, String reason) implements OperationReport {
         @Override
-        public Optional<Ending> ending() {
-            return Optional.of(
-                    new Ending(List.of(), new TreeMap<>(), new TreeMap<>(), Optional.empty(), Optional.of(reason)));
+        public Optional<OperationResult> resultToStore() {
+            return Optional.of(new OperationResult(
+                    List.of(), new TreeMap<>(), new TreeMap<>(), Optional.empty(), Optional.of(reason)));
         }
     }
 
     /** The plan ran, completely or in part, for this request or an earlier one with the same ID. */
-    sealed interface Concluded extends OperationReport {
+    sealed interface RunResult extends OperationReport {
 
         /** The servers that now replicate from their intended source, ordered by key. */
         List<InstanceKey> moved();
 
         /** The servers that the plan skipped, each with the reason. */
-        SortedMap<InstanceKey, String> left();
+        SortedMap<InstanceKey, String> skipped();
 
         /** Describes the state of each server whose steps did not all succeed. */
         SortedMap<InstanceKey, String> failed();
 
         /** The server that the planner selected, for operations that select a server. */
-        Optional<InstanceKey> chosen();
+        Optional<InstanceKey> selectedServer();
 
         /** Whether every step succeeded. Servers that the plan skipped do not count as failures. */
         default boolean isDone() {
@@ -59,28 +59,28 @@ public sealed interface OperationReport {
 
         /** One message for each server that was skipped or failed. */
         default List<String> errors() {
-            SortedMap<InstanceKey, String> all = new TreeMap<>(left());
-            all.replaceAll((key, why) -> key + ": " + why);
-            all.putAll(failed());
-            return List.copyOf(all.values());
+            SortedMap<InstanceKey, String> messages = new TreeMap<>(skipped());
+            messages.replaceAll((key, reason) -> key + ": " + reason);
+            messages.putAll(failed());
+            return List.copyOf(messages.values());
         }
 
         @Override
-        default Optional<Ending> ending() {
-            return Optional.of(new Ending(moved(), left(), failed(), chosen(), Optional.empty()));
+        default Optional<OperationResult> resultToStore() {
+            return Optional.of(new OperationResult(moved(), skipped(), failed(), selectedServer(), Optional.empty()));
         }
     }
 
     /** The stored result of an earlier request with the same ID. */
-    record Recalled(Operation operation, Ending storedResult) implements Concluded {
+    record EarlierRun(Operation operation, OperationResult storedResult) implements RunResult {
         @Override
         public List<InstanceKey> moved() {
             return storedResult.moved();
         }
 
         @Override
-        public SortedMap<InstanceKey, String> left() {
-            return storedResult.left();
+        public SortedMap<InstanceKey, String> skipped() {
+            return storedResult.skipped();
         }
 
         @Override
@@ -89,8 +89,8 @@ public sealed interface OperationReport {
         }
 
         @Override
-        public Optional<InstanceKey> chosen() {
-            return storedResult.chosen();
+        public Optional<InstanceKey> selectedServer() {
+            return storedResult.selectedServer();
         }
     }
 
@@ -100,25 +100,26 @@ public sealed interface OperationReport {
      * @param prediction the intended result
      * @param report the actual result of each step
      */
-    record Ended(Operation operation, Prediction prediction, PlanReport report) implements Concluded {
+    record FinishedRun(Operation operation, Prediction prediction, PlanReport report) implements RunResult {
 
         @Override
         public List<InstanceKey> moved() {
             SortedMap<InstanceKey, String> failed = failed();
             return prediction.sources().keySet().stream()
                     .filter(key -> !failed.containsKey(key))
-                    .filter(this::isReached)
+                    .filter(this::wasReachedByPlan)
                     .toList();
         }
 
         /** Whether the plan ran to its end, or completed this server's steps before it was aborted. */
-        private boolean isReached(InstanceKey key) {
-            return report.abortedAt().isEmpty()
-                    || report.servers().stream().anyMatch(s -> s.key().equals(key) && s.isDone());
+        private boolean wasReachedByPlan(InstanceKey key) {
+            return report.abortingFailure().isEmpty()
+                    || report.servers().stream()
+                            .anyMatch(serverReport -> serverReport.key().equals(key) && serverReport.isDone());
         }
 
         @Override
-        public SortedMap<InstanceKey, String> left() {
+        public SortedMap<InstanceKey, String> skipped() {
             return prediction.skipped();
         }
 
@@ -131,7 +132,7 @@ public sealed interface OperationReport {
         }
 
         @Override
-        public Optional<InstanceKey> chosen() {
+        public Optional<InstanceKey> selectedServer() {
             return prediction.chosen();
         }
     }

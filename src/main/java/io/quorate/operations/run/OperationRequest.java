@@ -22,7 +22,7 @@ public record OperationRequest(
         return new OperationRequest(operation, owner, false, Optional.empty());
     }
 
-    public OperationRequest underId(String id) {
+    public OperationRequest withRequestId(String id) {
         return new OperationRequest(operation, owner, isDryRun, planId, Optional.of(id));
     }
 }

@@ -52,7 +52,7 @@ final class OperationRun {
     private final Operation operation;
     private final OperationServices services;
     private final Tasks tasks;
-    private final Shared shared;
+    private final SharedState shared;
     private final StepGuard lease;
     private final ServerLocks locks;
     private final ServerConnections connections;
@@ -62,20 +62,21 @@ final class OperationRun {
     /**
      * The state shared by all operations of one node.
      *
-     * @param lentMaintenances the IDs of the operator maintenance records that running operations use as their lock;
+     * @param borrowedMaintenanceIds the IDs of the operator maintenance records that running operations use as their lock;
      *     see {@link ServerLocks}
-     * @param shutdown a guard that rejects further steps once the node is shutting down
+     * @param shutdownGuard a guard that rejects further steps once the node is shutting down
      */
-    record Shared(Previews previews, OperationProgress progress, Set<Long> lentMaintenances, StepGuard shutdown) {}
+    record SharedState(
+            Previews previews, OperationProgress progress, Set<Long> borrowedMaintenanceIds, StepGuard shutdownGuard) {}
 
-    OperationRun(OperationRequest request, OperationServices services, Shared shared) {
+    OperationRun(OperationRequest request, OperationServices services, SharedState shared) {
         this.request = request;
         this.operation = request.operation();
         this.services = services;
         this.tasks = services.tasks();
         this.shared = shared;
-        this.lease = shared.shutdown().and(LeaderLease.now(services.log()));
-        this.locks = new ServerLocks(services.log(), tasks, shared.lentMaintenances());
+        this.lease = shared.shutdownGuard().and(LeaderLease.acquire(services.log()));
+        this.locks = new ServerLocks(services.log(), tasks, shared.borrowedMaintenanceIds());
         this.connections = new ServerConnections(services.gateways());
         this.deduplicator =
                 new RequestDeduplicator(new RequestRegistry(services.log(), tasks, services.node()), request, tasks);
@@ -94,7 +95,7 @@ final class OperationRun {
     }
 
     private void renewLocks() {
-        if (!hasEnded && shared.shutdown().objection().isEmpty()) {
+        if (!hasEnded && shared.shutdownGuard().rejectionReason().isEmpty()) {
             tasks.schedule(ServerLocks.RENEWAL_INTERVAL, this::renewLocks);
             locks.renew();
         }
@@ -102,29 +103,31 @@ final class OperationRun {
 
     private OperationReport attempt() {
         try {
-            Optional<String> notLeading = lease.objection();
-            if (notLeading.isPresent()) {
-                return refused(Refusal.of(RefusalCode.NOT_LEADING, notLeading.get()));
+            Optional<String> notLeaderReason = lease.rejectionReason();
+            if (notLeaderReason.isPresent()) {
+                return refused(Refusal.of(RefusalCode.NOT_LEADER, notLeaderReason.get()));
             }
-            Optional<OperationReport> earlierAnswer = deduplicator.begin();
-            if (earlierAnswer.isPresent()) {
-                return earlierAnswer.get();
+            Optional<OperationReport> earlierReport = deduplicator.begin();
+            if (earlierReport.isPresent()) {
+                return earlierReport.get();
             }
-            Topology known =
-                    Compatibility.merged(ClusterScope.clustersOf(operation.namedServers(), services.view()::clusterOf));
-            OperationScope scope = scopeIn(known);
-            Optional<Refusal> notLocked = request.isDryRun() ? Optional.empty() : lock(known, scope);
-            if (notLocked.isPresent()) {
-                return refused(notLocked.get());
+            Topology knownTopology =
+                    Compatibility.merge(ClusterScope.clustersOf(operation.namedServers(), services.view()::clusterOf));
+            OperationScope scope = scopeIn(knownTopology);
+            Optional<Refusal> lockRefusal = request.isDryRun() ? Optional.empty() : lock(knownTopology, scope);
+            if (lockRefusal.isPresent()) {
+                return refused(lockRefusal.get());
             }
-            Topology fresh = probe(known, scope);
-            return plan(fresh, scope)
+            Topology probedTopology = probe(knownTopology, scope);
+            return plan(probedTopology, scope)
                     .fold(
-                            ready -> request.isDryRun() ? preview(ready, fresh, scope) : execute(ready, fresh, scope),
+                            ready -> request.isDryRun()
+                                    ? preview(ready, probedTopology, scope)
+                                    : execute(ready, probedTopology, scope),
                             this::refused);
         } catch (RuntimeException e) {
             LOG.error("operation failed [operation={}]", operation.describe(), e);
-            return new OperationReport.Broken(
+            return new OperationReport.InterruptedRun(
                     operation, operation.describe() + ": internal error; see the node's log file");
         }
     }
@@ -133,90 +136,104 @@ final class OperationRun {
         return new OperationReport.Refused(operation, refusal);
     }
 
-    private OperationScope scopeIn(Topology known) {
-        OperationScope scope = operation.scope(known);
-        return new OperationScope(members(known, scope.changed()), members(known, scope.probed()));
+    private OperationScope scopeIn(Topology knownTopology) {
+        OperationScope scope = operation.scope(knownTopology);
+        return new OperationScope(
+                retainMembers(knownTopology, scope.serversToChange()),
+                retainMembers(knownTopology, scope.serversToProbe()));
     }
 
-    private static NavigableSet<InstanceKey> members(Topology known, NavigableSet<InstanceKey> keys) {
-        NavigableSet<InstanceKey> found = new TreeSet<>(keys);
-        found.removeIf(key -> known.member(key).isEmpty());
-        return found;
+    private static NavigableSet<InstanceKey> retainMembers(Topology knownTopology, NavigableSet<InstanceKey> keys) {
+        NavigableSet<InstanceKey> memberKeys = new TreeSet<>(keys);
+        memberKeys.removeIf(key -> knownTopology.member(key).isEmpty());
+        return memberKeys;
     }
 
-    private Optional<Refusal> lock(Topology known, OperationScope scope) {
-        Optional<String> recovery = new RunningRecoveryGuard(services.log(), known).objection();
-        if (recovery.isPresent()) {
-            return Optional.of(
-                    new Refusal(RefusalCode.RECOVERY_RUNNING, recovery.get(), "retry when the recovery has finished"));
+    private Optional<Refusal> lock(Topology knownTopology, OperationScope scope) {
+        Optional<String> runningRecoveryReason =
+                new RunningRecoveryGuard(services.log(), knownTopology).rejectionReason();
+        if (runningRecoveryReason.isPresent()) {
+            return Optional.of(new Refusal(
+                    RefusalCode.RECOVERY_RUNNING, runningRecoveryReason.get(), "retry when the recovery has finished"));
         }
         String owner = request.owner().isEmpty() ? services.node() : request.owner();
         Optional<Maintenance> maintenance = usableMaintenance(scope);
         return maintenance.isPresent()
                 ? locks.borrow(maintenance.get())
-                : locks.take(scope.changed(), owner, operation.describe());
+                : locks.acquire(scope.serversToChange(), owner, operation.describe());
     }
 
     private Optional<Maintenance> usableMaintenance(OperationScope scope) {
-        return operation.isAllowedInMaintenance() ? locks.operatorMaintenance(scope.changed()) : Optional.empty();
+        return operation.isAllowedInMaintenance()
+                ? locks.operatorMaintenance(scope.serversToChange())
+                : Optional.empty();
     }
 
-    private Topology probe(Topology known, OperationScope scope) {
-        Topology fresh = new TopologyProbe(connections, tasks).refresh(known, scope.probed());
-        NavigableSet<InstanceKey> sources = new TreeSet<>(scope.probed());
-        sources.removeAll(scope.changed());
-        return PurgedGtids.addTo(fresh, sources, connections);
+    private Topology probe(Topology knownTopology, OperationScope scope) {
+        Topology probedTopology = new TopologyProbe(connections, tasks).refresh(knownTopology, scope.serversToProbe());
+        NavigableSet<InstanceKey> sources = new TreeSet<>(scope.serversToProbe());
+        sources.removeAll(scope.serversToChange());
+        return PurgedGtids.addTo(probedTopology, sources, connections);
     }
 
-    private PlanningResult plan(Topology fresh, OperationScope scope) {
+    private PlanningResult plan(Topology probedTopology, OperationScope scope) {
         PlanContext context = new PlanContext(
-                fresh, services.policy(), tasks.instant(), services.equivalences(), inOfflineMode(), failedAt());
+                probedTopology,
+                services.policy(),
+                tasks.instant(),
+                services.equivalences(),
+                serversInOfflineMode(),
+                failoverStartTime());
         return operation
                 .plan(context)
-                .<PlanningResult>fold(ready -> AccountCheck.check(ready, fresh), refusal -> refusal)
+                .<PlanningResult>fold(ready -> AccountCheck.check(ready, probedTopology), refusal -> refusal)
                 .<PlanningResult>fold(ready -> checkLocks(ready, scope), refusal -> refusal)
-                .fold(ready -> checkData(ready, fresh), refusal -> refusal);
+                .fold(ready -> checkData(ready, probedTopology), refusal -> refusal);
     }
 
-    private Optional<Instant> failedAt() {
+    private Optional<Instant> failoverStartTime() {
         RecoveryHistory history = services.log().state().recoveries();
-        return operation.rejoiningServer().flatMap(history.servers()::of).flatMap(history::failoverStart);
+        return operation.rejoiningServer().flatMap(history.serverStatuses()::of).flatMap(history::failoverStart);
     }
 
     /** The rejoining server, if a recovery enabled its {@code offline_mode}. */
-    private Set<InstanceKey> inOfflineMode() {
+    private Set<InstanceKey> serversInOfflineMode() {
         RecoveryHistory history = services.log().state().recoveries();
         return operation
                 .rejoiningServer()
-                .filter(key -> history.servers()
+                .filter(key -> history.serverStatuses()
                         .of(key)
-                        .filter(status -> status.has(ServerStatus.Mark.OFFLINE_MODE))
+                        .filter(status -> status.has(ServerStatus.Flag.OFFLINE_MODE))
                         .isPresent())
                 .stream()
                 .collect(Collectors.toSet());
     }
 
     private static PlanningResult checkLocks(PlanningResult.Ready ready, OperationScope scope) {
-        List<InstanceKey> others = ready.plan().servers().stream()
-                .filter(key -> !scope.changed().contains(key))
+        List<InstanceKey> unlockedServers = ready.plan().servers().stream()
+                .filter(key -> !scope.serversToChange().contains(key))
                 .toList();
-        return others.isEmpty()
+        return unlockedServers.isEmpty()
                 ? ready
                 : new Refusal(
                         RefusalCode.TOPOLOGY_CHANGED,
-                        "the topology has just changed: " + others + " would have to be changed too",
+                        "the topology has just changed: " + unlockedServers + " would have to be changed too",
                         "retry the operation");
     }
 
-    private PlanningResult checkData(PlanningResult.Ready ready, Topology fresh) {
-        Optional<Refusal> refusal = new DataChecks(fresh, connections, tasks).refusal(ready.plan());
+    private PlanningResult checkData(PlanningResult.Ready ready, Topology probedTopology) {
+        Optional<Refusal> refusal = new DataChecks(probedTopology, connections, tasks).refusal(ready.plan());
         return refusal.isPresent() ? refusal.get() : ready;
     }
 
-    private OperationReport preview(PlanningResult.Ready ready, Topology fresh, OperationScope scope) {
+    private OperationReport preview(PlanningResult.Ready ready, Topology probedTopology, OperationScope scope) {
         Previews.PreviewWithStates previewWithStates = shared.previews()
-                .create(operation, SingleServerPlans.withRisks(ready, blockingWarnings(fresh, scope)), fresh, scope);
-        shared.previews().remember(previewWithStates);
+                .create(
+                        operation,
+                        SingleServerPlans.withRisks(ready, blockingWarnings(probedTopology, scope)),
+                        probedTopology,
+                        scope);
+        shared.previews().store(previewWithStates);
         return new OperationReport.Previewed(operation, previewWithStates.preview());
     }
 
@@ -224,38 +241,39 @@ final class OperationRun {
      * Returns a warning for each lock or running recovery that would block the real operation. A dry run reports these
      * as risks and is not refused.
      */
-    private List<String> blockingWarnings(Topology fresh, OperationScope scope) {
+    private List<String> blockingWarnings(Topology probedTopology, OperationScope scope) {
         return Stream.concat(
                         usableMaintenance(scope).isPresent()
                                 ? Stream.<String>empty()
-                                : locks.describeActiveLocks(scope.changed()).stream(),
-                        new RunningRecoveryGuard(services.log(), fresh).objection().stream())
-                .map(why -> why + "; the operation is refused until that has finished")
+                                : locks.describeActiveLocks(scope.serversToChange()).stream(),
+                        new RunningRecoveryGuard(services.log(), probedTopology).rejectionReason().stream())
+                .map(reason -> reason + "; the operation is refused until that has finished")
                 .toList();
     }
 
-    private OperationReport execute(PlanningResult.Ready ready, Topology fresh, OperationScope scope) {
+    private OperationReport execute(PlanningResult.Ready ready, Topology probedTopology, OperationScope scope) {
         if (request.planId().isPresent()) {
-            Previews.PreviewWithStates current = shared.previews().create(operation, ready, fresh, scope);
-            String wanted = request.planId().get();
-            if (!current.preview().planId().equals(wanted)) {
+            Previews.PreviewWithStates current = shared.previews().create(operation, ready, probedTopology, scope);
+            String previewedPlanId = request.planId().get();
+            if (!current.preview().planId().equals(previewedPlanId)) {
                 return refused(new Refusal(
                         RefusalCode.TOPOLOGY_CHANGED,
-                        shared.previews().changedSince(wanted, current),
+                        shared.previews().describeMismatch(previewedPlanId, current),
                         "repeat the dry run"));
             }
         }
         LOG.info("operation begins [operation={}]", operation.describe());
-        StepGuard guard = lease.and(locks).and(new RunningRecoveryGuard(services.log(), fresh));
+        StepGuard guard = lease.and(locks).and(new RunningRecoveryGuard(services.log(), probedTopology));
         ReturnToService returnToService = new ReturnToService(services.log(), tasks);
-        returnToService.before(ready.plan(), operation);
-        PlanReport report = new PlanExecutor(connections, tasks, new TagStateStore(services, fresh))
+        returnToService.releaseFences(ready.plan(), operation);
+        PlanReport report = new PlanExecutor(connections, tasks, new TagStateStore(services, probedTopology))
                 .run(ready.plan(), guard, this::onStep);
-        OperationReport.Ended ended = new OperationReport.Ended(operation, ready.prediction(), report);
-        new ClusterAliasMover(services).after(ended);
-        returnToService.after(ended);
-        announceRoleSwap(ended, fresh);
-        return ended;
+        OperationReport.FinishedRun finishedRun =
+                new OperationReport.FinishedRun(operation, ready.prediction(), report);
+        new ClusterAliasMover(services).moveAliasIfJoined(finishedRun);
+        returnToService.recordRejoinIfSuccessful(finishedRun);
+        notifyRoleSwap(finishedRun, probedTopology);
+        return finishedRun;
     }
 
     private void onStep(StepReport step) {
@@ -267,29 +285,30 @@ final class OperationRun {
      * Notifies the role swap listener if the operation swapped a replica with its source, and waits for the listener. A
      * failure of the listener does not affect the operation.
      */
-    private void announceRoleSwap(OperationReport.Ended ended, Topology before) {
-        Optional<InstanceKey> promoted = operation.promotedReplica().filter(key -> ended.isDone());
-        Optional<InstanceKey> demoted = promoted.flatMap(before::sourceOf).map(Member::key);
+    private void notifyRoleSwap(OperationReport.FinishedRun finishedRun, Topology previousTopology) {
+        Optional<InstanceKey> promoted = operation.promotedReplica().filter(key -> finishedRun.isDone());
+        Optional<InstanceKey> demoted =
+                promoted.flatMap(previousTopology::sourceOf).map(Member::key);
         if (demoted.isPresent()) {
-            tasks.await(services.swaps()
-                    .swapped(promoted.get(), demoted.get())
+            tasks.await(services.roleSwapListener()
+                    .onRolesSwapped(promoted.get(), demoted.get())
                     .handle((result, failure) -> failure == null));
         }
     }
 
     private void finish(OperationReport report) {
         connections.close();
-        NavigableSet<InstanceKey> changed = new TreeSet<>();
-        if (report instanceof OperationReport.Ended ended) {
-            ended.report().all().forEach(steps -> changed.add(steps.key()));
-            LOG.info("operation ended [operation={}] {}", operation.describe(), ended.errors());
+        NavigableSet<InstanceKey> changedServers = new TreeSet<>();
+        if (report instanceof OperationReport.FinishedRun finishedRun) {
+            finishedRun.report().all().forEach(steps -> changedServers.add(steps.key()));
+            LOG.info("operation ended [operation={}] {}", operation.describe(), finishedRun.errors());
         }
-        CompletableFuture<Void> refreshed = CompletableFuture.allOf(changed.stream()
+        CompletableFuture<Void> finalProbes = CompletableFuture.allOf(changedServers.stream()
                 .map(key -> services.refresher().probe(key).toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
         Deadline deadline = tasks.deadline(REFRESH_TIMEOUT);
         deduplicator.end(report);
         locks.release();
-        tasks.waitFor(refreshed, deadline.left());
+        tasks.waitFor(finalProbes, deadline.remaining());
     }
 }

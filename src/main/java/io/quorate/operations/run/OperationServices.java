@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * @param policySupplier supplies the current policy
  * @param tasks runs operations and their calls to servers
  * @param equivalences the equivalent coordinates that this node's operations have verified
- * @param swaps notified when two servers have swapped roles
+ * @param roleSwapListener notified when two servers have swapped roles
  */
 public record OperationServices(
         String node,
@@ -31,7 +31,7 @@ public record OperationServices(
         Supplier<OperationPolicy> policySupplier,
         Tasks tasks,
         EquivalenceRegistry equivalences,
-        RoleSwaps swaps) {
+        RoleSwapListener roleSwapListener) {
 
     /** Creates services with no known equivalent coordinates and no listener for role swaps. */
     public OperationServices(
@@ -42,7 +42,16 @@ public record OperationServices(
             Refresher refresher,
             Supplier<OperationPolicy> policySupplier,
             Tasks tasks) {
-        this(node, log, gateways, view, refresher, policySupplier, tasks, new EquivalenceRegistry(), RoleSwaps.NONE);
+        this(
+                node,
+                log,
+                gateways,
+                view,
+                refresher,
+                policySupplier,
+                tasks,
+                new EquivalenceRegistry(),
+                RoleSwapListener.NONE);
     }
 
     /** The current policy. */
@@ -51,22 +60,22 @@ public record OperationServices(
     }
 
     /** A copy with this listener for role swaps. */
-    public OperationServices withRoleSwaps(RoleSwaps listener) {
+    public OperationServices withRoleSwapListener(RoleSwapListener listener) {
         return new OperationServices(
                 node, log, gateways, view, refresher, policySupplier, tasks, equivalences, listener);
     }
 
     /** A listener for a replica that swaps roles with its source. Called on any thread; must not block. */
     @FunctionalInterface
-    public interface RoleSwaps {
+    public interface RoleSwapListener {
 
-        RoleSwaps NONE = (promoted, demoted) -> CompletableFuture.completedFuture(null);
+        RoleSwapListener NONE = (promoted, demoted) -> CompletableFuture.completedFuture(null);
 
         /**
          * Reports that {@code promoted} is now the source of {@code demoted}. The stage completes when the listener has
          * finished.
          */
-        CompletionStage<?> swapped(InstanceKey promoted, InstanceKey demoted);
+        CompletionStage<?> onRolesSwapped(InstanceKey promoted, InstanceKey demoted);
     }
 
     /** Looks up the last probed topologies. Called on any thread; must return quickly. */

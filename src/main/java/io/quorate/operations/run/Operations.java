@@ -24,16 +24,17 @@ public final class Operations implements AutoCloseable {
      * @param id the request ID by which a repeated request finds this operation; empty for a dry run or a request
      *     without an ID
      */
-    private record Running(Optional<String> id, OperationRequest request, CompletableFuture<OperationReport> report) {}
+    private record RunningOperation(
+            Optional<String> id, OperationRequest request, CompletableFuture<OperationReport> report) {}
 
     private final OperationServices services;
-    private final OperationRun.Shared shared;
-    private final List<Running> running = new ArrayList<>();
+    private final OperationRun.SharedState shared;
+    private final List<RunningOperation> runningOperations = new ArrayList<>();
     private volatile boolean isClosed;
 
     public Operations(OperationServices services) {
         this.services = services;
-        this.shared = new OperationRun.Shared(
+        this.shared = new OperationRun.SharedState(
                 new Previews(),
                 new OperationProgress(),
                 ConcurrentHashMap.newKeySet(),
@@ -42,40 +43,45 @@ public final class Operations implements AutoCloseable {
 
     /** Starts the operation. The stage completes normally when it has ended, whatever the result. */
     public CompletionStage<OperationReport> run(OperationRequest request) {
-        Running added =
-                new Running(request.requestId().filter(id -> !request.isDryRun()), request, new CompletableFuture<>());
-        synchronized (running) {
+        RunningOperation newOperation = new RunningOperation(
+                request.requestId().filter(id -> !request.isDryRun()), request, new CompletableFuture<>());
+        synchronized (runningOperations) {
             if (isClosed) {
                 return CompletableFuture.completedFuture(new OperationReport.Refused(
-                        request.operation(), Refusal.of(RefusalCode.NOT_LEADING, SHUTTING_DOWN)));
+                        request.operation(), Refusal.of(RefusalCode.NOT_LEADER, SHUTTING_DOWN)));
             }
-            for (Running earlier : running) {
-                if (added.id().isPresent() && added.id().equals(earlier.id())) {
-                    return join(earlier, added.id().get(), request);
+            for (RunningOperation earlierOperation : runningOperations) {
+                if (newOperation.id().isPresent() && newOperation.id().equals(earlierOperation.id())) {
+                    return reportForRepeatedRequest(
+                            earlierOperation, newOperation.id().get(), request);
                 }
             }
-            running.add(added);
+            runningOperations.add(newOperation);
         }
         var unused = services.tasks()
                 .fork(() -> new OperationRun(request, services, shared).run())
                 // Never retried, because it is unknown how far the operation got.
-                .exceptionally(failure -> new OperationReport.Broken(request.operation(), failure.toString()))
-                .thenAccept(report -> end(added, report));
-        return added.report().copy();
+                .exceptionally(failure -> new OperationReport.InterruptedRun(request.operation(), failure.toString()))
+                .thenAccept(report -> end(newOperation, report));
+        return newOperation.report().copy();
     }
 
-    private static CompletionStage<OperationReport> join(Running earlier, String id, OperationRequest request) {
-        return RequestDeduplicator.toRequest(id, earlier.request()).equals(RequestDeduplicator.toRequest(id, request))
-                ? earlier.report().copy()
-                : CompletableFuture.completedFuture(RequestDeduplicator.idReused(
-                        request.operation(), id, earlier.request().operation().describe()));
+    private static CompletionStage<OperationReport> reportForRepeatedRequest(
+            RunningOperation earlierOperation, String id, OperationRequest request) {
+        return RequestDeduplicator.toRequest(id, earlierOperation.request())
+                        .equals(RequestDeduplicator.toRequest(id, request))
+                ? earlierOperation.report().copy()
+                : CompletableFuture.completedFuture(RequestDeduplicator.reusedIdRefusal(
+                        request.operation(),
+                        id,
+                        earlierOperation.request().operation().describe()));
     }
 
-    private void end(Running ended, OperationReport report) {
-        synchronized (running) {
-            running.remove(ended);
+    private void end(RunningOperation finishedOperation, OperationReport report) {
+        synchronized (runningOperations) {
+            runningOperations.remove(finishedOperation);
         }
-        ended.report().complete(report);
+        finishedOperation.report().complete(report);
     }
 
     /** The finished steps of a running or recent operation; empty if the request ID is unknown on this node. */
@@ -89,16 +95,16 @@ public final class Operations implements AutoCloseable {
      */
     @Override
     public void close() {
-        List<Running> interrupted;
-        synchronized (running) {
+        List<RunningOperation> interruptedOperations;
+        synchronized (runningOperations) {
             isClosed = true;
-            interrupted = List.copyOf(running);
+            interruptedOperations = List.copyOf(runningOperations);
         }
-        for (Running each : interrupted) {
-            Operation operation = each.request().operation();
+        for (RunningOperation runningOperation : interruptedOperations) {
+            Operation operation = runningOperation.request().operation();
             end(
-                    each,
-                    new OperationReport.Broken(
+                    runningOperation,
+                    new OperationReport.InterruptedRun(
                             operation,
                             operation.describe() + ": interrupted, because " + SHUTTING_DOWN
                                     + "; check the servers before you retry"));

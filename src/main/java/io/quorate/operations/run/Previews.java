@@ -26,7 +26,7 @@ final class Previews {
 
     private final Map<String, StoredPreview> recentPreviews = new LinkedHashMap<>();
 
-    private record StoredPreview(String operation, List<String> lines) {}
+    private record StoredPreview(String operation, List<String> serverStates) {}
 
     /** A preview, with one line for the state of each server that it depends on. */
     record PreviewWithStates(Preview preview, List<String> serverStates) {}
@@ -35,7 +35,7 @@ final class Previews {
             Operation operation, PlanningResult.Ready ready, Topology topology, OperationScope operationScope) {
         List<String> serverStates = serverStates(topology, operationScope);
         Preview preview = new Preview(
-                id(operation, ready, serverStates),
+                computePlanId(operation, ready, serverStates),
                 operation.describe(),
                 PlanPreview.lines(ready.plan(), topology),
                 PredictedTree.draw(topology, ready.prediction()),
@@ -47,13 +47,13 @@ final class Previews {
     /** Returns one line for each probed server, with its source, positioning mode and replication thread states. */
     private static List<String> serverStates(Topology topology, OperationScope operationScope) {
         List<String> lines = new ArrayList<>();
-        for (InstanceKey key : operationScope.probed()) {
-            lines.add(topology.member(key).map(Previews::line).orElse(key + " is not known"));
+        for (InstanceKey key : operationScope.serversToProbe()) {
+            lines.add(topology.member(key).map(Previews::describeState).orElse(key + " is not known"));
         }
         return lines;
     }
 
-    private static String line(Member member) {
+    private static String describeState(Member member) {
         if (!member.isLastCheckValid()) {
             return member.key() + " is unreachable";
         }
@@ -64,12 +64,12 @@ final class Previews {
                 .orElse(member.key() + " has no source");
     }
 
-    private static String id(Operation operation, PlanningResult.Ready ready, List<String> serverStates) {
+    private static String computePlanId(Operation operation, PlanningResult.Ready ready, List<String> serverStates) {
         String text = operation.describe() + '\n' + ready.plan() + String.join("\n", serverStates);
         return PlanPreview.id(text);
     }
 
-    synchronized void remember(PreviewWithStates previewWithStates) {
+    synchronized void store(PreviewWithStates previewWithStates) {
         recentPreviews.put(
                 previewWithStates.preview().planId(),
                 new StoredPreview(previewWithStates.preview().operation(), previewWithStates.serverStates()));
@@ -79,23 +79,23 @@ final class Previews {
     }
 
     /** Explains why the current plan differs from the previewed plan with this ID. */
-    synchronized String changedSince(String planId, PreviewWithStates now) {
-        StoredPreview before = recentPreviews.get(planId);
-        if (before == null) {
+    synchronized String describeMismatch(String planId, PreviewWithStates current) {
+        StoredPreview storedPreview = recentPreviews.get(planId);
+        if (storedPreview == null) {
             return "plan '" + planId + "' is unknown on this node or has expired; the current plan is "
-                    + now.preview().planId();
+                    + current.preview().planId();
         }
-        if (!before.operation().equals(now.preview().operation())) {
-            return "plan " + planId + " is for a different operation: " + before.operation();
+        if (!storedPreview.operation().equals(current.preview().operation())) {
+            return "plan " + planId + " is for a different operation: " + storedPreview.operation();
         }
-        List<String> currentStates = new ArrayList<>(now.serverStates());
-        currentStates.removeAll(before.lines());
-        List<String> previousStates = new ArrayList<>(before.lines());
-        previousStates.removeAll(now.serverStates());
-        String changed = "the topology has changed since plan " + planId + " was shown: ";
+        List<String> currentStates = new ArrayList<>(current.serverStates());
+        currentStates.removeAll(storedPreview.serverStates());
+        List<String> previousStates = new ArrayList<>(storedPreview.serverStates());
+        previousStates.removeAll(current.serverStates());
+        String prefix = "the topology has changed since plan " + planId + " was shown: ";
         return currentStates.isEmpty() && previousStates.isEmpty()
-                ? changed + "the operation now needs different steps"
-                : changed + "previously: " + String.join("; ", previousStates) + "; now: "
+                ? prefix + "the operation now needs different steps"
+                : prefix + "previously: " + String.join("; ", previousStates) + "; now: "
                         + String.join("; ", currentStates);
     }
 }

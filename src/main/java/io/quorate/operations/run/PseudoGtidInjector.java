@@ -55,18 +55,18 @@ public final class PseudoGtidInjector {
      * not be called concurrently.
      */
     public void injectAll() {
-        Map<InstanceKey, Topology> needed = new TreeMap<>();
+        Map<InstanceKey, Topology> clustersByPrimary = new TreeMap<>();
         if (services.log().leadership().isLeader()) {
             for (Topology cluster : clusters.get()) {
-                PseudoGtidTarget.primary(cluster).ifPresent(primary -> needed.put(primary.key(), cluster));
+                PseudoGtidTarget.primary(cluster).ifPresent(primary -> clustersByPrimary.put(primary.key(), cluster));
             }
         }
-        writers.values().removeIf(writer -> !needed.containsKey(writer.connection.key()) && writer.close());
-        needed.forEach((key, cluster) -> writers.computeIfAbsent(key, this::writer)
-                .begin(PseudoGtidTarget.primary(cluster).orElseThrow(), cluster.name()));
+        writers.values().removeIf(writer -> !clustersByPrimary.containsKey(writer.connection.key()) && writer.close());
+        clustersByPrimary.forEach((key, cluster) -> writers.computeIfAbsent(key, this::newWriter)
+                .startWrite(PseudoGtidTarget.primary(cluster).orElseThrow(), cluster.name()));
     }
 
-    private Writer writer(InstanceKey key) {
+    private Writer newWriter(InstanceKey key) {
         return new Writer(services.gateways().forOperations(key));
     }
 
@@ -88,7 +88,7 @@ public final class PseudoGtidInjector {
             return !isBusy.get();
         }
 
-        void begin(Instance primary, String clusterName) {
+        void startWrite(Instance primary, String clusterName) {
             if (isBusy.compareAndSet(false, true)) {
                 services.tasks().execute(() -> {
                     try {
@@ -115,24 +115,27 @@ public final class PseudoGtidInjector {
             connection
                     .binaryLogs()
                     .writePseudoGtid(PseudoGtidPattern.statement(now, primary.serverId(), random.getAsLong()));
-            Optional<Instant> recordedAt = Optional.ofNullable(
-                    services.log().state().registrations().injectedMarkers().get(clusterName));
+            Optional<Instant> recordedAt = Optional.ofNullable(services.log()
+                    .state()
+                    .registrations()
+                    .pseudoGtidInjections()
+                    .get(clusterName));
             if (isDue(recordedAt, now)) {
                 services.log()
                         .propose(new RecordInjectedPseudoGtid(clusterName, now))
-                        .exceptionally(notCommitted -> null);
+                        .exceptionally(failure -> null);
             }
         }
 
-        private static boolean isDue(Optional<Instant> at, Instant now) {
-            return at.isEmpty() || !now.isBefore(at.get().plus(REPEAT_INTERVAL));
+        private static boolean isDue(Optional<Instant> lastTime, Instant now) {
+            return lastTime.isEmpty() || !now.isBefore(lastTime.get().plus(REPEAT_INTERVAL));
         }
 
-        private void warn(String why) {
+        private void warn(String reason) {
             Instant now = services.tasks().instant();
             if (isDue(warnedAt, now)) {
                 warnedAt = Optional.of(now);
-                LOG.warn("Pseudo-GTID injection failed [instance={}] {}", connection.key(), why);
+                LOG.warn("Pseudo-GTID injection failed [instance={}] {}", connection.key(), reason);
             }
         }
     }

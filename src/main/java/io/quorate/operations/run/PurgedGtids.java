@@ -30,30 +30,33 @@ public final class PurgedGtids {
      * unreachable or do not run MariaDB are unchanged.
      */
     public static Topology addTo(Topology topology, Collection<InstanceKey> sources, ServerConnections connections) {
-        List<Observation> all = topology.members().stream()
-                .map(member -> sources.contains(member.key()) ? completed(member, connections) : member.observation())
+        List<Observation> observations = topology.members().stream()
+                .map(member -> sources.contains(member.key())
+                        ? observationWithPurgedGtids(member, connections)
+                        : member.observation())
                 .toList();
-        return Topology.of(topology.name(), all, TopologyProbe.annotations(topology));
+        return Topology.of(topology.name(), observations, TopologyProbe.annotations(topology));
     }
 
-    private static Observation completed(Member member, ServerConnections connections) {
+    private static Observation observationWithPurgedGtids(Member member, ServerConnections connections) {
         return member.instance()
                 .filter(server -> member.isLastCheckValid()
                         && server.version().isMariaDb()
-                        && server.binaryLog().canFeedReplicas())
-                .flatMap(server -> read(connections.to(member.key()).binaryLogs())
+                        && server.binaryLog().canBeIntermediateSource())
+                .flatMap(server -> readPurgedGtids(connections.to(member.key()).binaryLogs())
                         .map(purged -> member.observation().withInstance(withPurged(server, purged))))
                 .orElse(member.observation());
     }
 
-    private static Optional<GtidSet> read(BinaryLogs logs) {
+    private static Optional<GtidSet> readPurgedGtids(BinaryLogs logs) {
         try {
             List<BinaryLogFile> files = logs.list();
             return files.isEmpty()
                     ? Optional.empty()
                     : logs.previousGtids(files.get(0).name())
-                            .map(before -> before.<GtidSet>fold(empty -> empty, MariaDbGtidSet::position));
-        } catch (ServerException unknown) {
+                            .map(previousGtids ->
+                                    previousGtids.<GtidSet>fold(oracleSet -> oracleSet, MariaDbGtidSet::position));
+        } catch (ServerException e) {
             // The move proceeds without this check. If the new source then rejects a running replica, the rollback
             // returns the replica to its former source.
             return Optional.empty();
@@ -63,6 +66,11 @@ public final class PurgedGtids {
     private static Instance withPurged(Instance server, GtidSet purged) {
         GtidState gtid = server.gtid();
         return server.withGtid(new GtidState(
-                gtid.mode(), gtid.executed(), Optional.of(purged), gtid.errant(), gtid.logStart(), gtid.binlogState()));
+                gtid.mode(),
+                gtid.executed(),
+                Optional.of(purged),
+                gtid.errant(),
+                gtid.binlogStart(),
+                gtid.binlogState()));
     }
 }

@@ -24,7 +24,7 @@ final class RequestDeduplicator {
 
     private final RequestRegistry registry;
     private final OperationRequest request;
-    private final Optional<Request> named;
+    private final Optional<Request> identifiedRequest;
     private final Tasks tasks;
     private boolean isRegistered;
 
@@ -32,7 +32,8 @@ final class RequestDeduplicator {
         this.tasks = tasks;
         this.registry = registry;
         this.request = request;
-        this.named = request.isDryRun() ? Optional.empty() : request.requestId().map(id -> toRequest(id, request));
+        this.identifiedRequest =
+                request.isDryRun() ? Optional.empty() : request.requestId().map(id -> toRequest(id, request));
     }
 
     static Request toRequest(String id, OperationRequest request) {
@@ -42,12 +43,12 @@ final class RequestDeduplicator {
                 request.operation() + " " + request.planId().orElse(""));
     }
 
-    static OperationReport idReused(Operation operation, String requestId, String what) {
+    static OperationReport reusedIdRefusal(Operation operation, String requestId, String earlierDescription) {
         return new OperationReport.Refused(
                 operation,
                 new Refusal(
                         RefusalCode.BAD_ARGUMENT,
-                        "request id " + requestId + " was already used to " + what,
+                        "request id " + requestId + " was already used to " + earlierDescription,
                         "use a new id for each request"));
     }
 
@@ -56,27 +57,28 @@ final class RequestDeduplicator {
      * the caller runs the operation and then calls {@link #end}.
      */
     Optional<OperationReport> begin() {
-        if (named.isEmpty()) {
+        if (identifiedRequest.isEmpty()) {
             return Optional.empty();
         }
-        CompletionStage<Registration> registration = registry.begin(named.get());
-        Registration found;
+        CompletionStage<Registration> registration = registry.begin(identifiedRequest.get());
+        Registration registrationResult;
         try {
-            found = tasks.await(registration);
+            registrationResult = tasks.await(registration);
         } catch (RuntimeException e) {
-            return Optional.of(new OperationReport.Refused(request.operation(), ServerLocks.refused(e)));
+            return Optional.of(
+                    new OperationReport.Refused(request.operation(), ServerLocks.refusalForFailedProposal(e)));
         }
-        return answer(found, named.get().id());
+        return reportFor(registrationResult, identifiedRequest.get().id());
     }
 
-    private Optional<OperationReport> answer(Registration registration, String id) {
+    private Optional<OperationReport> reportFor(Registration registration, String id) {
         if (registration instanceof New) {
             isRegistered = true;
             return Optional.empty();
         }
         if (registration instanceof IdConflict idConflict) {
             return Optional.of(
-                    idReused(request.operation(), id, idConflict.entry().what()));
+                    reusedIdRefusal(request.operation(), id, idConflict.entry().description()));
         }
         if (registration instanceof AlreadyStarted alreadyStarted) {
             return Optional.of(storedReport(id, alreadyStarted.entry()));
@@ -86,25 +88,26 @@ final class RequestDeduplicator {
     }
 
     private OperationReport storedReport(String id, Entry entry) {
-        return entry.ending()
-                .<OperationReport>map(ending -> ending.broken()
-                        .<OperationReport>map(why -> new OperationReport.Broken(request.operation(), why))
-                        .orElseGet(() -> new OperationReport.Recalled(request.operation(), ending)))
-                .orElseGet(() -> new OperationReport.Refused(request.operation(), unknown(id, entry)));
+        return entry.result()
+                .<OperationReport>map(storedResult -> storedResult
+                        .internalError()
+                        .<OperationReport>map(reason -> new OperationReport.InterruptedRun(request.operation(), reason))
+                        .orElseGet(() -> new OperationReport.EarlierRun(request.operation(), storedResult)))
+                .orElseGet(() -> new OperationReport.Refused(request.operation(), outcomeUnknownRefusal(id, entry)));
     }
 
-    private static Refusal unknown(String id, Entry entry) {
+    private static Refusal outcomeUnknownRefusal(String id, Entry entry) {
         return new Refusal(
                 RefusalCode.OUTCOME_UNKNOWN,
                 entry.node() + " started the operation under request id " + id + " at "
-                        + WallTime.text(entry.touchedAt()) + " and has not recorded a result",
+                        + WallTime.text(entry.updatedAt()) + " and has not recorded a result",
                 "check the servers; if the operation is still needed, retry with a new id");
     }
 
     /** Stores the operation's result under its request ID. Blocks until the commit has succeeded or failed. */
     void end(OperationReport report) {
         if (isRegistered) {
-            tasks.await(registry.end(named.orElseThrow(), report.ending()));
+            tasks.await(registry.end(identifiedRequest.orElseThrow(), report.resultToStore()));
         }
     }
 }

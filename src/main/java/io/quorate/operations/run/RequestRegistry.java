@@ -2,8 +2,8 @@ package io.quorate.operations.run;
 
 import io.quorate.log.ReplicatedLog;
 import io.quorate.statemachine.OperationChange;
-import io.quorate.statemachine.OperationRegistry.Ending;
 import io.quorate.statemachine.OperationRegistry.Entry;
+import io.quorate.statemachine.OperationRegistry.OperationResult;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -23,16 +23,16 @@ public record RequestRegistry(ReplicatedLog log, InstantSource clock, String nod
     /**
      * A request that a client may repeat.
      *
-     * @param what a description for messages
+     * @param description a description for messages
      * @param digest a hash of the content, which detects a different request under the same ID
      */
-    public record Request(String id, String what, String digest) {
+    public record Request(String id, String description, String digest) {
 
         /** @param text the whole content of the request, without the user */
-        public static Request of(String id, String what, String text) {
+        public static Request of(String id, String description, String text) {
             try {
                 byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-                return new Request(id, what, HexFormat.of().formatHex(hash, 0, 16));
+                return new Request(id, description, HexFormat.of().formatHex(hash, 0, 16));
             } catch (NoSuchAlgorithmException e) {
                 throw new IllegalStateException("the JVM does not provide SHA-256", e);
             }
@@ -73,9 +73,9 @@ public record RequestRegistry(ReplicatedLog log, InstantSource clock, String nod
      */
     public CompletionStage<Registration> begin(Request request) {
         OperationChange begin = new OperationChange.BeginOperation(
-                request.id(), request.what(), request.digest(), node, clock.instant());
+                request.id(), request.description(), request.digest(), node, clock.instant());
         return log.propose(begin)
-                .thenApply(outcome -> outcome.isDone() ? new New() : recalled(request))
+                .thenApply(outcome -> outcome.isDone() ? new New() : existingRegistration(request))
                 .whenComplete((registration, failure) -> {
                     if (failure != null) {
                         // The registration may have been committed despite the failure. Withdraw it, so that it does
@@ -85,22 +85,24 @@ public record RequestRegistry(ReplicatedLog log, InstantSource clock, String nod
                 });
     }
 
-    private Registration recalled(Request request) {
-        Optional<Entry> found = log.state().operations().find(request.id());
-        if (found.isEmpty()) {
+    private Registration existingRegistration(Request request) {
+        Optional<Entry> existingEntry = log.state().operations().find(request.id());
+        if (existingEntry.isEmpty()) {
             return new Withdrawn();
         }
-        return request.matches(found.get()) ? new AlreadyStarted(found.get()) : new IdConflict(found.get());
+        return request.matches(existingEntry.get())
+                ? new AlreadyStarted(existingEntry.get())
+                : new IdConflict(existingEntry.get());
     }
 
     /**
      * Stores the result. Completes normally even if that fails.
      *
-     * @param ending empty if no server was changed, so that the request may be repeated
+     * @param operationResult empty if no server was changed, so that the request may be repeated
      */
-    public CompletionStage<Void> end(Request request, Optional<Ending> ending) {
-        OperationChange change = ending.<OperationChange>map(
-                        how -> new OperationChange.EndOperation(request.id(), how, clock.instant()))
+    public CompletionStage<Void> end(Request request, Optional<OperationResult> operationResult) {
+        OperationChange change = operationResult
+                .<OperationChange>map(result -> new OperationChange.EndOperation(request.id(), result, clock.instant()))
                 .orElseGet(() -> new OperationChange.WithdrawOperation(request.id(), node));
         return log.propose(change).handle((outcome, failure) -> null);
     }

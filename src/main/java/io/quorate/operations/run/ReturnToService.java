@@ -9,7 +9,7 @@ import io.quorate.model.ServerStatus.Event;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Step;
-import io.quorate.operations.run.OperationReport.Ended;
+import io.quorate.operations.run.OperationReport.FinishedRun;
 import io.quorate.statemachine.MetadataChange.EndDowntime;
 import java.util.List;
 import java.util.Optional;
@@ -23,12 +23,12 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
      * Returns the statuses of the fenced servers that the plan makes writable. A request to make a server writable
      * releases its fence.
      */
-    private List<ServerStatus> releasedBy(Plan plan) {
+    private List<ServerStatus> fencesReleasedBy(Plan plan) {
         return plan.stages().stream()
                 .flatMap(stage -> stage.stepsPerServer().stream())
                 .flatMap(serverSteps -> serverSteps.steps().stream())
-                .filter(step -> step instanceof Step.SetReadOnly set && !set.readOnly())
-                .flatMap(step -> log.state().recoveries().servers().fenceOf(step.key()).stream())
+                .filter(step -> step instanceof Step.SetReadOnly setReadOnly && !setReadOnly.readOnly())
+                .flatMap(step -> log.state().recoveries().serverStatuses().fenceOf(step.key()).stream())
                 .distinct()
                 .toList();
     }
@@ -37,8 +37,8 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
      * Releases the fences of the servers that the plan makes writable, and waits for the commit. The plan must not run
      * if this fails.
      */
-    void before(Plan plan, Operation operation) {
-        tasks.await(CompletableFuture.allOf(releasedBy(plan).stream()
+    void releaseFences(Plan plan, Operation operation) {
+        tasks.await(CompletableFuture.allOf(fencesReleasedBy(plan).stream()
                 .map(status -> new StatusWriter(log, tasks)
                         .commit(
                                 status,
@@ -52,24 +52,25 @@ record ReturnToService(ReplicatedLog log, Tasks tasks) {
      * After a successful rejoin, records it in the server's status and ends the downtime that the recovery set. A
      * failed commit is ignored, because the rejoin is also recorded after the server's next probe.
      */
-    void after(Ended ended) {
-        ended.operation()
+    void recordRejoinIfSuccessful(FinishedRun report) {
+        report.operation()
                 .rejoiningServer()
-                .filter(key -> ended.isDone())
-                .ifPresent(key -> tasks.await(rejoined(key, ended).handle((outcome, failure) -> failure == null)));
+                .filter(key -> report.isDone())
+                .ifPresent(key -> tasks.await(recordRejoin(key, report).handle((outcome, failure) -> failure == null)));
     }
 
-    private CompletionStage<?> rejoined(InstanceKey key, Ended ended) {
-        Optional<ServerStatus> open = log.state().recoveries().servers().of(key).filter(ServerStatus::isOpen);
-        if (open.isPresent()) {
-            InstanceKey source = ended.prediction()
+    private CompletionStage<?> recordRejoin(InstanceKey key, FinishedRun report) {
+        Optional<ServerStatus> openStatus =
+                log.state().recoveries().serverStatuses().of(key).filter(ServerStatus::isUnresolved);
+        if (openStatus.isPresent()) {
+            InstanceKey source = report.prediction()
                     .sources()
                     .getOrDefault(key, Optional.empty())
-                    .orElse(open.get().primary());
+                    .orElse(openStatus.get().primary());
             return new StatusWriter(log, tasks)
-                    .commit(open.get(), Event.REJOINED, key + " rejoined: it replicates from " + source);
+                    .commit(openStatus.get(), Event.REJOINED, key + " rejoined: it replicates from " + source);
         }
-        Downtime downtime = log.state().notes().downtimes().get(key);
+        Downtime downtime = log.state().metadata().downtimes().get(key);
         return downtime != null && downtime.isLostInRecovery()
                 ? log.propose(new EndDowntime(key))
                 : CompletableFuture.completedFuture(null);

@@ -14,16 +14,16 @@ import java.util.Optional;
 record RunningRecoveryGuard(ReplicatedLog log, Topology topology) implements StepGuard {
 
     @Override
-    public Optional<String> objection() {
+    public Optional<String> rejectionReason() {
         return log.state().recoveries().recoveries().stream()
                 .filter(RecoveryRecord::isRunning)
-                .map(r -> r.failure().key())
+                .map(recovery -> recovery.failure().key())
                 .filter(this::isInTopology)
                 .findFirst()
-                .map(failed -> "a recovery of " + failed + " is running");
+                .map(failedServer -> "a recovery of " + failedServer + " is running");
     }
 
-    private boolean isInTopology(InstanceKey failed) {
-        return topology.member(failed).isPresent();
+    private boolean isInTopology(InstanceKey failedServer) {
+        return topology.member(failedServer).isPresent();
     }
 }

@@ -60,15 +60,15 @@ final class SameServerIdCheck {
             return Optional.empty();
         }
         GtidSet missing = source.gtid().executed().get().subtract(replicaExecuted);
-        GtidSet own = missing instanceof MariaDbGtidSet mariaDb
-                ? ownOnMariaDb(replica, replicaExecuted, mariaDb)
-                : ownOnMySql(replica, source, (OracleGtidSet) missing);
-        return own.isEmpty()
+        GtidSet skippedGtids = missing instanceof MariaDbGtidSet mariaDbGtids
+                ? skippedGtidsOnMariaDb(replica, replicaExecuted, mariaDbGtids)
+                : skippedGtidsOnMySql(replica, source, (OracleGtidSet) missing);
+        return skippedGtids.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.CANNOT_REPLICATE,
                         replica.key() + " lacks transactions of " + source.key() + " that carry its own server_id "
-                                + replica.serverId() + ", and would skip them: " + own.toLine(),
+                                + replica.serverId() + ", and would skip them: " + skippedGtids.toLine(),
                         "give " + replica.key() + " a server_id that the cluster has never used, with SET GLOBAL and in"
                                 + " its option file, then retry"));
     }
@@ -78,7 +78,7 @@ final class SameServerIdCheck {
      * GTIDs before that position are ignored: the replica has already skipped them, a new {@code server_id} would not
      * bring them back, and the move does not make that gap worse.
      */
-    private static GtidSet ownOnMariaDb(Instance replica, GtidSet replicaExecuted, MariaDbGtidSet missing) {
+    private static GtidSet skippedGtidsOnMariaDb(Instance replica, GtidSet replicaExecuted, MariaDbGtidSet missing) {
         return MariaDbGtidSet.of(missing.lastGtids().stream()
                 .filter(gtid -> gtid.server() == replica.serverId())
                 .filter(gtid -> MissingTransactions.behindPosition(replicaExecuted, MariaDbGtidSet.of(List.of(gtid)))
@@ -86,20 +86,21 @@ final class SameServerIdCheck {
                 .toList());
     }
 
-    private GtidSet ownOnMySql(Instance replica, Instance source, OracleGtidSet missing) throws ServerException {
-        OracleGtidSet own = OracleGtidSet.empty();
+    private GtidSet skippedGtidsOnMySql(Instance replica, Instance source, OracleGtidSet missing)
+            throws ServerException {
+        OracleGtidSet skippedGtids = OracleGtidSet.empty();
         Deadline deadline = tasks.deadline(SEARCH_TIMEOUT);
         for (UUID uuid : missing.sourceUuids()) {
-            OracleGtidSet ofWriter = missing.onlyUuids(Set.of(uuid));
-            OptionalLong serverId = serverIdOfOther(uuid, replica);
+            OracleGtidSet gtidsOfUuid = missing.onlyUuids(Set.of(uuid));
+            OptionalLong serverId = serverIdOfOtherMember(uuid, replica);
             if (serverId.isEmpty() && isReachable(source)) {
-                serverId = search(logs.apply(source.key()), ofWriter, deadline);
+                serverId = findServerIdInLogs(logs.apply(source.key()), gtidsOfUuid, deadline);
             }
             if (serverId.equals(OptionalLong.of(replica.serverId()))) {
-                own = own.union(ofWriter);
+                skippedGtids = skippedGtids.union(gtidsOfUuid);
             }
         }
-        return own;
+        return skippedGtids;
     }
 
     private boolean isReachable(Instance source) {
@@ -110,7 +111,7 @@ final class SameServerIdCheck {
      * Returns the {@code server_id} of the cluster member with this UUID; empty if there is none. The replica itself is
      * not considered, because a restore may have changed its UUID or its {@code server_id}.
      */
-    private OptionalLong serverIdOfOther(UUID uuid, Instance replica) {
+    private OptionalLong serverIdOfOtherMember(UUID uuid, Instance replica) {
         return topology.members().stream()
                 .flatMap(member -> member.instance().stream())
                 .filter(other -> !other.key().equals(replica.key()))
@@ -124,18 +125,19 @@ final class SameServerIdCheck {
      * the same UUID. If that transaction is not found in time, returns the {@code server_id} of the last transaction
      * read with that UUID, or empty if none was read.
      */
-    private static OptionalLong search(BinaryLogs logs, OracleGtidSet wanted, Deadline deadline)
+    private static OptionalLong findServerIdInLogs(BinaryLogs logs, OracleGtidSet targetGtids, Deadline deadline)
             throws ServerException {
-        OptionalLong earlier = OptionalLong.empty();
-        Optional<BinlogCoordinates> next = firstFile(logs, wanted).map(file -> BinlogCoordinates.binary(file, 0));
-        while (next.isPresent() && !deadline.isOver()) {
+        OptionalLong lastServerId = OptionalLong.empty();
+        Optional<BinlogCoordinates> next =
+                firstFileToSearch(logs, targetGtids).map(file -> BinlogCoordinates.binary(file, 0));
+        while (next.isPresent() && !deadline.isExpired()) {
             List<BinlogEvent> events = logs.events(next.get(), "", EVENTS_PER_READ);
             for (BinlogEvent event : events) {
                 OracleGtidSet gtid = gtidOf(event);
-                if (gtid.sourceUuids().equals(wanted.sourceUuids())) {
-                    earlier = OptionalLong.of(event.serverId());
-                    if (wanted.contains(gtid)) {
-                        return earlier;
+                if (gtid.sourceUuids().equals(targetGtids.sourceUuids())) {
+                    lastServerId = OptionalLong.of(event.serverId());
+                    if (targetGtids.contains(gtid)) {
+                        return lastServerId;
                     }
                 }
             }
@@ -143,16 +145,17 @@ final class SameServerIdCheck {
                     ? Optional.empty()
                     : Optional.of(events.get(events.size() - 1).coordinates());
         }
-        return earlier;
+        return lastServerId;
     }
 
     /** Returns the newest binary log file whose {@code Previous_gtids} contains none of the target transactions. */
-    private static Optional<String> firstFile(BinaryLogs logs, OracleGtidSet wanted) throws ServerException {
+    private static Optional<String> firstFileToSearch(BinaryLogs logs, OracleGtidSet targetGtids)
+            throws ServerException {
         List<BinaryLogFile> files = logs.list();
         for (int i = files.size() - 1; i >= 0; i--) {
             String file = files.get(i).name();
             if (logs.previousGtids(file)
-                    .filter(before -> wanted.subtract(before).equals(wanted))
+                    .filter(previousGtids -> targetGtids.subtract(previousGtids).equals(targetGtids))
                     .isPresent()) {
                 return Optional.of(file);
             }

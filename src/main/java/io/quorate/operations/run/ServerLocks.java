@@ -38,9 +38,9 @@ final class ServerLocks implements StepGuard {
 
     private final ReplicatedLog log;
     private final Tasks tasks;
-    private volatile Map<InstanceKey, Long> held = Map.of();
+    private volatile Map<InstanceKey, Long> heldLockIds = Map.of();
 
-    private volatile Optional<Maintenance> borrowed = Optional.empty();
+    private volatile Optional<Maintenance> borrowedMaintenance = Optional.empty();
     private final Set<Long> borrowedIds;
 
     /**
@@ -54,7 +54,7 @@ final class ServerLocks implements StepGuard {
     }
 
     /** Blocks until the locks are committed. Returns the refusal if they were not taken. */
-    Optional<Refusal> take(NavigableSet<InstanceKey> keys, String owner, String reason) {
+    Optional<Refusal> acquire(NavigableSet<InstanceKey> keys, String owner, String reason) {
         if (keys.isEmpty()) {
             return Optional.empty();
         }
@@ -65,7 +65,7 @@ final class ServerLocks implements StepGuard {
         try {
             outcome = tasks.await(proposal);
         } catch (RuntimeException e) {
-            return Optional.of(refused(e));
+            return Optional.of(refusalForFailedProposal(e));
         }
         return onLockOutcome(keys, outcome);
     }
@@ -78,7 +78,7 @@ final class ServerLocks implements StepGuard {
         if (keys.size() != 1) {
             return Optional.empty();
         }
-        return active(keys).stream()
+        return activeLocks(keys).stream()
                 .filter(record -> record.isActiveAt(tasks.instant().plus(LEASE)))
                 .findFirst();
     }
@@ -90,86 +90,87 @@ final class ServerLocks implements StepGuard {
                     "another operation is running on " + record.key(),
                     "retry when it has finished"));
         }
-        borrowed = Optional.of(record);
+        borrowedMaintenance = Optional.of(record);
         return Optional.empty();
     }
 
     /** Describes each active lock on these servers, with its owner and reason. */
     List<String> describeActiveLocks(NavigableSet<InstanceKey> keys) {
-        return active(keys).stream()
+        return activeLocks(keys).stream()
                 .map(lock -> lock.key() + " is in maintenance, started by " + lock.owner() + ": " + lock.reason())
                 .toList();
     }
 
-    private List<Maintenance> active(NavigableSet<InstanceKey> keys) {
+    private List<Maintenance> activeLocks(NavigableSet<InstanceKey> keys) {
         Instant now = tasks.instant();
-        Map<InstanceKey, Maintenance> present = log.state().notes().maintenances();
+        Map<InstanceKey, Maintenance> maintenances = log.state().metadata().maintenances();
         return keys.stream()
-                .flatMap(key -> Optional.ofNullable(present.get(key)).stream())
+                .flatMap(key -> Optional.ofNullable(maintenances.get(key)).stream())
                 .filter(lock -> lock.isActiveAt(now))
                 .toList();
     }
 
     private Optional<Refusal> onLockOutcome(NavigableSet<InstanceKey> keys, Outcome outcome) {
         return outcome.fold(
-                first -> {
-                    Map<InstanceKey, Long> all = new TreeMap<>();
-                    long id = first;
+                firstLockId -> {
+                    Map<InstanceKey, Long> lockIds = new TreeMap<>();
+                    long id = firstLockId;
                     for (InstanceKey key : keys) {
-                        all.put(key, id++);
+                        lockIds.put(key, id++);
                     }
-                    held = all;
+                    heldLockIds = lockIds;
                     return Optional.empty();
                 },
-                why -> Optional.of(new Refusal(
+                reason -> Optional.of(new Refusal(
                                 RefusalCode.LOCKED,
-                                why,
+                                reason,
                                 "wait for the maintenance to end, or run end-maintenance if it is stale")
-                        .because(active(keys).stream()
+                        .because(activeLocks(keys).stream()
                                 .map(lock -> Cause.IN_MAINTENANCE.of(lock.key()))
                                 .toList())));
     }
 
     /** Returns the refusal for a Raft proposal that failed or whose outcome is unknown. */
-    static Refusal refused(RuntimeException cause) {
+    static Refusal refusalForFailedProposal(RuntimeException cause) {
         String message = String.valueOf(cause.getMessage());
         return cause instanceof LogUnavailable
-                ? Refusal.of(RefusalCode.NOT_LEADING, "the servers cannot be locked: " + message)
+                ? Refusal.of(RefusalCode.NOT_LEADER, "the servers cannot be locked: " + message)
                 : new Refusal(
-                        RefusalCode.NOT_LEADING,
+                        RefusalCode.NOT_LEADER,
                         "it is not known whether the servers were locked: " + message,
                         "nothing else was done, and any lock expires within " + LEASE.toSeconds() + " s");
     }
 
-    /** Extends the lease without waiting. If that fails, {@link #objection} reports the expiry. */
+    /** Extends the lease without waiting. If that fails, {@link #rejectionReason} reports the expiry. */
     void renew() {
-        if (!held.isEmpty()) {
+        if (!heldLockIds.isEmpty()) {
             Instant now = tasks.instant();
-            log.propose(new MetadataChange.RenewLocks(new TreeSet<>(held.values()), now, now.plus(LEASE)));
+            log.propose(new MetadataChange.RenewLocks(new TreeSet<>(heldLockIds.values()), now, now.plus(LEASE)));
         }
     }
 
     /** Blocks until the locks are released. If that fails, they expire with their lease. */
     void release() {
-        borrowed.ifPresent(record -> borrowedIds.remove(record.id()));
-        borrowed = Optional.empty();
-        if (held.isEmpty()) {
+        borrowedMaintenance.ifPresent(record -> borrowedIds.remove(record.id()));
+        borrowedMaintenance = Optional.empty();
+        if (heldLockIds.isEmpty()) {
             return;
         }
-        MetadataChange unlock = new MetadataChange.UnlockServers(new TreeSet<>(held.values()));
-        held = Map.of();
+        MetadataChange unlock = new MetadataChange.UnlockServers(new TreeSet<>(heldLockIds.values()));
+        heldLockIds = Map.of();
         tasks.await(log.propose(unlock).handle((outcome, failure) -> failure == null));
     }
 
     @Override
-    public Optional<String> objection() {
+    public Optional<String> rejectionReason() {
         Instant now = tasks.instant();
-        Map<InstanceKey, Maintenance> present = log.state().notes().maintenances();
-        Map<InstanceKey, Long> needed =
-                borrowed.map(record -> Map.of(record.key(), record.id())).orElse(held);
-        for (Map.Entry<InstanceKey, Long> lock : needed.entrySet()) {
-            Maintenance found = present.get(lock.getKey());
-            if (found == null || found.id() != lock.getValue() || !found.isActiveAt(now)) {
+        Map<InstanceKey, Maintenance> maintenances = log.state().metadata().maintenances();
+        Map<InstanceKey, Long> requiredLockIds = borrowedMaintenance
+                .map(record -> Map.of(record.key(), record.id()))
+                .orElse(heldLockIds);
+        for (Map.Entry<InstanceKey, Long> lock : requiredLockIds.entrySet()) {
+            Maintenance currentLock = maintenances.get(lock.getKey());
+            if (currentLock == null || currentLock.id() != lock.getValue() || !currentLock.isActiveAt(now)) {
                 return Optional.of("the lock on " + lock.getKey() + " was released or has expired");
             }
         }

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 public record StatusWriter(ReplicatedLog log, Tasks tasks) {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
-    private static final int ATTEMPTS = 25;
+    private static final int MAX_ATTEMPTS = 25;
 
     /** Builds the change to propose. The message appears in the recovery's timeline and may be empty. */
     public Change change(String uid, InstanceKey key, ServerStatus.Event event, String message) {
@@ -37,7 +37,7 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
 
     /** Proposes the change, with retries for a few seconds while this node is the leader. Fails if it is not committed. */
     public CompletionStage<Outcome> commit(String uid, InstanceKey key, ServerStatus.Event event, String message) {
-        return commit(() -> change(uid, key, event, message), LeaderLease.now(log), ATTEMPTS);
+        return commit(() -> change(uid, key, event, message), LeaderLease.acquire(log), MAX_ATTEMPTS);
     }
 
     /**
@@ -54,10 +54,10 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
 
         // End the downtime first. If the leader dies between the two commits, the status is still open, so the next
         // leader repeats both.
-        CompletionStage<Outcome> first = endOfDowntime(status.key())
+        CompletionStage<Outcome> downtimeEnded = endDowntimeChange(status.key())
                 .map(log::propose)
                 .orElseGet(() -> CompletableFuture.completedFuture(Outcome.done()));
-        return first.thenCompose(ended -> commit(status.recoveryUid(), status.key(), event, message));
+        return downtimeEnded.thenCompose(outcome -> commit(status.recoveryUid(), status.key(), event, message));
     }
 
     /**
@@ -67,7 +67,7 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
     public static Optional<Change> release(ReplicatedLog log, InstanceKey key, Instant now) {
         return log.state()
                 .recoveries()
-                .servers()
+                .serverStatuses()
                 .fenceOf(key)
                 .map(status -> inSupportedFormat(
                         log,
@@ -79,19 +79,19 @@ public record StatusWriter(ReplicatedLog log, Tasks tasks) {
                                 key + " is no longer fenced: released by an operator")));
     }
 
-    private Optional<Change> endOfDowntime(InstanceKey key) {
-        return Optional.ofNullable(log.state().notes().downtimes().get(key))
+    private Optional<Change> endDowntimeChange(InstanceKey key) {
+        return Optional.ofNullable(log.state().metadata().downtimes().get(key))
                 .filter(Downtime::isLostInRecovery)
                 .map(downtime -> new MetadataChange.EndDowntime(key));
     }
 
-    private CompletionStage<Outcome> commit(Supplier<Change> change, LeaderLease lease, int attempts) {
+    private CompletionStage<Outcome> commit(Supplier<Change> change, LeaderLease lease, int remainingAttempts) {
         return log.propose(change.get()).exceptionallyCompose(failure -> {
-            if (attempts == 1 || (lease.objection().isPresent() && !lease.isInDoubt())) {
+            if (remainingAttempts == 1 || (lease.rejectionReason().isPresent() && !lease.isRejectionTemporary())) {
                 return CompletableFuture.failedFuture(failure);
             }
             CompletableFuture<Void> delay = new CompletableFuture<>();
-            CompletionStage<Outcome> retry = delay.thenCompose(elapsed -> commit(change, lease, attempts - 1));
+            CompletionStage<Outcome> retry = delay.thenCompose(elapsed -> commit(change, lease, remainingAttempts - 1));
             tasks.schedule(RETRY_DELAY, () -> delay.complete(null));
             return retry;
         });

@@ -29,32 +29,36 @@ record TagStateStore(OperationServices services, Topology topology) implements S
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     @Override
-    public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet kept) {
-        LOG.info("resetting the GTID history [instance={}]; gtid_purged will be [{}]", key, kept.toLine());
-        return commit(new MetadataChange.PutTag(key, ForgetErrant.KEPT_GTIDS_TAG, kept.toLine()));
+    public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet retainedGtids) {
+        LOG.info("resetting the GTID history [instance={}]; gtid_purged will be [{}]", key, retainedGtids.toLine());
+        return commit(new MetadataChange.PutTag(key, ForgetErrant.RETAINED_GTIDS_TAG, retainedGtids.toLine()));
     }
 
     @Override
-    public void gtidsRestored(InstanceKey key) {
-        commit(new MetadataChange.DeleteTag(key, ForgetErrant.KEPT_GTIDS_TAG))
-                .ifPresent(why -> LOG.info("failed to remove an obsolete tag [instance={}] {}", key, why));
+    public void markGtidsRestored(InstanceKey key) {
+        commit(new MetadataChange.DeleteTag(key, ForgetErrant.RETAINED_GTIDS_TAG))
+                .ifPresent(reason -> LOG.info("failed to remove an obsolete tag [instance={}] {}", key, reason));
     }
 
     /** Records nothing if either server was never probed, because its UUID is then unknown. */
     @Override
-    public void recordEquivalence(InstanceKey one, BinlogCoordinates at, InstanceKey other, BinlogCoordinates otherAt) {
-        Optional<ServerCoordinates> first = coordinates(one, at);
-        Optional<ServerCoordinates> second = coordinates(other, otherAt);
+    public void recordEquivalence(
+            InstanceKey firstServer,
+            BinlogCoordinates firstPosition,
+            InstanceKey secondServer,
+            BinlogCoordinates secondPosition) {
+        Optional<ServerCoordinates> first = coordinates(firstServer, firstPosition);
+        Optional<ServerCoordinates> second = coordinates(secondServer, secondPosition);
         if (first.isPresent() && second.isPresent()) {
             services.equivalences()
                     .add(first.get(), second.get(), services.tasks().instant());
         }
     }
 
-    private Optional<ServerCoordinates> coordinates(InstanceKey server, BinlogCoordinates at) {
+    private Optional<ServerCoordinates> coordinates(InstanceKey server, BinlogCoordinates position) {
         return topology.member(server)
                 .flatMap(Member::instance)
-                .map(i -> new ServerCoordinates(server, i.serverUuid(), at));
+                .map(i -> new ServerCoordinates(server, i.serverUuid(), position));
     }
 
     /** Blocks, because the step must not continue before the commit. Returns the reason for a failure. */

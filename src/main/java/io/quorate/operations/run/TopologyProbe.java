@@ -28,9 +28,9 @@ import java.util.function.Function;
 /**
  * Probes servers in parallel, on the connections that the plan will use, and updates their topology with the results.
  *
- * @param limit after this time a server counts as unreachable, and its connection is closed
+ * @param timeout after this time a server counts as unreachable, and its connection is closed
  */
-public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration limit) {
+public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration timeout) {
 
     /** Uses a timeout that suits an operator's request. */
     public TopologyProbe(ServerConnections connections, Tasks tasks) {
@@ -41,64 +41,71 @@ public record TopologyProbe(ServerConnections connections, Tasks tasks, Duration
      * Probes the given servers and returns the updated topology. Blocks for at most {@code timeout}. An unreachable
      * server stays in the topology, with a failed last probe.
      */
-    public Topology refresh(Topology known, Collection<InstanceKey> keys) {
-        Instant began = tasks.instant();
-        Deadline deadline = tasks.deadline(limit);
+    public Topology refresh(Topology knownTopology, Collection<InstanceKey> keys) {
+        Instant startedAt = tasks.instant();
+        Deadline deadline = tasks.deadline(timeout);
         Map<InstanceKey, CompletableFuture<Observation>> probes = new TreeMap<>();
         for (InstanceKey key : new TreeSet<>(keys)) {
-            known.member(key).ifPresent(member -> probes.put(key, tasks.fork(() -> probe(member, known, began))));
+            knownTopology
+                    .member(key)
+                    .ifPresent(member -> probes.put(key, tasks.fork(() -> probe(member, knownTopology, startedAt))));
         }
-        tasks.waitFor(CompletableFuture.allOf(probes.values().toArray(CompletableFuture[]::new)), deadline.left());
+        tasks.waitFor(CompletableFuture.allOf(probes.values().toArray(CompletableFuture[]::new)), deadline.remaining());
         List<Observation> observations = new ArrayList<>();
-        for (Member member : known.members()) {
+        for (Member member : knownTopology.members()) {
             CompletableFuture<Observation> probe = probes.get(member.key());
             if (probe == null) {
                 observations.add(member.observation());
             } else if (probe.isDone() && !probe.isCompletedExceptionally()) {
                 observations.add(tasks.await(probe));
             } else {
-                observations.add(abort(member, began));
+                observations.add(abort(member, startedAt));
             }
         }
-        return Topology.of(known.name(), observations, annotations(known));
+        return Topology.of(knownTopology.name(), observations, annotations(knownTopology));
     }
 
-    private Observation probe(Member member, Topology known, Instant began) {
+    private Observation probe(Member member, Topology knownTopology, Instant startedAt) {
         Instance instance;
         try {
             instance = connections.to(member.key()).probe();
         } catch (ServerException e) {
-            return member.observation().failed(e.failure(), began, tasks.instant());
+            return member.observation().failed(e.failure(), startedAt, tasks.instant());
         }
-        Observation seen =
-                member.observation().succeeded(withDerivedState(instance, member.instance()), began, tasks.instant());
+        Observation observation = member.observation()
+                .succeeded(withDerivedState(instance, member.instance()), startedAt, tasks.instant());
         return member.observation().multiSource().isPresent() || ClusterScope.isMultiSource(instance)
-                ? seen.viewedAs(
-                        ClusterScope.of(known).view(seen.instance().orElseThrow()),
-                        member.observation().isHome())
-                : seen;
+                ? observation.withClusterView(
+                        ClusterScope.of(knownTopology)
+                                .view(observation.instance().orElseThrow()),
+                        member.observation().isHomeCluster())
+                : observation;
     }
 
-    private Observation abort(Member member, Instant began) {
+    private Observation abort(Member member, Instant startedAt) {
         Instant now = tasks.instant();
         connections.to(member.key()).close();
-        String message = member.key() + " did not answer within " + limit.toSeconds() + " s";
-        return member.observation().failed(new ProbeFailure(ProbeFailure.Kind.TIMEOUT, message, false), began, now);
+        String message = member.key() + " did not answer within " + timeout.toSeconds() + " s";
+        return member.observation().failed(new ProbeFailure(ProbeFailure.Kind.TIMEOUT, message, false), startedAt, now);
     }
 
     /**
      * Copies the errant GTIDs and the Pseudo-GTID flag from the previous probe, because probing a single server cannot
      * determine them.
      */
-    private static Instance withDerivedState(Instance seen, Optional<Instance> before) {
-        GtidState fresh = seen.gtid();
-        Instance marked = before.filter(Instance::usesPseudoGtid).isPresent() ? seen.withPseudoGtid(true) : seen;
-        return before.flatMap(b -> b.gtid().errant())
-                .map(errant -> marked.withGtid(fresh.withErrant(errant)))
-                .orElse(marked);
+    private static Instance withDerivedState(Instance probedInstance, Optional<Instance> previousInstance) {
+        GtidState probedGtidState = probedInstance.gtid();
+        Instance withPseudoGtidFlag =
+                previousInstance.filter(Instance::usesPseudoGtid).isPresent()
+                        ? probedInstance.withPseudoGtid(true)
+                        : probedInstance;
+        return previousInstance
+                .flatMap(previous -> previous.gtid().errant())
+                .map(errant -> withPseudoGtidFlag.withGtid(probedGtidState.withErrant(errant)))
+                .orElse(withPseudoGtidFlag);
     }
 
-    static Function<InstanceKey, Annotations> annotations(Topology known) {
-        return key -> known.member(key).map(Member::annotations).orElse(Annotations.NONE);
+    static Function<InstanceKey, Annotations> annotations(Topology knownTopology) {
+        return key -> knownTopology.member(key).map(Member::annotations).orElse(Annotations.NONE);
     }
 }

@@ -49,13 +49,13 @@ public final class PrimaryPublisher implements AutoCloseable {
     private static final Duration CHANGE_CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration INITIAL_DELAY = Duration.ofSeconds(15);
     private static final Duration LEADERSHIP_POLL_INTERVAL = Duration.ofMillis(50);
-    private static final int SERIES_BYTES = 4;
+    private static final int SERIES_ID_BYTES = 4;
 
     private final ReplicatedLog log;
     private final StoredPrimaries primaries;
     private final Publisher publisher;
     private final PrimarySubmission submission;
-    private final ScheduledExecutorService timer = PeriodicTask.onOwnThread("kv-heads");
+    private final ScheduledExecutorService timer = PeriodicTask.newDaemonScheduler("kv-heads");
 
     private final List<ReplicatedLog.Subscription> subscriptions = new ArrayList<>();
 
@@ -66,10 +66,10 @@ public final class PrimaryPublisher implements AutoCloseable {
     private final AtomicBoolean isSubmitQueued = new AtomicBoolean();
 
     /** Guarded by this. */
-    private long seenRevision;
+    private long lastSeenRevision;
 
     /** Guarded by this. */
-    private ClusterRegistry seenClusters = ClusterRegistry.EMPTY;
+    private ClusterRegistry lastSeenClusters = ClusterRegistry.EMPTY;
 
     private PrimaryPublisher(
             ReplicatedLog log, StoredPrimaries primaries, Publisher publisher, PrimarySubmission submission) {
@@ -96,20 +96,20 @@ public final class PrimaryPublisher implements AutoCloseable {
                 isObserveOnly ? List.of() : ToKeyValueStores.stores(configuration),
                 new PublicationRecorder(log, prefix, clock),
                 clock);
-        PrimaryPublisher publishing = new PrimaryPublisher(
+        PrimaryPublisher primaryPublisher = new PrimaryPublisher(
                 log, new StoredPrimaries(prefix), publisher, new PrimarySubmission(log, readModel, hostNames, prefix));
         if (!isObserveOnly) {
-            publishing.listen();
+            primaryPublisher.subscribeAndSchedule();
         }
-        return publishing;
+        return primaryPublisher;
     }
 
-    private void listen() {
+    private void subscribeAndSchedule() {
         subscriptions.add(log.onApplied(this::onApplied));
         subscriptions.add(log.followLeadership(this::onLeadership));
         var unused = timer.scheduleWithFixedDelay(
-                this::tick, INITIAL_DELAY.toMillis(), REPUBLISH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        var unusedToo = timer.scheduleWithFixedDelay(
+                this::republish, INITIAL_DELAY.toMillis(), REPUBLISH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var unusedChangeCheck = timer.scheduleWithFixedDelay(
                 this::submitChanged,
                 CHANGE_CHECK_INTERVAL.toMillis(),
                 CHANGE_CHECK_INTERVAL.toMillis(),
@@ -127,33 +127,33 @@ public final class PrimaryPublisher implements AutoCloseable {
             });
         }
         KeyValues store = state.keyValues();
-        List<Publication> changed;
+        List<Publication> changedPublications;
         synchronized (this) {
-            if (store.revision() == seenRevision) {
+            if (store.revision() == lastSeenRevision) {
                 return;
             }
-            changed = primaries.since(seenRevision, store);
-            seenRevision = store.revision();
+            changedPublications = primaries.changedSince(lastSeenRevision, store);
+            lastSeenRevision = store.revision();
         }
-        if (!changed.isEmpty() && log.leadership().isLeader()) {
-            publisher.publish(changed);
-            runAsync(() -> submission.addMissingAddresses(changed));
+        if (!changedPublications.isEmpty() && log.leadership().isLeader()) {
+            publisher.publish(changedPublications);
+            runAsync(() -> submission.addMissingAddresses(changedPublications));
         }
     }
 
     /** Detects a change of primary, so that the cluster's key is updated immediately. */
     @SuppressWarnings("ReferenceEquality")
     private synchronized boolean hasNewPrimaries(ClusterRegistry clusters) {
-        ClusterRegistry before = seenClusters;
-        seenClusters = clusters;
-        return before != clusters
-                && !before.byName().keySet().equals(clusters.byName().keySet());
+        ClusterRegistry previousClusters = lastSeenClusters;
+        lastSeenClusters = clusters;
+        return previousClusters != clusters
+                && !previousClusters.byName().keySet().equals(clusters.byName().keySet());
     }
 
     /** Runs on a thread of the replicated log. */
     private void onLeadership(Leadership leadership) {
         if (!leadership.isLeader()) {
-            publisher.drop();
+            publisher.discardPending();
         } else {
             runAsync(() -> publishOnceConfirmed(leadership.epoch()));
         }
@@ -166,7 +166,7 @@ public final class PrimaryPublisher implements AutoCloseable {
     private void schedule(Duration delay, Runnable work) {
         try {
             var unused = timer.schedule(() -> runLoggingFailure(work), delay.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException stopping) {
+        } catch (RejectedExecutionException e) {
             LOG.debug("the node is stopping; primaries are no longer published");
         }
     }
@@ -184,10 +184,10 @@ public final class PrimaryPublisher implements AutoCloseable {
      * confirm its leadership.
      */
     private void publishOnceConfirmed(long epoch) {
-        Leadership now = log.leadership();
-        if (now.isLeader()) {
+        Leadership leadership = log.leadership();
+        if (leadership.isLeader()) {
             publishAll();
-        } else if (now.epoch() == epoch && now.leader().isPresent()) {
+        } else if (leadership.epoch() == epoch && leadership.leader().isPresent()) {
             schedule(LEADERSHIP_POLL_INTERVAL, () -> publishOnceConfirmed(epoch));
         }
     }
@@ -205,14 +205,16 @@ public final class PrimaryPublisher implements AutoCloseable {
         if (log.state().keyValues().get(StoredPrimaries.SERIES_KEY).isPresent()) {
             return;
         }
-        byte[] bytes = new byte[SERIES_BYTES];
+        byte[] bytes = new byte[SERIES_ID_BYTES];
         new SecureRandom().nextBytes(bytes);
         TreeMap<String, String> entries = new TreeMap<>();
         entries.put(StoredPrimaries.SERIES_KEY, HexFormat.of().formatHex(bytes));
         log.propose(new WriteKeyValues(List.of(Condition.absent(StoredPrimaries.SERIES_KEY)), entries, new TreeSet<>()))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null) {
-                        LOG.warn("failed to create the key-value store's series ID, so nothing is published yet: {}", failure.getMessage());
+                        LOG.warn(
+                                "failed to create the key-value store's series ID, so nothing is published yet: {}",
+                                failure.getMessage());
                     }
                 });
     }
@@ -223,7 +225,7 @@ public final class PrimaryPublisher implements AutoCloseable {
         }
     }
 
-    private void tick() {
+    private void republish() {
         runLoggingFailure(() -> {
             if (log.leadership().isLeader()) {
                 submission.submit();

@@ -48,7 +48,7 @@ final class PrimarySubmission {
     private final Map<String, InstanceKey> reportedConflicts = new ConcurrentHashMap<>();
 
     /** Primaries whose key is too long, so that each is reported once. */
-    private final Map<String, InstanceKey> unpublishable = new ConcurrentHashMap<>();
+    private final Map<String, InstanceKey> unpublishablePrimaries = new ConcurrentHashMap<>();
 
     PrimarySubmission(ReplicatedLog log, ReadModel readModel, HostNames hostNames, String prefix) {
         this.log = log;
@@ -69,25 +69,25 @@ final class PrimarySubmission {
         submit(true);
     }
 
-    private void submit(boolean isOnlyChanged) {
+    private void submit(boolean checksOnlyChangedClusters) {
         // Read the state before the view: a later write then makes the conditional write fail.
         ReplicatedState state = log.state();
         FleetView view = readModel.view();
-        ServerStatuses statuses = state.recoveries().servers();
+        ServerStatuses statuses = state.recoveries().serverStatuses();
         for (ClusterView cluster : view.clusters()) {
-            Optional<String> published = state.keyValues().get(prefix + cluster.alias());
-            if (isOnlyChanged
-                    && published.orElse(cluster.name()).equals(cluster.name())
+            Optional<String> publishedPrimary = state.keyValues().get(prefix + cluster.alias());
+            if (checksOnlyChangedClusters
+                    && publishedPrimary.orElse(cluster.name()).equals(cluster.name())
                     && cluster.topology().members().stream().noneMatch(Member::isCoPrimary)) {
                 continue;
             }
-            primaryToPublish(cluster, published, statuses)
-                    .filter(primary -> !isOnlyChanged
-                            || published
+            primaryToPublish(cluster, publishedPrimary, statuses)
+                    .filter(primary -> !checksOnlyChangedClusters
+                            || publishedPrimary
                                     .filter(name -> !name.equals(primary.toString()))
                                     .isPresent())
                     .filter(primary -> ownsAlias(cluster, view) && mayReplace(primary, cluster, view, state))
-                    .ifPresent(primary -> publish(primary, cluster, published, state));
+                    .ifPresent(primary -> publish(primary, cluster, publishedPrimary, state));
         }
     }
 
@@ -95,21 +95,22 @@ final class PrimarySubmission {
      * Writes the cluster's key. A cluster without an alias is published under its name, which changes with each
      * primary, so the keys of its earlier names are updated too.
      */
-    private void publish(InstanceKey primary, ClusterView cluster, Optional<String> published, ReplicatedState state) {
+    private void publish(
+            InstanceKey primary, ClusterView cluster, Optional<String> publishedPrimary, ReplicatedState state) {
         write(prefix + cluster.alias(), primary, state.keyValues());
-        Stream<String> formerNames = published.isPresent()
-                ? published.stream()
+        Stream<String> formerNames = publishedPrimary.isPresent()
+                ? publishedPrimary.stream()
                 : recordedMembers(cluster, state)
                         .map(InstanceKey::toString)
                         .filter(name -> state.keyValues().get(prefix + name).isPresent());
         formerNames
-                .filter(former -> !former.equals(primary.toString()))
-                .flatMap(former -> FormerAliasKeys.keys(state, prefix, former, cluster.alias()).stream())
+                .filter(formerName -> !formerName.equals(primary.toString()))
+                .flatMap(formerName -> FormerAliasKeys.find(state, prefix, formerName, cluster.alias()).stream())
                 .forEach(key -> write(key, primary, state.keyValues()));
     }
 
     private static Stream<InstanceKey> recordedMembers(ClusterView cluster, ReplicatedState state) {
-        return state.clusters().named(cluster.name()).stream().flatMap(entry -> entry.members().stream());
+        return state.clusters().findByName(cluster.name()).stream().flatMap(entry -> entry.members().stream());
     }
 
     /**
@@ -143,11 +144,13 @@ final class PrimarySubmission {
      * currently published server has become its replica.
      */
     private static Optional<InstanceKey> primaryToPublish(
-            ClusterView cluster, Optional<String> published, ServerStatuses statuses) {
-        boolean isDemoted = published
+            ClusterView cluster, Optional<String> publishedPrimary, ServerStatuses statuses) {
+        boolean isDemoted = publishedPrimary
                 .flatMap(text -> InstanceKey.parse(text, 0))
                 .flatMap(cluster::member)
-                .filter(former -> former.isReplicating() && !former.isCoPrimary() && !isWritable(former))
+                .filter(publishedMember -> publishedMember.isReplicating()
+                        && !publishedMember.isCoPrimary()
+                        && !isWritable(publishedMember))
                 .isPresent();
         return cluster.topology().roots().stream()
                 .filter(primary -> !statuses.isFenced(primary.key()))
@@ -163,20 +166,22 @@ final class PrimarySubmission {
 
     private boolean mayReplace(InstanceKey primary, ClusterView cluster, FleetView view, ReplicatedState state) {
         boolean isBeingRecovered = state.recoveries().running().stream()
-                .anyMatch(r -> r.failure().clusterName().equals(cluster.name())
-                        || r.failure().clusterAlias().equals(cluster.alias()));
-        Optional<String> published = state.keyValues().get(prefix + cluster.alias());
-        if (isBeingRecovered || isOutdated(primary, published, view, state)) {
+                .anyMatch(recovery -> recovery.failure().clusterName().equals(cluster.name())
+                        || recovery.failure().clusterAlias().equals(cluster.alias()));
+        Optional<String> publishedPrimary = state.keyValues().get(prefix + cluster.alias());
+        if (isBeingRecovered || isOutdated(primary, publishedPrimary, view, state)) {
             return false;
         }
-        if (published.isEmpty() || published.get().equals(primary.toString())) {
+        if (publishedPrimary.isEmpty() || publishedPrimary.get().equals(primary.toString())) {
             return true;
         }
-        Optional<Member> former = InstanceKey.parse(published.get(), 0).flatMap(view::member);
-        boolean isSuperseded = former.isEmpty()
-                || (former.get().isLastCheckValid() && !isWritable(former.get()))
-                || (!former.get().isCoPrimary()
-                        && recordedMembers(cluster, state).anyMatch(former.get().key()::equals));
+        Optional<Member> publishedMember =
+                InstanceKey.parse(publishedPrimary.get(), 0).flatMap(view::member);
+        boolean isSuperseded = publishedMember.isEmpty()
+                || (publishedMember.get().isLastCheckValid() && !isWritable(publishedMember.get()))
+                || (!publishedMember.get().isCoPrimary()
+                        && recordedMembers(cluster, state)
+                                .anyMatch(publishedMember.get().key()::equals));
         if (isSuperseded) {
             reportedConflicts.remove(cluster.alias());
         } else if (!primary.equals(reportedConflicts.put(cluster.alias(), primary))) {
@@ -185,7 +190,7 @@ final class PrimarySubmission {
                             + " known to be demoted; call submit-masters-to-kv-stores/{} to replace it",
                     primary,
                     cluster.alias(),
-                    published.get(),
+                    publishedPrimary.get(),
                     cluster.alias());
         }
         return isSuperseded;
@@ -196,48 +201,49 @@ final class PrimarySubmission {
      * published until both it and the currently published server have been probed again.
      */
     private static boolean isOutdated(
-            InstanceKey primary, Optional<String> published, FleetView view, ReplicatedState state) {
-        Optional<InstanceKey> former = published.flatMap(text -> InstanceKey.parse(text, 0));
+            InstanceKey primary, Optional<String> publishedPrimary, FleetView view, ReplicatedState state) {
+        Optional<InstanceKey> publishedKey = publishedPrimary.flatMap(text -> InstanceKey.parse(text, 0));
         return state.recoveries().involving(primary).stream()
-                .filter(r -> r.kind().replacesPrimary() && r.successor().isPresent())
-                .filter(r -> r.failure().key().equals(primary))
-                .flatMap(r -> r.ended().stream())
-                .anyMatch(end -> Stream.concat(Stream.of(primary), former.stream())
+                .filter(recovery -> recovery.kind().replacesPrimary()
+                        && recovery.successor().isPresent())
+                .filter(recovery -> recovery.failure().key().equals(primary))
+                .flatMap(recovery -> recovery.ended().stream())
+                .anyMatch(recoveryEnd -> Stream.concat(Stream.of(primary), publishedKey.stream())
                         .flatMap(key -> view.member(key).stream())
                         .anyMatch(member -> member.observation()
                                 .lastChecked()
-                                .filter(end::isBefore)
+                                .filter(recoveryEnd::isBefore)
                                 .isEmpty()));
     }
 
-    private void write(String base, InstanceKey primary, KeyValues store) {
-        PrimaryEntries.of(hostNames, base, primary).thenAccept(pairs -> {
-            Optional<String> problem = KeyValues.problemWithKey(base + "/hostname");
+    private void write(String baseKey, InstanceKey primary, KeyValues store) {
+        PrimaryEntries.of(hostNames, baseKey, primary).thenAccept(pairs -> {
+            Optional<String> problem = KeyValues.findKeyError(baseKey + "/hostname");
             if (problem.isPresent()) {
-                if (!primary.equals(unpublishable.put(base, primary))) {
+                if (!primary.equals(unpublishablePrimaries.put(baseKey, primary))) {
                     LOG.warn(
                             "Cannot publish {} as primary: {}. Give the cluster a shorter alias",
                             primary,
                             problem.get());
                 }
-            } else if (differs(pairs, store)) {
-                propose(base, pairs, store.version(base));
+            } else if (differsFromStore(pairs, store)) {
+                propose(baseKey, pairs, store.version(baseKey));
             }
         });
     }
 
-    private static boolean differs(Map<String, String> pairs, KeyValues store) {
+    private static boolean differsFromStore(Map<String, String> pairs, KeyValues store) {
         return pairs.entrySet().stream()
                 .anyMatch(pair -> !Optional.of(pair.getValue()).equals(store.get(pair.getKey())));
     }
 
-    private void propose(String base, Map<String, String> pairs, long version) {
-        TreeSet<String> stale = new TreeSet<>(PrimaryEntries.partsOf(base));
-        stale.removeAll(pairs.keySet());
-        log.propose(new WriteKeyValues(List.of(Condition.version(base, version)), new TreeMap<>(pairs), stale))
+    private void propose(String baseKey, Map<String, String> pairs, long version) {
+        TreeSet<String> staleKeys = new TreeSet<>(PrimaryEntries.keysUnder(baseKey));
+        staleKeys.removeAll(pairs.keySet());
+        log.propose(new WriteKeyValues(List.of(Condition.version(baseKey, version)), new TreeMap<>(pairs), staleKeys))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null) {
-                        LOG.warn("failed to store the primary of {}: {}", base, failure.getMessage());
+                        LOG.warn("failed to store the primary of {}: {}", baseKey, failure.getMessage());
                     }
                 });
     }

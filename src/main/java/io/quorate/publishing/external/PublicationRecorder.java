@@ -34,14 +34,15 @@ final class PublicationRecorder implements Publisher.Listener {
     private final InstantSource clock;
 
     /** The events already in a timeline, so that each is recorded once. */
-    private final Set<String> recorded = Collections.synchronizedSet(Collections.newSetFromMap(new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
+    private final Set<String> recordedEvents =
+            Collections.synchronizedSet(Collections.newSetFromMap(new LinkedHashMap<>() {
+                private static final long serialVersionUID = 1L;
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
-            return size() > MAX_RECORDED_EVENTS;
-        }
-    }));
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
+                    return size() > MAX_RECORDED_EVENTS;
+                }
+            }));
 
     PublicationRecorder(ReplicatedLog log, String prefix, InstantSource clock) {
         this.log = log;
@@ -50,16 +51,16 @@ final class PublicationRecorder implements Publisher.Listener {
     }
 
     @Override
-    public void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration took) {
+    public void onWritten(String store, Publication publication, WriteOutcome writeOutcome, Duration duration) {
         String entry = publication.base() + " = " + publication.primary();
         if (writeOutcome instanceof WriteOutcome.Superseded superseded) {
-            LOG.info("{} was not published in {}: the store already holds {}", entry, store, superseded.by());
+            LOG.info("{} was not published in {}: the store already holds {}", entry, store, superseded.newerStamp());
         } else if (writeOutcome instanceof WriteOutcome.Done) {
-            LOG.info("published in {}: {} [{} ms]", store, entry, took.toMillis());
+            LOG.info("published in {}: {} [{} ms]", store, entry, duration.toMillis());
             recordStep(
                     publication,
                     store + " written",
-                    "published in " + store + ": " + entry + ", in " + took.toMillis() + " ms");
+                    "published in " + store + ": " + entry + ", in " + duration.toMillis() + " ms");
         }
     }
 
@@ -74,8 +75,8 @@ final class PublicationRecorder implements Publisher.Listener {
     }
 
     private void recordStep(Publication publication, String event, String message) {
-        Optional<String> uid = recovery(publication);
-        if (uid.isPresent() && recorded.add(uid.get() + " " + event)) {
+        Optional<String> uid = findRecoveryUid(publication);
+        if (uid.isPresent() && recordedEvents.add(uid.get() + " " + event)) {
             Instant now = clock.instant();
             log.propose(new RecordSteps(uid.get(), List.of(new RecordSteps.Step(now, message))))
                     .whenComplete((outcome, failure) -> {
@@ -87,14 +88,14 @@ final class PublicationRecorder implements Publisher.Listener {
     }
 
     /** The UID of the last recovery that promoted the published primary; empty if there was none recently. */
-    private Optional<String> recovery(Publication publication) {
+    private Optional<String> findRecoveryUid(Publication publication) {
         String alias = publication.base().substring(prefix.length());
-        Instant oldest = clock.instant().minus(MAX_RECOVERY_AGE);
+        Instant cutoff = clock.instant().minus(MAX_RECOVERY_AGE);
         List<RecoveryRecord> recoveries = log.state().recoveries().recoveries();
         for (int i = recoveries.size() - 1; i >= 0; i--) {
             RecoveryRecord recovery = recoveries.get(i);
             if (belongsToCluster(recovery.failure(), alias)
-                    && recovery.startedAt().isAfter(oldest)
+                    && recovery.startedAt().isAfter(cutoff)
                     && successor(recovery).equals(Optional.of(publication.primary()))) {
                 return Optional.of(recovery.uid());
             }
@@ -109,7 +110,7 @@ final class PublicationRecorder implements Publisher.Listener {
     private static Optional<String> successor(RecoveryRecord recovery) {
         return recovery.result()
                 .flatMap(RecoveryRecord.Result::successor)
-                .or(() -> recovery.undertaking().flatMap(RecoveryRecord.RecoveryIntent::successor))
+                .or(() -> recovery.intent().flatMap(RecoveryRecord.RecoveryIntent::successor))
                 .map(Object::toString);
     }
 }

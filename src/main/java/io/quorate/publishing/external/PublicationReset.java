@@ -23,26 +23,26 @@ public final class PublicationReset {
      * irrelevant and publishes all keys again. Keys that were rolled back may name a replaced primary, so they are
      * deleted first and later rewritten from the topology.
      *
-     * @param before the store before the rollback
+     * @param previousStore the store before the rollback
      * @return changes to propose in order; each is refused if its key was written in the meantime
      */
-    public static List<Change> of(String prefix, KeyValues before, KeyValues now) {
+    public static List<Change> of(String prefix, KeyValues previousStore, KeyValues currentStore) {
         List<Change> changes = new ArrayList<>();
-        for (String key : now.withPrefix(prefix).keySet()) {
-            if (!before.get(key).equals(now.get(key))) {
+        for (String key : currentStore.withPrefix(prefix).keySet()) {
+            if (!previousStore.get(key).equals(currentStore.get(key))) {
                 changes.add(new KeyValueChange.WriteKeyValues(
-                        unchanged(key, now), new TreeMap<>(), new TreeSet<>(Set.of(key))));
+                        unchangedCondition(key, currentStore), new TreeMap<>(), new TreeSet<>(Set.of(key))));
             }
         }
-        String series = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
+        String seriesId = HexFormat.of().toHexDigits(new SecureRandom().nextInt());
         changes.add(new KeyValueChange.WriteKeyValues(
-                unchanged(StoredPrimaries.SERIES_KEY, now),
-                new TreeMap<>(Map.of(StoredPrimaries.SERIES_KEY, series)),
+                unchangedCondition(StoredPrimaries.SERIES_KEY, currentStore),
+                new TreeMap<>(Map.of(StoredPrimaries.SERIES_KEY, seriesId)),
                 new TreeSet<>()));
         return changes;
     }
 
-    private static List<KeyValueChange.Condition> unchanged(String key, KeyValues store) {
+    private static List<KeyValueChange.Condition> unchangedCondition(String key, KeyValues store) {
         return List.of(KeyValueChange.Condition.version(
                 key, store.entry(key).map(KeyValues.Entry::version).orElse(0L)));
     }

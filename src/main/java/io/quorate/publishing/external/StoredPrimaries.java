@@ -29,61 +29,62 @@ record StoredPrimaries(String prefix) {
      * without that ID.
      */
     List<Publication> all(KeyValues store) {
-        Set<String> bases = new TreeSet<>();
-        store.withPrefix(prefix).keySet().forEach(key -> bases.add(baseOf(key, store)));
-        return publications(bases, store);
+        Set<String> baseKeys = new TreeSet<>();
+        store.withPrefix(prefix).keySet().forEach(key -> baseKeys.add(baseKeyOf(key, store)));
+        return publications(baseKeys, store);
     }
 
     /** The publications with a key written after the given revision. */
-    List<Publication> since(long revision, KeyValues store) {
-        Optional<List<KeyWrite>> writes = store.since(revision);
+    List<Publication> changedSince(long revision, KeyValues store) {
+        Optional<List<KeyWrite>> writes = store.writesSince(revision);
         if (writes.isEmpty()) {
             return all(store);
         }
-        Set<String> bases = new TreeSet<>();
+        Set<String> baseKeys = new TreeSet<>();
         for (KeyWrite write : writes.get()) {
             if (write.key().equals(SERIES_KEY)) {
                 return all(store);
             }
             if (write.key().startsWith(prefix)) {
-                bases.add(baseOf(write.key(), store));
+                baseKeys.add(baseKeyOf(write.key(), store));
             }
         }
-        return publications(bases, store);
+        return publications(baseKeys, store);
     }
 
     /**
      * The cluster's key to which a subkey such as {@code /port} belongs. A key that only ends like a subkey, without an
      * existing base key, is returned unchanged.
      */
-    private static String baseOf(String key, KeyValues store) {
-        String base = Publication.baseOf(key);
-        return store.get(base).isPresent() ? base : key;
+    private static String baseKeyOf(String key, KeyValues store) {
+        String baseKey = Publication.baseOf(key);
+        return store.get(baseKey).isPresent() ? baseKey : key;
     }
 
-    private static List<Publication> publications(Set<String> bases, KeyValues store) {
-        Optional<String> series = store.get(SERIES_KEY);
+    private static List<Publication> publications(Set<String> baseKeys, KeyValues store) {
+        Optional<String> seriesId = store.get(SERIES_KEY);
         List<Publication> publications = new ArrayList<>();
-        if (series.isPresent()) {
-            bases.forEach(base -> of(base, series.get(), store).ifPresent(publications::add));
+        if (seriesId.isPresent()) {
+            baseKeys.forEach(
+                    baseKey -> toPublication(baseKey, seriesId.get(), store).ifPresent(publications::add));
         }
         return publications;
     }
 
-    private static Optional<Publication> of(String base, String series, KeyValues store) {
+    private static Optional<Publication> toPublication(String baseKey, String seriesId, KeyValues store) {
         SortedMap<String, String> pairs = new TreeMap<>();
-        long newest = 0;
-        for (String part : Publication.PARTS) {
-            Optional<KeyValues.Entry> entry = store.entry(base + part);
+        long newestVersion = 0;
+        for (String suffix : Publication.KEY_SUFFIXES) {
+            Optional<KeyValues.Entry> entry = store.entry(baseKey + suffix);
             if (entry.isPresent()) {
-                pairs.put(base + part, entry.get().value());
-                newest = Math.max(newest, entry.get().version());
+                pairs.put(baseKey + suffix, entry.get().value());
+                newestVersion = Math.max(newestVersion, entry.get().version());
             }
         }
         // A deleted primary stays in the external stores, because the last known primary serves readers better than
         // none.
-        return pairs.containsKey(base)
-                ? Optional.of(new Publication(base, pairs, new Stamp(series, newest)))
+        return pairs.containsKey(baseKey)
+                ? Optional.of(new Publication(baseKey, pairs, new Stamp(seriesId, newestVersion)))
                 : Optional.empty();
     }
 }

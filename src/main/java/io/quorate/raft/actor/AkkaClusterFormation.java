@@ -28,7 +28,7 @@ final class AkkaClusterFormation {
 
     private final ActorSystem<?> system;
     private final RaftNodeSettings settings;
-    private boolean joined;
+    private boolean hasJoined;
 
     AkkaClusterFormation(ActorSystem<?> system, RaftNodeSettings settings) {
         this.system = system;
@@ -52,8 +52,8 @@ final class AkkaClusterFormation {
             int epoch = metadata.akkaSeed().map(RaftMetadata.AkkaSeed::epoch).orElse(0) + 1;
             return isLeader ? Optional.of(new LogCommand.AkkaSeedChosen(settings.address(), epoch)) : Optional.empty();
         }
-        if (!joined) {
-            joined = true;
+        if (!hasJoined) {
+            hasJoined = true;
             join(seedAddress.get(), configuration);
         }
         return Optional.empty();

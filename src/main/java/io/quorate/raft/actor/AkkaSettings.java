@@ -55,11 +55,12 @@ public final class AkkaSettings {
             values.put(PING_TIMEOUT, settings.raft().electionTimeout().toMillis() + " ms");
         }
         writeOnOneThread(settings, values);
-        settings.dataCenter().ifPresent(center -> values.put("akka.cluster.roles", List.of(ZONE_ROLE + center)));
+        settings.dataCenter()
+                .ifPresent(dataCenter -> values.put("akka.cluster.roles", List.of(ZONE_ROLE + dataCenter)));
         settings.tls().ifPresent(tls -> {
             values.put("quorate.raft-tls.certificate", tls.certificate().toString());
             values.put("quorate.raft-tls.private-key", tls.privateKey().toString());
-            values.put("quorate.raft-tls.authority", tls.authority().toString());
+            values.put("quorate.raft-tls.authority", tls.caCertificates().toString());
         });
         return ConfigFactory.parseMap(values, "settings of node " + settings.node());
     }

@@ -23,7 +23,7 @@ final class AppendLatencyMonitor {
     private long startedAt;
     private long lastSlowAt;
     private long slowAppendsInPeriod;
-    private Duration worst = Duration.ZERO;
+    private Duration slowestInPeriod = Duration.ZERO;
 
     DiskLatency latency() {
         return latency;
@@ -35,19 +35,20 @@ final class AppendLatencyMonitor {
     }
 
     /** Records that the current append is on disk. */
-    Optional<Notice> done(long nowNanos) {
+    Optional<Notice> finish(long nowNanos) {
         if (!isAppending) {
             return Optional.empty();
         }
         isAppending = false;
-        Duration time = Duration.ofNanos(nowNanos - startedAt);
-        boolean isSlow = time.compareTo(SLOW_THRESHOLD) >= 0;
-        latency = new DiskLatency(Optional.of(time), latency.slowAppends() + (isSlow ? 1 : 0), latency.slowest());
+        Duration duration = Duration.ofNanos(nowNanos - startedAt);
+        boolean isSlow = duration.compareTo(SLOW_THRESHOLD) >= 0;
+        latency = new DiskLatency(
+                Optional.of(duration), latency.slowAppends() + (isSlow ? 1 : 0), latency.slowestAppend());
         if (!isSlow) {
             return Optional.empty();
         }
         slowAppendsInPeriod++;
-        return recordSlow(nowNanos, time, "took");
+        return recordSlow(nowNanos, duration, "took");
     }
 
     /** Call periodically to detect an append that hangs, and the end of a slow period. */
@@ -55,27 +56,27 @@ final class AppendLatencyMonitor {
         if (isAppending && nowNanos - startedAt >= SLOW_THRESHOLD.toNanos()) {
             return recordSlow(nowNanos, Duration.ofNanos(nowNanos - startedAt), "has taken");
         }
-        if (latency.slowest().isPresent() && nowNanos - lastSlowAt >= SLOW_PERIOD_ENDS_AFTER.toNanos()) {
+        if (latency.slowestAppend().isPresent() && nowNanos - lastSlowAt >= SLOW_PERIOD_ENDS_AFTER.toNanos()) {
             String message = "Appending to the Raft log is no longer slow: " + slowAppendsInPeriod
                     + (slowAppendsInPeriod == 1 ? " append took " : " appends took ") + SLOW_THRESHOLD.toMillis()
-                    + " ms or more, the slowest " + worst.toMillis() + " ms";
-            latency = new DiskLatency(latency.last(), latency.slowAppends(), Optional.empty());
+                    + " ms or more, the slowest " + slowestInPeriod.toMillis() + " ms";
+            latency = new DiskLatency(latency.lastAppend(), latency.slowAppends(), Optional.empty());
             slowAppendsInPeriod = 0;
-            worst = Duration.ZERO;
+            slowestInPeriod = Duration.ZERO;
             return Optional.of(new Notice(false, message));
         }
         return Optional.empty();
     }
 
-    private Optional<Notice> recordSlow(long nowNanos, Duration time, String verb) {
-        boolean isFirst = latency.slowest().isEmpty();
+    private Optional<Notice> recordSlow(long nowNanos, Duration duration, String verb) {
+        boolean isFirst = latency.slowestAppend().isEmpty();
         lastSlowAt = nowNanos;
-        worst = worst.compareTo(time) < 0 ? time : worst;
-        latency = new DiskLatency(latency.last(), latency.slowAppends(), Optional.of(worst));
+        slowestInPeriod = slowestInPeriod.compareTo(duration) < 0 ? duration : slowestInPeriod;
+        latency = new DiskLatency(latency.lastAppend(), latency.slowAppends(), Optional.of(slowestInPeriod));
         return isFirst
                 ? Optional.of(new Notice(
                         true,
-                        "Appending to the Raft log " + verb + " " + time.toMillis() + " ms (threshold "
+                        "Appending to the Raft log " + verb + " " + duration.toMillis() + " ms (threshold "
                                 + SLOW_THRESHOLD.toMillis()
                                 + " ms): the disk or database is too slow, or the process was paused. Writes are"
                                 + " delayed, and a leader may lose leadership"))

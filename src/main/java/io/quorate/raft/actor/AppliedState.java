@@ -43,7 +43,7 @@ public final class AppliedState<S> {
      * Applies a command and returns its result. If its request ID was already applied, returns the earlier result
      * instead.
      */
-    public Bytes apply(Entry.Command command, long index, long stampMillis) {
+    public Bytes apply(Entry.Command command, long index, long timestampMillis) {
         Optional<Bytes> previousResult = command.request().flatMap(sessions::result);
         if (previousResult.isPresent()) {
             return previousResult.get();
@@ -51,7 +51,7 @@ public final class AppliedState<S> {
         Bytes result = Bytes.EMPTY;
         LogCommand decoded = LogCommand.decode(command.data());
         if (decoded instanceof LogCommand.ForStateMachine machineCommand) {
-            StateMachine.Applied<S> applied = machine.apply(state, machineCommand.data(), index, stampMillis);
+            StateMachine.Applied<S> applied = machine.apply(state, machineCommand.data(), index, timestampMillis);
             state = applied.state();
             result = applied.result();
         } else {
@@ -61,7 +61,7 @@ public final class AppliedState<S> {
             sessions = sessions.extended();
         }
         if (command.request().isPresent()) {
-            sessions = sessions.remember(command.request().get(), result, stampMillis);
+            sessions = sessions.withResult(command.request().get(), result, timestampMillis);
         }
         return result;
     }

@@ -38,13 +38,13 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
     record Restore(SnapshotMeta meta, StoredSnapshot snapshot) implements Command {}
 
     /** Completes {@code answer} when the proposal that was appended at this index and term is applied. */
-    record Expect(long index, long term, CompletableFuture<Bytes> answer) implements Command {}
+    record AwaitProposal(long index, long term, CompletableFuture<Bytes> answer) implements Command {}
 
     /** Completes {@code answer} when the proposal that was forwarded to the leader with this request ID is applied. */
-    record ExpectRequest(RequestId request, CompletableFuture<Bytes> answer) implements Command {}
+    record AwaitForwardedProposal(RequestId request, CompletableFuture<Bytes> answer) implements Command {}
 
     /** Completes {@code answer} when all entries up to the index are applied. */
-    record Await(long index, CompletableFuture<Void> answer) implements Command {}
+    record AwaitIndex(long index, CompletableFuture<Void> answer) implements Command {}
 
     /** Requests the current state for a snapshot. */
     record Capture(ActorRef<Event> replyTo) implements Command {}
@@ -60,51 +60,52 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
     record AppliedTo(long index) implements Event {}
 
     /** A captured state and its encoder. {@code meta} is empty before the first entry is applied. */
-    record Captured(Optional<SnapshotMeta> meta, Supplier<StreamedSnapshot> bytes) implements Event {}
+    record Captured(Optional<SnapshotMeta> meta, Supplier<StreamedSnapshot> encoder) implements Event {}
 
     /** An entry or snapshot could not be applied, and the applier has stopped. */
     record Failed(String reason) implements Event {}
 
-    private record Expected(long term, CompletableFuture<Bytes> answer) {}
+    private record PendingProposal(long term, CompletableFuture<Bytes> answer) {}
 
-    private record Answer(CompletableFuture<Bytes> to, Bytes result) {}
+    private record Answer(CompletableFuture<Bytes> future, Bytes result) {}
 
-    private final AppliedState<S> current;
-    private final PublishedState<S> published;
+    private final AppliedState<S> appliedState;
+    private final PublishedState<S> publishedState;
     private final ActorRef<Event> owner;
 
     private long index;
     private long term;
-    private long stampMillis;
+    private long timestampMillis;
     private Optional<Configuration> configuration = Optional.empty();
     private long configurationIndex;
 
-    private final NavigableMap<Long, Expected> proposalsByIndex = new TreeMap<>();
+    private final NavigableMap<Long, PendingProposal> proposalsByIndex = new TreeMap<>();
     private final Map<RequestId, CompletableFuture<Bytes>> proposalsByRequest = new HashMap<>();
     private final NavigableMap<Long, List<CompletableFuture<Void>>> readers = new TreeMap<>();
 
     private Applier(
             ActorContext<Command> context,
             StateMachine<S> machine,
-            PublishedState<S> published,
+            PublishedState<S> publishedState,
             ActorRef<Event> owner) {
         super(context);
-        this.current = new AppliedState<>(machine);
-        this.published = published;
+        this.appliedState = new AppliedState<>(machine);
+        this.publishedState = publishedState;
         this.owner = owner;
     }
 
-    static <S> Behavior<Command> create(StateMachine<S> machine, PublishedState<S> published, ActorRef<Event> owner) {
-        return Behaviors.setup(context -> new Applier<>(context, machine, published, owner));
+    static <S> Behavior<Command> create(
+            StateMachine<S> machine, PublishedState<S> publishedState, ActorRef<Event> owner) {
+        return Behaviors.setup(context -> new Applier<>(context, machine, publishedState, owner));
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Apply.class, this::onApply)
-                .onMessage(Expect.class, this::onExpect)
-                .onMessage(ExpectRequest.class, this::onExpectRequest)
-                .onMessage(Await.class, this::onAwait)
+                .onMessage(AwaitProposal.class, this::onAwaitProposal)
+                .onMessage(AwaitForwardedProposal.class, this::onAwaitForwardedProposal)
+                .onMessage(AwaitIndex.class, this::onAwaitIndex)
                 .onMessage(Restore.class, this::onRestore)
                 .onMessage(Capture.class, this::onCapture)
                 .onMessage(Sweep.class, sweep -> onSweep())
@@ -127,7 +128,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
             }
         }
         publish();
-        answers.forEach(answer -> answer.to().complete(answer.result()));
+        answers.forEach(answer -> answer.future().complete(answer.result()));
         releaseReaders();
         notifyOwner();
         return this;
@@ -139,29 +140,30 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
         }
         Bytes result = Bytes.EMPTY;
         if (entry.content() instanceof Entry.Command command) {
-            Bytes applied = current.apply(command, entry.index(), Math.max(stampMillis, entry.stampMillis()));
+            Bytes applied = appliedState.apply(command, entry.index(), Math.max(timestampMillis, entry.stampMillis()));
             result = applied;
             command.request()
                     .map(proposalsByRequest::remove)
-                    .ifPresent(waiting -> answers.add(new Answer(waiting, applied)));
+                    .ifPresent(pendingAnswer -> answers.add(new Answer(pendingAnswer, applied)));
         } else if (entry.content() instanceof Entry.Membership membership) {
             configuration = Optional.of(membership.configuration());
             configurationIndex = entry.index();
         }
         index = entry.index();
         term = entry.term();
-        stampMillis = Math.max(stampMillis, entry.stampMillis());
-        answer(entry, result, answers);
+        timestampMillis = Math.max(timestampMillis, entry.stampMillis());
+        collectAnswer(entry, result, answers);
     }
 
-    private void answer(Entry entry, Bytes result, List<Answer> answers) {
-        Map.Entry<Long, Expected> expected = proposalsByIndex.firstEntry();
-        if (expected != null && expected.getKey() == entry.index()) {
+    private void collectAnswer(Entry entry, Bytes result, List<Answer> answers) {
+        Map.Entry<Long, PendingProposal> pendingProposal = proposalsByIndex.firstEntry();
+        if (pendingProposal != null && pendingProposal.getKey() == entry.index()) {
             proposalsByIndex.remove(entry.index());
-            if (expected.getValue().term() == entry.term()) {
-                answers.add(new Answer(expected.getValue().answer(), result));
+            if (pendingProposal.getValue().term() == entry.term()) {
+                answers.add(new Answer(pendingProposal.getValue().answer(), result));
             } else {
-                expected.getValue()
+                pendingProposal
+                        .getValue()
                         .answer()
                         .completeExceptionally(
                                 new NotProposed("another leader took over before the proposal was committed"));
@@ -170,8 +172,9 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
     }
 
     private void publish() {
-        published.publish(new PublishedState.View<>(current.state(), index, stampMillis, current.metadata()));
-        published.notifyApplied();
+        publishedState.publish(
+                new PublishedState.View<>(appliedState.state(), index, timestampMillis, appliedState.metadata()));
+        publishedState.notifyApplied();
     }
 
     /**
@@ -192,30 +195,34 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
         owner.tell(new AppliedTo(index));
     }
 
-    private Behavior<Command> onExpect(Expect expect) {
-        if (expect.index() <= index) {
-            expect.answer().completeExceptionally(new OutcomeUnclear("the result is unknown, because the entry was applied before the caller began to wait for it"));
+    private Behavior<Command> onAwaitProposal(AwaitProposal message) {
+        if (message.index() <= index) {
+            message.answer()
+                    .completeExceptionally(
+                            new OutcomeUnclear(
+                                    "the result is unknown, because the entry was applied before the caller began to wait for it"));
         } else {
-            proposalsByIndex.put(expect.index(), new Expected(expect.term(), expect.answer()));
+            proposalsByIndex.put(message.index(), new PendingProposal(message.term(), message.answer()));
         }
         return this;
     }
 
-    private Behavior<Command> onExpectRequest(ExpectRequest expect) {
-        Optional<Bytes> known = current.result(expect.request());
-        if (known.isPresent()) {
-            expect.answer().complete(known.get());
+    private Behavior<Command> onAwaitForwardedProposal(AwaitForwardedProposal message) {
+        Optional<Bytes> storedResult = appliedState.result(message.request());
+        if (storedResult.isPresent()) {
+            message.answer().complete(storedResult.get());
         } else {
-            proposalsByRequest.put(expect.request(), expect.answer());
+            proposalsByRequest.put(message.request(), message.answer());
         }
         return this;
     }
 
-    private Behavior<Command> onAwait(Await await) {
-        if (await.index() <= index) {
-            await.answer().complete(null);
+    private Behavior<Command> onAwaitIndex(AwaitIndex message) {
+        if (message.index() <= index) {
+            message.answer().complete(null);
         } else {
-            readers.computeIfAbsent(await.index(), unused -> new ArrayList<>()).add(await.answer());
+            readers.computeIfAbsent(message.index(), unused -> new ArrayList<>())
+                    .add(message.answer());
         }
         return this;
     }
@@ -225,7 +232,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
             return this;
         }
         try {
-            current.restore(restore.snapshot());
+            appliedState.restore(restore.snapshot());
         } catch (RuntimeException e) {
             owner.tell(new Failed(
                     "The snapshot of entry " + restore.meta().index() + " cannot be read: " + e.getMessage()));
@@ -233,7 +240,7 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
         }
         index = restore.meta().index();
         term = restore.meta().term();
-        stampMillis = restore.meta().stampMillis();
+        timestampMillis = restore.meta().stampMillis();
         configuration = Optional.of(restore.meta().configuration());
         configurationIndex = restore.meta().configurationIndex();
         answerFromSnapshot();
@@ -244,29 +251,31 @@ final class Applier<S> extends AbstractBehavior<Applier.Command> {
     }
 
     private void answerFromSnapshot() {
-        NavigableMap<Long, Expected> skipped = proposalsByIndex.headMap(index, true);
-        skipped.values()
-                .forEach(expected -> expected.answer()
+        NavigableMap<Long, PendingProposal> coveredProposals = proposalsByIndex.headMap(index, true);
+        coveredProposals
+                .values()
+                .forEach(pendingProposal -> pendingProposal
+                        .answer()
                         .completeExceptionally(
                                 new OutcomeUnclear("a snapshot was installed that may or may not contain the change")));
-        skipped.clear();
-        proposalsByRequest.entrySet().removeIf(waiting -> {
-            Optional<Bytes> result = current.result(waiting.getKey());
-            result.ifPresent(waiting.getValue()::complete);
+        coveredProposals.clear();
+        proposalsByRequest.entrySet().removeIf(entry -> {
+            Optional<Bytes> result = appliedState.result(entry.getKey());
+            result.ifPresent(entry.getValue()::complete);
             return result.isPresent();
         });
     }
 
     private Behavior<Command> onCapture(Capture capture) {
         Optional<SnapshotMeta> meta =
-                configuration.map(c -> new SnapshotMeta(index, term, stampMillis, c, configurationIndex));
-        capture.replyTo().tell(new Captured(meta, current.capture(meta)));
+                configuration.map(c -> new SnapshotMeta(index, term, timestampMillis, c, configurationIndex));
+        capture.replyTo().tell(new Captured(meta, appliedState.capture(meta)));
         return this;
     }
 
     private Behavior<Command> onSweep() {
         proposalsByRequest.values().removeIf(CompletableFuture::isDone);
-        readers.values().forEach(waiting -> waiting.removeIf(CompletableFuture::isDone));
+        readers.values().forEach(futures -> futures.removeIf(CompletableFuture::isDone));
         return this;
     }
 }

@@ -21,32 +21,33 @@ final class ChangeQueue {
      */
     static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
-    private record Waiting(MembershipChange change, long deadlineNanos) {}
+    private record QueuedChange(MembershipChange change, long deadlineNanos) {}
 
-    private final Map<Long, Waiting> waiting = new LinkedHashMap<>();
+    private final Map<Long, QueuedChange> queuedChanges = new LinkedHashMap<>();
 
     /** Queues the change and returns the input to pass to the core. */
-    Input.ChangeMembership add(long number, MembershipChange change, long nowNanos) {
-        waiting.put(number, new Waiting(change, nowNanos + MAX_WAIT.toNanos()));
-        return new Input.ChangeMembership(number, change);
+    Input.ChangeMembership add(long requestNumber, MembershipChange change, long nowNanos) {
+        queuedChanges.put(requestNumber, new QueuedChange(change, nowNanos + MAX_WAIT.toNanos()));
+        return new Input.ChangeMembership(requestNumber, change);
     }
 
     /**
-     * Whether to retry the change: true if the core answered {@code NotYet} and the change's deadline has not passed.
+     * Whether to retry the change: true if the core answered {@code Deferred} and the change's deadline has not passed.
      * Otherwise the change is removed from the queue.
      */
     boolean shouldRetry(Output.ChangeAnswer answer, long nowNanos) {
-        Waiting queued = waiting.get(answer.number());
-        boolean waits =
-                answer instanceof Output.ChangeAnswer.NotYet && queued != null && nowNanos - queued.deadlineNanos < 0;
-        if (!waits) {
-            waiting.remove(answer.number());
+        QueuedChange queuedChange = queuedChanges.get(answer.requestNumber());
+        boolean isRetryable = answer instanceof Output.ChangeAnswer.Deferred
+                && queuedChange != null
+                && nowNanos - queuedChange.deadlineNanos < 0;
+        if (!isRetryable) {
+            queuedChanges.remove(answer.requestNumber());
         }
-        return waits;
+        return isRetryable;
     }
 
     List<Input.ChangeMembership> retries() {
-        return waiting.entrySet().stream()
+        return queuedChanges.entrySet().stream()
                 .map(entry -> new Input.ChangeMembership(
                         entry.getKey(), entry.getValue().change()))
                 .toList();

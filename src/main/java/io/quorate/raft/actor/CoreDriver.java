@@ -52,7 +52,7 @@ final class CoreDriver {
 
     private final RaftNodeSettings settings;
     private RaftCore core;
-    private final PublishedState<?> published;
+    private final PublishedState<?> publishedState;
     private final Children children;
     private final PeerRouter router;
     private final MembershipPlanner planner;
@@ -63,42 +63,42 @@ final class CoreDriver {
     private final SnapshotTransfers snapshots;
 
     private RaftState state;
-    private long handedToApplier;
-    private boolean capturing;
+    private long lastIndexSentToApplier;
+    private boolean isCapturingSnapshot;
 
     /** Size of the latest snapshot that this process has stored; 0 before the first one. */
-    private long storedBytes;
+    private long lastSnapshotBytes;
 
     /** A captured snapshot that waits until all its entries are durable in this node's log. */
     private Optional<Applier.Captured> deferredSnapshot = Optional.empty();
 
     /** The snapshot of this node's own state that is being stored. */
-    private Optional<SnapshotMeta> storing = Optional.empty();
+    private Optional<SnapshotMeta> snapshotBeingStored = Optional.empty();
 
     private final List<CompletableFuture<Long>> snapshotWaiters = new ArrayList<>();
-    private Optional<SnapshotMeta> received = Optional.empty();
-    private Optional<StoredSnapshot> receivedBytes = Optional.empty();
+    private Optional<SnapshotMeta> receivedSnapshotMeta = Optional.empty();
+    private Optional<StoredSnapshot> receivedSnapshot = Optional.empty();
     private Optional<String> failure = Optional.empty();
 
     CoreDriver(
             RaftNodeSettings settings,
             RaftCore core,
-            RaftState start,
-            PublishedState<?> published,
+            RaftState initialState,
+            PublishedState<?> publishedState,
             Children children,
             PeerRouter router,
             MembershipPlanner planner) {
         this.settings = settings;
         this.core = core;
-        this.published = published;
+        this.publishedState = publishedState;
         this.children = children;
         this.router = router;
         this.planner = planner;
         this.snapshots = new SnapshotTransfers(settings.snapshotBytesPerSecond(), System.nanoTime());
-        this.state = start;
-        this.handedToApplier = start.appliedIndex();
-        published.publish(start);
-        router.update(start);
+        this.state = initialState;
+        this.lastIndexSentToApplier = initialState.appliedIndex();
+        publishedState.publish(initialState);
+        router.update(initialState);
     }
 
     RaftNodeSettings settings() {
@@ -109,8 +109,8 @@ final class CoreDriver {
         return state;
     }
 
-    PublishedState<?> published() {
-        return published;
+    PublishedState<?> publishedState() {
+        return publishedState;
     }
 
     PeerRouter router() {
@@ -143,8 +143,8 @@ final class CoreDriver {
     }
 
     /** Submits a membership change, which is retried while an earlier change is pending. */
-    void change(long number, MembershipChange change) {
-        step(changes.add(number, change, System.nanoTime()));
+    void submitChange(long requestNumber, MembershipChange change) {
+        step(changes.add(requestNumber, change, System.nanoTime()));
     }
 
     void retryChanges() {
@@ -158,11 +158,11 @@ final class CoreDriver {
      */
     void renewIncarnation() {
         Incarnation newIncarnation = new Incarnation(UUID.randomUUID());
-        children.logWriter().tell(new LogWriter.Renew(newIncarnation));
+        children.logWriter().tell(new LogWriter.RenewIncarnation(newIncarnation));
         core = new RaftCore(settings.raft(), settings.node(), newIncarnation);
         router.setIncarnation(newIncarnation);
         planner.setIncarnation(newIncarnation);
-        step(new Input.Renewed());
+        step(new Input.IncarnationRenewed());
     }
 
     /** Runs one step of the core and carries out its output. */
@@ -178,33 +178,33 @@ final class CoreDriver {
             failure = Optional.of("Raft invariant violated: " + e.getMessage());
             return;
         }
-        RaftState before = state;
+        RaftState previousState = state;
         state = transition.state();
-        if (state.configurationIndex() != before.configurationIndex() || before.commitIndex() == 0) {
+        if (state.configurationIndex() != previousState.configurationIndex() || previousState.commitIndex() == 0) {
             router.update(state);
         }
-        published.publish(state);
+        publishedState.publish(state);
         perform(transition.output());
     }
 
     private void perform(Output output) {
         writeQueue.add(output);
-        Optional<WriteQueue.Batch> batch = writeQueue.next(System.nanoTime());
+        Optional<WriteQueue.Batch> batch = writeQueue.nextBatch(System.nanoTime());
         batch.filter(b -> !b.writes().isEmpty()).ifPresent(this::write);
         output.sendNow().forEach(this::send);
-        output.proposed().forEach(requests::complete);
-        output.restore().ifPresent(this::restore);
-        output.applyTo().ifPresent(this::apply);
+        output.proposalResults().forEach(requests::complete);
+        output.snapshotToRestore().ifPresent(this::restoreSnapshot);
+        output.applyUpToIndex().ifPresent(this::apply);
         output.reads().forEach(answer -> requests.complete(answer, this::answerReader));
         output.leadership().ifPresent(this::publishLeadership);
         output.changes().stream()
                 .filter(answer -> !changes.shouldRetry(answer, System.nanoTime()))
                 .forEach(requests::complete);
         output.transfers().forEach(requests::complete);
-        output.chunk().ifPresent(this::receive);
-        output.stopSnapshot().forEach(snapshots::stop);
-        output.sendSnapshot().forEach(this::beginSnapshot);
-        if (output.wantsSnapshot() && isWorthStoring()) {
+        output.chunk().ifPresent(this::receiveChunk);
+        output.snapshotTransfersToStop().forEach(snapshots::stop);
+        output.snapshotTransfersToStart().forEach(this::beginSnapshot);
+        if (output.wantsSnapshot() && isSnapshotWorthwhile()) {
             takeSnapshot(Optional.empty());
         }
         // The batch has no writes and all earlier batches are durable, so its messages can be sent now.
@@ -223,7 +223,7 @@ final class CoreDriver {
     /** Call periodically. Logs a slow disk, and fails the node if a write hangs. */
     void checkDisk(long now) {
         appendMonitor.check(now).ifPresent(this::logLatency);
-        published.publish(appendMonitor.latency());
+        publishedState.publish(appendMonitor.latency());
         if (failure.isEmpty() && writeQueue.isHung(now)) {
             failure = Optional.of("A write to the Raft journal has been pending for 10 seconds");
         }
@@ -239,43 +239,43 @@ final class CoreDriver {
 
     /** Handles a batch that is on disk, and starts writing the next batch at once. */
     void onWritten(long token) {
-        appendMonitor.done(System.nanoTime()).ifPresent(this::logLatency);
-        writeQueue.written(token).forEach(this::send);
-        Optional<WriteQueue.Batch> next = writeQueue.next(System.nanoTime());
+        appendMonitor.finish(System.nanoTime()).ifPresent(this::logLatency);
+        writeQueue.onWritten(token).forEach(this::send);
+        Optional<WriteQueue.Batch> next = writeQueue.nextBatch(System.nanoTime());
         next.filter(batch -> !batch.writes().isEmpty()).ifPresent(this::write);
         step(new Input.Persisted(token));
-        storeCaptured();
+        storeCapturedSnapshot();
         next.filter(batch -> batch.writes().isEmpty()).ifPresent(batch -> onWritten(batch.token()));
     }
 
-    private void apply(long to) {
-        if (to > handedToApplier) {
-            children.applier().tell(new Applier.Apply(state.log().slice(handedToApplier + 1, to)));
-            handedToApplier = to;
+    private void apply(long lastIndex) {
+        if (lastIndex > lastIndexSentToApplier) {
+            children.applier().tell(new Applier.Apply(state.log().slice(lastIndexSentToApplier + 1, lastIndex)));
+            lastIndexSentToApplier = lastIndex;
         }
     }
 
     private void answerReader(long index, CompletableFuture<Void> reader) {
-        if (published.view().index() >= index) {
+        if (publishedState.view().index() >= index) {
             reader.complete(null);
         } else {
-            children.applier().tell(new Applier.Await(index, reader));
+            children.applier().tell(new Applier.AwaitIndex(index, reader));
         }
     }
 
     private void publishLeadership(Output.Leadership leadership) {
-        boolean self = leadership.role() == Role.LEADER;
-        LeaderInfo leaderInfo = new LeaderInfo(self, leadership.term(), leadership.leader());
-        if (!leaderInfo.equals(published.leaderInfo())) {
+        boolean isSelf = leadership.role() == Role.LEADER;
+        LeaderInfo leaderInfo = new LeaderInfo(isSelf, leadership.term(), leadership.leader());
+        if (!leaderInfo.equals(publishedState.leaderInfo())) {
             LOG.info(
                     "{} in term {}, leader {}: {}",
                     leadership.role(),
                     leadership.term(),
                     leadership.leader().map(NodeId::text).orElse("unknown"),
                     leadership.reason());
-            published.publish(leaderInfo);
+            publishedState.publish(leaderInfo);
         }
-        if (!self) {
+        if (!isSelf) {
             snapshots.stopAll();
         }
     }
@@ -286,29 +286,29 @@ final class CoreDriver {
      * Whether the log has grown enough, relative to the size of the last snapshot, to justify a new snapshot. Frequent
      * snapshots of a large state would slow down appends.
      */
-    private boolean isWorthStoring() {
-        long minLogBytes = storedBytes / STATE_TO_LOG_RATIO;
+    private boolean isSnapshotWorthwhile() {
+        long minLogBytes = lastSnapshotBytes / STATE_TO_LOG_RATIO;
         return minLogBytes <= settings.raft().snapshotBytes()
-                || state.log().bytes(state.stored().snapshotIndex() + 1, state.appliedIndex()) >= minLogBytes;
+                || state.log().bytes(state.durableState().snapshotIndex() + 1, state.appliedIndex()) >= minLogBytes;
     }
 
     /** Starts a snapshot of the applied state, unless one is in progress. */
     void takeSnapshot(Optional<CompletableFuture<Long>> waiter) {
         waiter.ifPresent(snapshotWaiters::add);
-        if (!capturing) {
-            capturing = true;
+        if (!isCapturingSnapshot) {
+            isCapturingSnapshot = true;
             children.applier().tell(new Applier.Capture(children.applierEvents()));
         }
     }
 
     void onCaptured(Applier.Captured captured) {
-        long newest = state.snapshot().map(SnapshotMeta::index).orElse(0L);
+        long newestIndex = state.snapshot().map(SnapshotMeta::index).orElse(0L);
         SnapshotMeta meta = captured.meta().orElse(null);
-        if (meta == null || meta.index() <= newest) {
-            completeSnapshotWaiters(newest);
+        if (meta == null || meta.index() <= newestIndex) {
+            completeSnapshotWaiters(newestIndex);
         } else {
             deferredSnapshot = Optional.of(captured);
-            storeCaptured();
+            storeCapturedSnapshot();
         }
     }
 
@@ -316,21 +316,21 @@ final class CoreDriver {
      * Stores the captured snapshot once all its entries are on this node's disk. The applied state may be ahead of the
      * durable log, and the journal can only refer to entries that it holds.
      */
-    private void storeCaptured() {
+    private void storeCapturedSnapshot() {
         deferredSnapshot
                 .flatMap(Applier.Captured::meta)
                 .filter(meta -> meta.index() <= state.durableIndex())
                 .ifPresent(meta -> {
                     children.snapshotWriter()
                             .tell(new SnapshotWriter.Save(
-                                    meta, deferredSnapshot.orElseThrow().bytes(), children.snapshotWriterAnswers()));
-                    storing = Optional.of(meta);
+                                    meta, deferredSnapshot.orElseThrow().encoder(), children.snapshotWriterAnswers()));
+                    snapshotBeingStored = Optional.of(meta);
                     deferredSnapshot = Optional.empty();
                 });
     }
 
     private void completeSnapshotWaiters(long index) {
-        capturing = false;
+        isCapturingSnapshot = false;
         snapshotWaiters.forEach(waiter -> waiter.complete(index));
         snapshotWaiters.clear();
     }
@@ -340,15 +340,16 @@ final class CoreDriver {
      * refers to the new one.
      */
     void onStored(SnapshotMeta meta, long bytes) {
-        storedBytes = bytes;
+        lastSnapshotBytes = bytes;
         state.snapshot()
-                .ifPresent(before -> children.snapshotWriter().tell(new SnapshotWriter.RemoveBefore(before.index())));
-        if (received.equals(Optional.of(meta))) {
+                .ifPresent(previousSnapshot ->
+                        children.snapshotWriter().tell(new SnapshotWriter.RemoveBefore(previousSnapshot.index())));
+        if (receivedSnapshotMeta.equals(Optional.of(meta))) {
             step(new Input.SnapshotReceived(meta));
-            received = Optional.empty();
-            receivedBytes = Optional.empty();
-        } else if (storing.equals(Optional.of(meta))) {
-            storing = Optional.empty();
+            receivedSnapshotMeta = Optional.empty();
+            receivedSnapshot = Optional.empty();
+        } else if (snapshotBeingStored.equals(Optional.of(meta))) {
+            snapshotBeingStored = Optional.empty();
             step(new Input.SnapshotTaken(meta));
             completeSnapshotWaiters(meta.index());
         }
@@ -356,62 +357,63 @@ final class CoreDriver {
         // stored.
     }
 
-    void onNotStored(SnapshotWriter.NotStored failed) {
+    void onNotStored(SnapshotWriter.StoreFailed notStored) {
         LOG.error(
                 "The snapshot of entry {} could not be stored: {}",
-                failed.meta().index(),
-                failed.reason());
-        if (received.equals(Optional.of(failed.meta()))) {
-            received = Optional.empty();
-            receivedBytes = Optional.empty();
+                notStored.meta().index(),
+                notStored.reason());
+        if (receivedSnapshotMeta.equals(Optional.of(notStored.meta()))) {
+            receivedSnapshotMeta = Optional.empty();
+            receivedSnapshot = Optional.empty();
             snapshots.resetReceiver();
-        } else if (storing.equals(Optional.of(failed.meta()))) {
-            storing = Optional.empty();
-            capturing = false;
-            snapshotWaiters.forEach(waiter -> waiter.completeExceptionally(new NotProposed(failed.reason())));
+        } else if (snapshotBeingStored.equals(Optional.of(notStored.meta()))) {
+            snapshotBeingStored = Optional.empty();
+            isCapturingSnapshot = false;
+            snapshotWaiters.forEach(waiter -> waiter.completeExceptionally(new NotProposed(notStored.reason())));
             snapshotWaiters.clear();
         }
     }
 
-    private void restore(SnapshotMeta meta) {
-        if (!received.equals(Optional.of(meta)) || receivedBytes.isEmpty()) {
+    private void restoreSnapshot(SnapshotMeta meta) {
+        if (!receivedSnapshotMeta.equals(Optional.of(meta)) || receivedSnapshot.isEmpty()) {
             throw new IllegalStateException("the snapshot of entry " + meta.index() + " is required but missing");
         }
-        children.applier().tell(new Applier.Restore(meta, receivedBytes.get()));
-        handedToApplier = meta.index();
+        children.applier().tell(new Applier.Restore(meta, receivedSnapshot.get()));
+        lastIndexSentToApplier = meta.index();
     }
 
-    private void receive(SnapshotChunk chunk) {
+    private void receiveChunk(SnapshotChunk chunk) {
         Optional<NodeId> leader = state.leader();
         snapshots.onChunk(chunk).ifPresent(progress -> {
             SnapshotAck ack = new SnapshotAck(
                     state.term(), chunk.snapshot().index(), progress.nextOffset(), false, chunk.round());
             leader.ifPresent(to -> router.send(to, new Payload.Protocol(ack), System.nanoTime()));
-            progress.complete().ifPresent(whole -> {
-                StoredSnapshot bytes = new StoredSnapshot(whole.content());
-                received = Optional.of(whole.snapshot());
-                receivedBytes = Optional.of(bytes);
+            progress.completedSnapshot().ifPresent(completeSnapshot -> {
+                StoredSnapshot bytes = new StoredSnapshot(completeSnapshot.content());
+                receivedSnapshotMeta = Optional.of(completeSnapshot.snapshot());
+                receivedSnapshot = Optional.of(bytes);
                 children.snapshotWriter()
-                        .tell(new SnapshotWriter.Save(whole.snapshot(), () -> bytes, children.snapshotWriterAnswers()));
+                        .tell(new SnapshotWriter.Save(
+                                completeSnapshot.snapshot(), () -> bytes, children.snapshotWriterAnswers()));
             });
         });
     }
 
     private void beginSnapshot(NodeId to) {
-        SnapshotMeta newest = state.snapshot()
+        SnapshotMeta newestSnapshot = state.snapshot()
                 .orElseThrow(() -> new IllegalStateException("cannot send a snapshot, because this node has none"));
-        LOG.info("Node {} needs the snapshot of entry {}", to, newest.index());
-        snapshots.begin(to, newest).ifPresent(children.loadSnapshot()::accept);
+        LOG.info("Node {} needs the snapshot of entry {}", to, newestSnapshot.index());
+        snapshots.begin(to, newestSnapshot).ifPresent(children.loadSnapshot()::accept);
     }
 
     void onLoaded(SnapshotLoader.Answer answer) {
         if (answer instanceof SnapshotLoader.Loaded loaded) {
-            snapshots.loaded(loaded.snapshot());
+            snapshots.onLoaded(loaded.snapshot());
             sendSnapshotChunks();
         } else {
-            SnapshotLoader.NotLoaded failed = (SnapshotLoader.NotLoaded) answer;
-            LOG.warn("The snapshot of entry {} cannot be sent: {}", failed.index(), failed.reason());
-            snapshots.notLoaded().forEach(to -> step(new Input.SnapshotSendFailed(to)));
+            SnapshotLoader.LoadFailed notLoaded = (SnapshotLoader.LoadFailed) answer;
+            LOG.warn("The snapshot of entry {} cannot be sent: {}", notLoaded.index(), notLoaded.reason());
+            snapshots.onLoadFailed().forEach(to -> step(new Input.SnapshotSendFailed(to)));
         }
     }
 
@@ -419,7 +421,7 @@ final class CoreDriver {
     void sendSnapshotChunks() {
         if (snapshots.isSending()) {
             long now = System.nanoTime();
-            for (SnapshotTransfers.OutgoingChunk outgoing : snapshots.next(now, state.term(), state.round())) {
+            for (SnapshotTransfers.OutgoingChunk outgoing : snapshots.nextChunks(now, state.term(), state.round())) {
                 router.send(outgoing.to(), new Payload.Protocol(outgoing.chunk()), now);
             }
         }
@@ -430,7 +432,7 @@ final class CoreDriver {
     /** Marks the node as stopped, clears its leadership and fails all pending requests. */
     void stop(String reason) {
         failure = Optional.of(failure.orElse(reason));
-        published.markStopped(reason);
+        publishedState.markStopped(reason);
         requests.failAll(reason);
         snapshotWaiters.forEach(waiter -> waiter.completeExceptionally(new NotProposed(reason)));
         snapshotWaiters.clear();

@@ -11,38 +11,38 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class Deadlines {
 
-    private record Pending(long deadlineNanos, CompletableFuture<?> answer) {}
+    private record PendingFuture(long deadlineNanos, CompletableFuture<?> answer) {}
 
     private final Duration timeout;
-    private final Queue<Pending> pending = new ConcurrentLinkedQueue<>();
+    private final Queue<PendingFuture> pendingFutures = new ConcurrentLinkedQueue<>();
 
     Deadlines(Duration timeout) {
         this.timeout = timeout;
     }
 
     void add(CompletableFuture<?> answer, long nowNanos) {
-        pending.add(new Pending(nowNanos + timeout.toNanos(), answer));
+        pendingFutures.add(new PendingFuture(nowNanos + timeout.toNanos(), answer));
     }
 
     /** Must be called by one thread only. */
     void failExpired(long nowNanos) {
-        Pending oldest = pending.peek();
+        PendingFuture oldest = pendingFutures.peek();
         while (oldest != null && (oldest.answer.isDone() || nowNanos - oldest.deadlineNanos >= 0)) {
             if (!oldest.answer.isDone()) {
                 oldest.answer.completeExceptionally(
                         new OutcomeUnclear("no answer within " + timeout.toMillis() + " ms"));
             }
-            pending.remove(oldest);
-            oldest = pending.peek();
+            pendingFutures.remove(oldest);
+            oldest = pendingFutures.peek();
         }
     }
 
     /** Call when the node has stopped. */
     void failAll(String reason) {
-        Pending next = pending.poll();
+        PendingFuture next = pendingFutures.poll();
         while (next != null) {
             next.answer.completeExceptionally(new OutcomeUnclear(reason));
-            next = pending.poll();
+            next = pendingFutures.poll();
         }
     }
 }

@@ -6,11 +6,11 @@ import java.util.Optional;
 /**
  * The append latency of the disk or database that holds the Raft log.
  *
- * @param last the duration of the last append; empty before the first
+ * @param lastAppend the duration of the last append; empty before the first
  * @param slowAppends the number of appends since the node started that took 500 ms or more
- * @param slowest the slowest append of the current slow period; empty outside a slow period
+ * @param slowestAppend the slowest append of the current slow period; empty outside a slow period
  */
-public record DiskLatency(Optional<Duration> last, long slowAppends, Optional<Duration> slowest) {
+public record DiskLatency(Optional<Duration> lastAppend, long slowAppends, Optional<Duration> slowestAppend) {
 
     static final DiskLatency UNKNOWN = new DiskLatency(Optional.empty(), 0, Optional.empty());
 }

@@ -23,11 +23,11 @@ final class Forwarding {
     private final CoreDriver driver;
     private final String requestIdPrefix = UUID.randomUUID() + "-";
     private long requestCounter;
-    private final Map<RequestId, RaftActor.Propose> inFlight = new LinkedHashMap<>();
+    private final Map<RequestId, RaftActor.Propose> inFlightProposals = new LinkedHashMap<>();
     private LeaderInfo lastLeaderInfo = LeaderInfo.NONE;
 
     /** Proposals that were forwarded to the previous leader and are still unanswered. */
-    private List<RaftActor.Propose> interrupted = List.of();
+    private List<RaftActor.Propose> unansweredProposals = List.of();
 
     /** Completes when this node has applied everything that the previous leader committed. */
     private CompletableFuture<Void> caughtUp = new CompletableFuture<>();
@@ -36,7 +36,7 @@ final class Forwarding {
         this.driver = driver;
     }
 
-    private Optional<NodeId> otherLeader() {
+    private Optional<NodeId> remoteLeader() {
         return driver.state()
                 .leader()
                 .filter(leader -> !leader.equals(driver.settings().node()));
@@ -44,15 +44,16 @@ final class Forwarding {
 
     /** Forwards the proposal if another node is the leader. Otherwise returns it, to be passed to the local core. */
     Optional<Input.Proposal> route(RaftActor.Propose propose) {
-        Optional<NodeId> leader = otherLeader();
+        Optional<NodeId> leader = remoteLeader();
         if (leader.isEmpty()) {
             return Optional.of(localProposal(propose));
         }
         RequestId request = propose.request().orElseGet(() -> new RequestId(requestIdPrefix + ++requestCounter));
-        RaftActor.Propose withId = new RaftActor.Propose(Optional.of(request), propose.data(), propose.answer());
-        if (send(leader.get(), withId)) {
-            inFlight.put(request, withId);
-            driver.applier().tell(new Applier.ExpectRequest(request, propose.answer()));
+        RaftActor.Propose proposalWithId =
+                new RaftActor.Propose(Optional.of(request), propose.data(), propose.answer());
+        if (send(leader.get(), proposalWithId)) {
+            inFlightProposals.put(request, proposalWithId);
+            driver.applier().tell(new Applier.AwaitForwardedProposal(request, propose.answer()));
         } else {
             propose.answer()
                     .completeExceptionally(new NotProposed("the leader, " + leader.get() + ", is not responding"));
@@ -62,15 +63,15 @@ final class Forwarding {
 
     private boolean send(NodeId leader, RaftActor.Propose propose) {
         RequestId request = propose.request().orElseThrow();
-        return driver.router().send(leader, new Payload.Forward(request, propose.data()), System.nanoTime());
+        return driver.router().send(leader, new Payload.ForwardedProposal(request, propose.data()), System.nanoTime());
     }
 
     private Input.Proposal localProposal(RaftActor.Propose propose) {
         CompletableFuture<Bytes> answer = propose.answer();
-        long number = driver.requests().add(new PendingRequests.ProposalCallback() {
+        long requestNumber = driver.requests().add(new PendingRequests.ProposalCallback() {
             @Override
             public void appended(long index, long term) {
-                driver.applier().tell(new Applier.Expect(index, term, answer));
+                driver.applier().tell(new Applier.AwaitProposal(index, term, answer));
             }
 
             @Override
@@ -78,7 +79,7 @@ final class Forwarding {
                 answer.completeExceptionally(refusal(reason));
             }
         });
-        return new Input.Proposal(number, propose.request(), propose.data());
+        return new Input.Proposal(requestNumber, propose.request(), propose.data());
     }
 
     /**
@@ -86,12 +87,12 @@ final class Forwarding {
      * removal instead of the resulting lack of a leader.
      */
     private NotProposed refusal(String reason) {
-        return new NotProposed(driver.published().removed().orElse(reason));
+        return new NotProposed(driver.publishedState().removalMessage().orElse(reason));
     }
 
     /** Converts a proposal that a follower forwarded into an input for the local core. */
-    Input.Proposal accept(NodeId from, Payload.Forward forward) {
-        long number = driver.requests().add(new PendingRequests.ProposalCallback() {
+    Input.Proposal toLocalProposal(NodeId from, Payload.ForwardedProposal forward) {
+        long requestNumber = driver.requests().add(new PendingRequests.ProposalCallback() {
             @Override
             public void appended(long index, long term) {
                 // The follower answers its caller when it applies the entry.
@@ -99,10 +100,14 @@ final class Forwarding {
 
             @Override
             public void refused(String reason, Optional<NodeId> leader) {
-                driver.router().send(from, new Payload.Refused(forward.request().text(), reason), System.nanoTime());
+                driver.router()
+                        .send(
+                                from,
+                                new Payload.ProposalRefused(forward.request().text(), reason),
+                                System.nanoTime());
             }
         });
-        return new Input.Proposal(number, Optional.of(forward.request()), forward.data(), true);
+        return new Input.Proposal(requestNumber, Optional.of(forward.request()), forward.data(), true);
     }
 
     /**
@@ -111,24 +116,24 @@ final class Forwarding {
      * alone would not prevent duplicates, because a busy cluster evicts them within seconds.
      */
     void onTick() {
-        inFlight.values().removeIf(propose -> propose.answer().isDone());
-        LeaderInfo leaderInfo = driver.published().leaderInfo();
+        inFlightProposals.values().removeIf(propose -> propose.answer().isDone());
+        LeaderInfo leaderInfo = driver.publishedState().leaderInfo();
         if (!leaderInfo.equals(lastLeaderInfo) && leaderInfo.leader().isPresent()) {
             lastLeaderInfo = leaderInfo;
-            interrupted = List.copyOf(inFlight.values());
-            caughtUp = catchUp();
+            unansweredProposals = List.copyOf(inFlightProposals.values());
+            caughtUp = awaitCatchUp();
         }
-        if (interrupted.isEmpty() || !caughtUp.isDone()) {
+        if (unansweredProposals.isEmpty() || !caughtUp.isDone()) {
             return;
         }
         if (caughtUp.isCompletedExceptionally()) {
-            caughtUp = catchUp();
+            caughtUp = awaitCatchUp();
             return;
         }
-        interrupted.stream()
+        unansweredProposals.stream()
                 .filter(propose -> !propose.answer().isDone())
                 .forEach(propose -> retry(propose, leaderInfo));
-        interrupted = List.of();
+        unansweredProposals = List.of();
     }
 
     private void retry(RaftActor.Propose propose, LeaderInfo leaderInfo) {
@@ -139,38 +144,39 @@ final class Forwarding {
         }
     }
 
-    private CompletableFuture<Void> catchUp() {
-        CompletableFuture<Void> reached = new CompletableFuture<>();
-        if (!interrupted.isEmpty()) {
-            driver.step(new Input.ReadIndex(driver.requests().add(List.of(reached))));
+    private CompletableFuture<Void> awaitCatchUp() {
+        CompletableFuture<Void> readBarrier = new CompletableFuture<>();
+        if (!unansweredProposals.isEmpty()) {
+            driver.step(new Input.ReadIndex(driver.requests().add(List.of(readBarrier))));
         }
-        return reached;
+        return readBarrier;
     }
 
-    void change(MembershipChange change, CompletableFuture<Void> answer) {
-        long number = driver.requests().add(localCallback(answer, done -> answer.complete(null)));
-        Optional<NodeId> leader = otherLeader();
+    void changeMembership(MembershipChange change, CompletableFuture<Void> answer) {
+        long requestNumber = driver.requests().add(localCallback(answer, done -> answer.complete(null)));
+        Optional<NodeId> leader = remoteLeader();
         if (leader.isEmpty()) {
-            driver.change(number, change);
+            driver.submitChange(requestNumber, change);
         } else {
-            ask(leader.get(), number, new Payload.AskChange(number, change));
+            sendRequest(leader.get(), requestNumber, new Payload.ChangeRequest(requestNumber, change));
         }
     }
 
-    void transfer(Optional<NodeId> to, CompletableFuture<NodeId> answer) {
-        long number = driver.requests().add(localCallback(answer, text -> answer.complete(new NodeId(text))));
-        Optional<NodeId> leader = otherLeader();
+    void transferLeadership(Optional<NodeId> to, CompletableFuture<NodeId> answer) {
+        long requestNumber = driver.requests().add(localCallback(answer, text -> answer.complete(new NodeId(text))));
+        Optional<NodeId> leader = remoteLeader();
         if (leader.isEmpty()) {
-            driver.step(new Input.Transfer(number, to));
+            driver.step(new Input.Transfer(requestNumber, to));
         } else {
-            ask(leader.get(), number, new Payload.AskTransfer(number, to));
+            sendRequest(leader.get(), requestNumber, new Payload.TransferRequest(requestNumber, to));
         }
     }
 
-    private void ask(NodeId leader, long number, Payload request) {
+    private void sendRequest(NodeId leader, long requestNumber, Payload request) {
         if (!driver.router().send(leader, request, System.nanoTime())) {
             driver.requests()
-                    .complete(Payload.Answered.failed(number, "the leader, " + leader + ", is not responding", false));
+                    .complete(Payload.LeaderResponse.failed(
+                            requestNumber, "the leader, " + leader + ", is not responding", false));
         }
     }
 
@@ -183,8 +189,8 @@ final class Forwarding {
             }
 
             @Override
-            public void failed(String reason, boolean unknown) {
-                answer.completeExceptionally(unknown ? new OutcomeUnclear(reason) : refusal(reason));
+            public void failed(String reason, boolean isOutcomeUnknown) {
+                answer.completeExceptionally(isOutcomeUnknown ? new OutcomeUnclear(reason) : refusal(reason));
             }
 
             @Override
@@ -201,44 +207,44 @@ final class Forwarding {
 
     /** Handles membership and transfer requests from followers, and replies from the leader. */
     void onMessage(NodeId from, Payload payload) {
-        if (payload instanceof Payload.Refused refused) {
+        if (payload instanceof Payload.ProposalRefused refused) {
             onRefused(from, refused);
-        } else if (payload instanceof Payload.AskChange ask) {
-            long number = driver.requests().add(remoteCallback(from, ask.number()));
-            driver.change(number, ask.change());
-        } else if (payload instanceof Payload.AskTransfer ask) {
-            long number = driver.requests().add(remoteCallback(from, ask.number()));
-            driver.step(new Input.Transfer(number, ask.to()));
-        } else if (payload instanceof Payload.Answered answered) {
-            driver.requests().complete(answered);
+        } else if (payload instanceof Payload.ChangeRequest request) {
+            long requestNumber = driver.requests().add(remoteCallback(from, request.number()));
+            driver.submitChange(requestNumber, request.change());
+        } else if (payload instanceof Payload.TransferRequest ask) {
+            long requestNumber = driver.requests().add(remoteCallback(from, ask.number()));
+            driver.step(new Input.Transfer(requestNumber, ask.to()));
+        } else if (payload instanceof Payload.LeaderResponse reply) {
+            driver.requests().complete(reply);
         }
     }
 
     /** Ignores a refusal from a former leader, because the new leader may have received the proposal by now. */
-    private void onRefused(NodeId from, Payload.Refused refused) {
+    private void onRefused(NodeId from, Payload.ProposalRefused refused) {
         boolean isOutdated =
                 driver.state().leader().filter(leader -> !leader.equals(from)).isPresent();
-        RaftActor.Propose propose = isOutdated ? null : inFlight.remove(new RequestId(refused.request()));
+        RaftActor.Propose propose = isOutdated ? null : inFlightProposals.remove(new RequestId(refused.request()));
         if (propose != null) {
             propose.answer().completeExceptionally(new NotProposed(refused.reason()));
         }
     }
 
-    private PendingRequests.Callback remoteCallback(NodeId from, long remoteNumber) {
+    private PendingRequests.Callback remoteCallback(NodeId from, long remoteRequestNumber) {
         return new PendingRequests.Callback() {
             @Override
             public void done(String text) {
-                answer(Payload.Answered.done(remoteNumber, text));
+                answer(Payload.LeaderResponse.done(remoteRequestNumber, text));
             }
 
             @Override
-            public void failed(String reason, boolean unknown) {
-                answer(Payload.Answered.failed(remoteNumber, reason, unknown));
+            public void failed(String reason, boolean isOutcomeUnknown) {
+                answer(Payload.LeaderResponse.failed(remoteRequestNumber, reason, isOutcomeUnknown));
             }
 
             @Override
             public void refused(String reason) {
-                answer(Payload.Answered.refused(remoteNumber, reason));
+                answer(Payload.LeaderResponse.refused(remoteRequestNumber, reason));
             }
 
             @Override
@@ -247,17 +253,18 @@ final class Forwarding {
                 return false;
             }
 
-            private void answer(Payload answered) {
-                driver.router().send(from, answered, System.nanoTime());
+            private void answer(Payload reply) {
+                driver.router().send(from, reply, System.nanoTime());
             }
         };
     }
 
     /** Call when the node stops. */
     void failAll() {
-        inFlight.values()
+        inFlightProposals
+                .values()
                 .forEach(propose -> propose.answer()
                         .completeExceptionally(new OutcomeUnclear("the node stopped before the change was applied")));
-        inFlight.clear();
+        inFlightProposals.clear();
     }
 }

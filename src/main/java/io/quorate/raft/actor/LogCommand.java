@@ -11,7 +11,7 @@ import java.util.Arrays;
  */
 sealed interface LogCommand {
 
-    byte MACHINE = 0;
+    byte STATE_MACHINE_COMMAND = 0;
     byte NODE_LIST_APPLIED = 1;
     byte AKKA_SEED_CHOSEN = 2;
 
@@ -24,21 +24,21 @@ sealed interface LogCommand {
     record AkkaSeedChosen(String address, int epoch) implements LogCommand {}
 
     default Bytes encode() {
-        if (this instanceof ForStateMachine machine) {
-            byte[] bytes = new byte[machine.data().size() + 1];
-            bytes[0] = MACHINE;
+        if (this instanceof ForStateMachine command) {
+            byte[] bytes = new byte[command.data().size() + 1];
+            bytes[0] = STATE_MACHINE_COMMAND;
             System.arraycopy(
-                    machine.data().unsafeArray(), 0, bytes, 1, machine.data().size());
-            return Bytes.owning(bytes);
+                    command.data().unsafeArray(), 0, bytes, 1, command.data().size());
+            return Bytes.wrap(bytes);
         }
         BinaryOut out = new BinaryOut(64);
-        if (this instanceof NodeListApplied applied) {
-            out.putByte(NODE_LIST_APPLIED).putText(applied.nodes());
+        if (this instanceof NodeListApplied nodeList) {
+            out.putByte(NODE_LIST_APPLIED).putText(nodeList.nodes());
         } else {
-            AkkaSeedChosen chosen = (AkkaSeedChosen) this;
-            out.putByte(AKKA_SEED_CHOSEN).putText(chosen.address()).putInt(chosen.epoch());
+            AkkaSeedChosen seed = (AkkaSeedChosen) this;
+            out.putByte(AKKA_SEED_CHOSEN).putText(seed.address()).putInt(seed.epoch());
         }
-        return Bytes.owning(out.toArray());
+        return Bytes.wrap(out.toArray());
     }
 
     /**
@@ -48,15 +48,17 @@ sealed interface LogCommand {
      */
     static LogCommand decode(Bytes data) {
         byte[] bytes = data.unsafeArray();
-        if (bytes.length > 0 && bytes[0] == MACHINE) {
-            return new ForStateMachine(Bytes.owning(Arrays.copyOfRange(bytes, 1, bytes.length)));
+        if (bytes.length > 0 && bytes[0] == STATE_MACHINE_COMMAND) {
+            return new ForStateMachine(Bytes.wrap(Arrays.copyOfRange(bytes, 1, bytes.length)));
         }
         BinaryIn in = new BinaryIn(bytes);
         byte kind = in.getByte();
         return switch (kind) {
             case NODE_LIST_APPLIED -> new NodeListApplied(in.getText());
             case AKKA_SEED_CHOSEN -> new AkkaSeedChosen(in.getText(), in.getInt());
-            default -> throw new IllegalArgumentException("unknown command kind " + kind + " in the Raft log: upgrade this node");
+            default ->
+                throw new IllegalArgumentException(
+                        "unknown command kind " + kind + " in the Raft log: upgrade this node");
         };
     }
 }

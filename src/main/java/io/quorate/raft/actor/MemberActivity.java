@@ -9,12 +9,12 @@ import java.util.Optional;
  *
  * @param active whether the member responded within an election timeout, with the incarnation (storage identity) that
  *     the Raft configuration lists for it
- * @param age the time since the member's last response; empty if it has never responded to this leader
- * @param match the highest index up to which the member's durable log matches the leader's
+ * @param timeSinceResponse the time since the member's last response; empty if it has never responded to this leader
+ * @param matchIndex the highest index up to which the member's durable log matches the leader's
  */
-public record MemberActivity(NodeId node, boolean active, Optional<Duration> age, long match) {
+public record MemberActivity(NodeId node, boolean active, Optional<Duration> timeSinceResponse, long matchIndex) {
 
-    MemberActivity agedBy(Duration time) {
-        return new MemberActivity(node, active, age.map(time::plus), match);
+    MemberActivity plusElapsed(Duration elapsed) {
+        return new MemberActivity(node, active, timeSinceResponse.map(elapsed::plus), matchIndex);
     }
 }

@@ -2,11 +2,11 @@ package io.quorate.raft.actor;
 
 import io.quorate.raft.core.membership.MembershipChange;
 import io.quorate.raft.core.membership.MembershipChange.AddLearner;
-import io.quorate.raft.core.membership.MembershipChange.Bind;
-import io.quorate.raft.core.membership.MembershipChange.Prefer;
+import io.quorate.raft.core.membership.MembershipChange.BindIncarnation;
 import io.quorate.raft.core.membership.MembershipChange.Promote;
 import io.quorate.raft.core.membership.MembershipChange.Remove;
-import io.quorate.raft.core.membership.MembershipChange.Replace;
+import io.quorate.raft.core.membership.MembershipChange.ReplaceIncarnation;
+import io.quorate.raft.core.membership.MembershipChange.SetPriority;
 
 /** Describes membership changes for the node's log file. */
 final class MembershipChangeText {
@@ -28,13 +28,13 @@ final class MembershipChangeText {
         if (change instanceof Remove) {
             return "is removed";
         }
-        if (change instanceof Replace) {
+        if (change instanceof ReplaceIncarnation) {
             return "has new storage, and becomes a voter again once it has caught up";
         }
-        if (change instanceof Bind) {
+        if (change instanceof BindIncarnation) {
             return "has made first contact and now counts towards the quorum";
         }
-        return change instanceof Prefer prefer
+        return change instanceof SetPriority prefer
                 ? "is given priority " + prefer.priority()
                 : "has reported its address and version";
     }

@@ -46,12 +46,12 @@ final class MembershipPlanner {
             NodeId node,
             Incarnation incarnation,
             Payload.Hello hello,
-            long heardAt,
+            long receivedAt,
             Optional<Incarnation> previousIncarnation,
-            long previousHeardAt) {
+            long previousReceivedAt) {
 
         boolean isDuplicateProcess(long now) {
-            return previousIncarnation.isPresent() && now - previousHeardAt < DUPLICATE_WINDOW_NANOS;
+            return previousIncarnation.isPresent() && now - previousReceivedAt < DUPLICATE_WINDOW_NANOS;
         }
     }
 
@@ -75,11 +75,11 @@ final class MembershipPlanner {
 
     /** Whether the member is this node in its current incarnation. */
     boolean isSelf(Member member) {
-        return member.is(settings.node(), incarnation);
+        return member.hasIdentity(settings.node(), incarnation);
     }
 
-    Payload.Hello hello(boolean wantsAnswer, boolean member, LogReport log) {
-        return new Payload.Hello(wantsAnswer, member, configuredNodes, settings.labels(), Optional.of(log));
+    Payload.Hello hello(boolean wantsAnswer, boolean isMember, LogReport log) {
+        return new Payload.Hello(wantsAnswer, isMember, configuredNodes, settings.labels(), Optional.of(log));
     }
 
     void setIncarnation(Incarnation newIncarnation) {
@@ -87,10 +87,10 @@ final class MembershipPlanner {
     }
 
     void onHello(WireMessage.Header header, Payload.Hello hello, long now) {
-        lastHellos.values().removeIf(lastHello -> now - lastHello.heardAt() >= HELLO_TTL_NANOS);
-        Optional<LastHello> known = Optional.ofNullable(lastHellos.get(header.from()));
-        Optional<LastHello> otherIncarnation =
-                known.filter(v -> !v.incarnation().equals(header.incarnation()));
+        lastHellos.values().removeIf(lastHello -> now - lastHello.receivedAt() >= HELLO_TTL_NANOS);
+        Optional<LastHello> previousHello = Optional.ofNullable(lastHellos.get(header.from()));
+        Optional<LastHello> helloFromOtherIncarnation =
+                previousHello.filter(peerHello -> !peerHello.incarnation().equals(header.incarnation()));
         lastHellos.put(
                 header.from(),
                 new LastHello(
@@ -98,16 +98,16 @@ final class MembershipPlanner {
                         header.incarnation(),
                         hello,
                         now,
-                        otherIncarnation
+                        helloFromOtherIncarnation
                                 .map(LastHello::incarnation)
-                                .or(() -> known.flatMap(LastHello::previousIncarnation)),
-                        otherIncarnation
-                                .map(LastHello::heardAt)
-                                .or(() -> known.map(LastHello::previousHeardAt))
+                                .or(() -> previousHello.flatMap(LastHello::previousIncarnation)),
+                        helloFromOtherIncarnation
+                                .map(LastHello::receivedAt)
+                                .or(() -> previousHello.map(LastHello::previousReceivedAt))
                                 .orElse(0L)));
         if (!hello.member()) {
             knownClusterMembers.remove(header.from());
-        } else if (header.clusterId().isPresent() && isListed(header.from())) {
+        } else if (header.clusterId().isPresent() && isConfiguredNode(header.from())) {
             knownClusterMembers.add(header.from());
         }
     }
@@ -121,50 +121,55 @@ final class MembershipPlanner {
     }
 
     private Stream<LastHello> recentHellos(long now) {
-        return lastHellos.values().stream().filter(lastHello -> now - lastHello.heardAt() < HELLO_TTL_NANOS);
+        return lastHellos.values().stream().filter(lastHello -> now - lastHello.receivedAt() < HELLO_TTL_NANOS);
     }
 
     // ---- bootstrap ----
 
     /** A message that explains why this empty node cannot bootstrap the Raft cluster yet; empty if it can. */
-    Optional<String> bootstrapObstacle(long now) {
+    Optional<String> reasonCannotBootstrap(long now) {
         if (settings.waitToJoin()) {
             return Optional.of("this node is waiting to be added to a Raft cluster");
         }
-        if (settings.isAlone()) {
+        if (settings.isStandalone()) {
             return Optional.empty();
         }
-        Optional<LastHello> member =
-                recentHellos(now).filter(v -> v.hello().member()).findFirst();
-        if (member.isPresent()) {
-            return Optional.of(
-                    "node " + member.get().node() + " already belongs to a Raft cluster, which must add this node");
+        Optional<LastHello> helloFromMember = recentHellos(now)
+                .filter(peerHello -> peerHello.hello().member())
+                .findFirst();
+        if (helloFromMember.isPresent()) {
+            return Optional.of("node " + helloFromMember.get().node()
+                    + " already belongs to a Raft cluster, which must add this node");
         }
         if (knowsExistingCluster()) {
             return Optional.of("node " + knownClusterMembers.iterator().next()
                     + " already belongs to a Raft cluster, which must add this node, but is now"
                     + " unreachable. If that cluster is permanently lost, restart this node");
         }
-        Optional<LastHello> other = recentListedHellos(now)
-                .filter(v -> !v.hello().nodes().equals(configuredNodes))
+        Optional<LastHello> helloWithDifferentList = recentHellosFromConfiguredNodes(now)
+                .filter(peerHello -> !peerHello.hello().nodes().equals(configuredNodes))
                 .findFirst();
-        if (other.isPresent()) {
+        if (helloWithDifferentList.isPresent()) {
             return Optional.of("RaftNodes differs between nodes: this node has " + configuredNodes + ", but node "
-                    + other.get().node() + " has " + other.get().hello().nodes());
+                    + helloWithDifferentList.get().node() + " has "
+                    + helloWithDifferentList.get().hello().nodes());
         }
-        long agreeing = 1 + recentListedHellos(now).count();
+        long agreeingNodes = 1 + recentHellosFromConfiguredNodes(now).count();
         int majority = settings.nodes().size() / 2 + 1;
-        return agreeing >= majority
+        return agreeingNodes >= majority
                 ? Optional.empty()
-                : Optional.of("only " + agreeing + " of " + settings.nodes().size() + " nodes can be reached; "
-                        + majority + " are needed to bootstrap the Raft cluster");
+                : Optional.of(
+                        "only " + agreeingNodes + " of " + settings.nodes().size() + " nodes can be reached; "
+                                + majority + " are needed to bootstrap the Raft cluster");
     }
 
-    private Stream<LastHello> recentListedHellos(long now) {
-        return recentHellos(now).filter(v -> !v.node().equals(settings.node())).filter(v -> isListed(v.node()));
+    private Stream<LastHello> recentHellosFromConfiguredNodes(long now) {
+        return recentHellos(now)
+                .filter(peerHello -> !peerHello.node().equals(settings.node()))
+                .filter(peerHello -> isConfiguredNode(peerHello.node()));
     }
 
-    private boolean isListed(NodeId node) {
+    private boolean isConfiguredNode(NodeId node) {
         return settings.nodes().stream().anyMatch(peer -> peer.id().equals(node));
     }
 
@@ -178,10 +183,10 @@ final class MembershipPlanner {
         for (Peer peer : settings.nodes()) {
             if (!peer.id().equals(settings.node())) {
                 Optional<LastHello> lastHello = recentHellos(now)
-                        .filter(v -> v.node().equals(peer.id()))
+                        .filter(peerHello -> peerHello.node().equals(peer.id()))
                         .findFirst();
                 TreeMap<String, String> labels = new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, peer.address()));
-                lastHello.ifPresent(v -> labels.putAll(v.hello().labels()));
+                lastHello.ifPresent(peerHello -> labels.putAll(peerHello.hello().labels()));
                 members.add(new Member(peer.id(), lastHello.map(LastHello::incarnation), Suffrage.VOTER, 0, labels));
             }
         }
@@ -194,9 +199,9 @@ final class MembershipPlanner {
     /**
      * The membership change that the leader should make next.
      *
-     * @param appliedList the configured node list that was last applied to the membership
+     * @param appliedNodeList the configured node list that was last applied to the membership
      */
-    Optional<MembershipChange> nextChange(RaftState state, Optional<String> appliedList, long now) {
+    Optional<MembershipChange> nextChange(RaftState state, Optional<String> appliedNodeList, long now) {
         Configuration configuration = state.configuration().orElseThrow();
         if (state.configurationIndex() == BOOTSTRAP_INDEX && hasAllIncarnations(configuration)) {
             return Optional.of(bootstrapConfirmation());
@@ -204,7 +209,7 @@ final class MembershipPlanner {
         for (Member member : configuration.members()) {
             Optional<MembershipChange> change = ownLabelChange(member)
                     .or(() -> recentHellos(now)
-                            .filter(v -> v.node().equals(member.id()))
+                            .filter(peerHello -> peerHello.node().equals(member.id()))
                             .findFirst()
                             .flatMap(lastHello -> changeFor(configuration, state, member, lastHello, now)));
             if (change.isPresent()) {
@@ -212,7 +217,7 @@ final class MembershipPlanner {
             }
         }
         return promotion(configuration, state)
-                .or(() -> shouldApplyList(configuration, appliedList, now)
+                .or(() -> shouldApplyNodeList(configuration, appliedNodeList, now)
                         ? addition(configuration, now).or(() -> removal(configuration, state, now))
                         : Optional.empty());
     }
@@ -244,18 +249,18 @@ final class MembershipPlanner {
     private Optional<MembershipChange> changeFor(
             Configuration configuration, RaftState state, Member member, LastHello lastHello, long now) {
         if (member.incarnation().isEmpty()) {
-            return Optional.of(new MembershipChange.Bind(member.id(), lastHello.incarnation()));
+            return Optional.of(new MembershipChange.BindIncarnation(member.id(), lastHello.incarnation()));
         }
-        if (!member.is(lastHello.node(), lastHello.incarnation())) {
+        if (!member.hasIdentity(lastHello.node(), lastHello.incarnation())) {
             // The node has new storage. Replace it only if it is at its known address and the other members have a
             // quorum without it.
             String address = String.valueOf(lastHello.hello().labels().get(RaftNodeSettings.ADDRESS));
             boolean isKnownAddress = address.equals(member.labels().get(RaftNodeSettings.ADDRESS))
                     || settings.nodes().contains(new Peer(member.id(), address));
-            boolean othersHaveQuorum = configuration.without(member.id()).isMajority(active(state, now))
+            boolean othersHaveQuorum = configuration.without(member.id()).isMajority(isActivePredicate(state, now))
                     || configuration.without(member.id()).voters().isEmpty();
             return isKnownAddress && othersHaveQuorum && !lastHello.isDuplicateProcess(now)
-                    ? Optional.of(new MembershipChange.Replace(member.id(), lastHello.incarnation()))
+                    ? Optional.of(new MembershipChange.ReplaceIncarnation(member.id(), lastHello.incarnation()))
                     : Optional.empty();
         }
         TreeMap<String, String> labels = new TreeMap<>(lastHello.hello().labels());
@@ -279,22 +284,26 @@ final class MembershipPlanner {
      * Whether the configured node list has changed since it was last applied, and a majority of the reachable members
      * has the new list.
      */
-    private boolean shouldApplyList(Configuration configuration, Optional<String> appliedList, long now) {
-        if (settings.nodes().isEmpty() || appliedList.equals(Optional.of(listText()))) {
+    private boolean shouldApplyNodeList(Configuration configuration, Optional<String> appliedNodeList, long now) {
+        if (settings.nodes().isEmpty() || appliedNodeList.equals(Optional.of(nodeListText()))) {
             return false;
         }
-        List<Member> others = configuration.members().stream()
+        List<Member> reachableMembers = configuration.members().stream()
                 .filter(member -> !member.id().equals(settings.node()))
-                .filter(member -> recentHellos(now).anyMatch(v -> v.node().equals(member.id())))
+                .filter(member ->
+                        recentHellos(now).anyMatch(peerHello -> peerHello.node().equals(member.id())))
                 .toList();
-        long agreeing =
-                1 + others.stream().filter(member -> hasSameList(member, now)).count();
-        return agreeing > (others.size() + 1) / 2;
+        long agreeingNodes = 1
+                + reachableMembers.stream()
+                        .filter(member -> hasSameNodeList(member, now))
+                        .count();
+        return agreeingNodes > (reachableMembers.size() + 1) / 2;
     }
 
-    private boolean hasSameList(Member member, long now) {
+    private boolean hasSameNodeList(Member member, long now) {
         return recentHellos(now)
-                .anyMatch(v -> v.node().equals(member.id()) && v.hello().nodes().equals(configuredNodes));
+                .anyMatch(peerHello -> peerHello.node().equals(member.id())
+                        && peerHello.hello().nodes().equals(configuredNodes));
     }
 
     /**
@@ -302,19 +311,19 @@ final class MembershipPlanner {
      * This also holds for the very first list: a cluster that lost its first leader right after the bootstrap may be
      * given a different list before any list was recorded.
      */
-    boolean canRecordList(Configuration configuration, Optional<String> appliedList, long now) {
-        return shouldApplyList(configuration, appliedList, now) && matchesList(configuration);
+    boolean canRecordNodeList(Configuration configuration, Optional<String> appliedNodeList, long now) {
+        return shouldApplyNodeList(configuration, appliedNodeList, now) && matchesNodeList(configuration);
     }
 
     /** Whether the members are exactly the configured nodes. */
-    boolean matchesList(Configuration configuration) {
+    boolean matchesNodeList(Configuration configuration) {
         return !settings.nodes().isEmpty()
                 && configuration.members().size() == settings.nodes().size()
                 && settings.nodes().stream()
                         .allMatch(peer -> configuration.member(peer.id()).isPresent());
     }
 
-    String listText() {
+    String nodeListText() {
         return String.join(",", configuredNodes);
     }
 
@@ -322,15 +331,15 @@ final class MembershipPlanner {
         return settings.nodes().stream()
                 .filter(peer -> configuration.member(peer.id()).isEmpty())
                 .map(peer -> recentHellos(now)
-                        .filter(v -> v.node().equals(peer.id()))
+                        .filter(peerHello -> peerHello.node().equals(peer.id()))
                         .findFirst())
                 .flatMap(Optional::stream)
-                .<MembershipChange>map(v -> new MembershipChange.AddLearner(new Member(
-                        v.node(),
-                        Optional.of(v.incarnation()),
+                .<MembershipChange>map(peerHello -> new MembershipChange.AddLearner(new Member(
+                        peerHello.node(),
+                        Optional.of(peerHello.incarnation()),
                         Suffrage.LEARNER,
                         0,
-                        new TreeMap<>(v.hello().labels()))))
+                        new TreeMap<>(peerHello.hello().labels()))))
                 .findFirst();
     }
 
@@ -339,28 +348,28 @@ final class MembershipPlanner {
      * have a reachable majority.
      */
     private Optional<MembershipChange> removal(Configuration configuration, RaftState state, long now) {
-        boolean allVote = settings.nodes().stream().allMatch(peer -> configuration.isVoter(peer.id()));
-        if (!allVote) {
+        boolean areAllVoters = settings.nodes().stream().allMatch(peer -> configuration.isVoter(peer.id()));
+        if (!areAllVoters) {
             return Optional.empty();
         }
         return configuration.members().stream()
                 .map(Member::id)
                 .filter(id ->
                         settings.nodes().stream().noneMatch(peer -> peer.id().equals(id)))
-                .filter(id -> configuration.without(id).isMajority(active(state, now)))
+                .filter(id -> configuration.without(id).isMajority(isActivePredicate(state, now)))
                 .<MembershipChange>map(MembershipChange.Remove::new)
                 .findFirst();
     }
 
-    private Predicate<Member> active(RaftState state, long now) {
-        long limit = settings.raft().electionTimeout().toNanos();
+    private Predicate<Member> isActivePredicate(RaftState state, long now) {
+        long timeoutNanos = settings.raft().electionTimeout().toNanos();
         return member -> {
             PeerStatus status = state.peers().get(member.id());
             return member.id().equals(settings.node())
                     || (status != null
                             && status.isAdmitted()
-                            && status.heardAtNanos().isPresent()
-                            && now - status.heardAtNanos().getAsLong() < limit);
+                            && status.lastResponseAtNanos().isPresent()
+                            && now - status.lastResponseAtNanos().getAsLong() < timeoutNanos);
         };
     }
 }

@@ -14,10 +14,10 @@ import java.util.Optional;
  * The leader's view of the members. The leader reads it from the core, and a follower uses the leader's latest report.
  * A report is valid only in the term in which it was sent.
  *
- * @param received empty until a leader has sent a report
+ * @param lastReport empty until a leader has sent a report
  * @param receivedAtNanos monotonic time
  */
-record MembershipView(Optional<Payload.MembershipReport> received, long receivedAtNanos) {
+record MembershipView(Optional<Payload.MembershipReport> lastReport, long receivedAtNanos) {
 
     static final MembershipView NONE = new MembershipView(Optional.empty(), 0);
 
@@ -25,28 +25,32 @@ record MembershipView(Optional<Payload.MembershipReport> received, long received
         List<MemberActivity> members = new ArrayList<>();
         members.add(new MemberActivity(self, true, Optional.of(Duration.ZERO), state.durableIndex()));
         state.peers().forEach((id, peer) -> {
-            Optional<Duration> age = age(peer, nowNanos);
+            Optional<Duration> age = timeSinceResponse(peer, nowNanos);
             boolean isActive = peer.isAdmitted()
-                    && age.filter(a -> a.compareTo(electionTimeout) < 0).isPresent();
-            members.add(new MemberActivity(id, isActive, age, peer.match()));
+                    && age.filter(elapsed -> elapsed.compareTo(electionTimeout) < 0)
+                            .isPresent();
+            members.add(new MemberActivity(id, isActive, age, peer.matchIndex()));
         });
         return members;
     }
 
-    private static Optional<Duration> age(PeerStatus peer, long nowNanos) {
-        return peer.heardAtNanos().isPresent()
+    private static Optional<Duration> timeSinceResponse(PeerStatus peer, long nowNanos) {
+        return peer.lastResponseAtNanos().isPresent()
                 ? Optional.of(Duration.ofNanos(
-                        Math.max(0, nowNanos - peer.heardAtNanos().getAsLong())))
+                        Math.max(0, nowNanos - peer.lastResponseAtNanos().getAsLong())))
                 : Optional.empty();
     }
 
     /** The report that a leader sends to its followers. */
-    static Payload.MembershipReport payload(RaftState state, NodeId self, Duration electionTimeout, long nowNanos) {
+    static Payload.MembershipReport toReport(RaftState state, NodeId self, Duration electionTimeout, long nowNanos) {
         return new Payload.MembershipReport(
                 state.term(),
                 leaderView(state, self, electionTimeout, nowNanos).stream()
-                        .map(s -> new Payload.MembershipReport.MemberEntry(
-                                s.node(), s.active(), s.age().map(Duration::toMillis), s.match()))
+                        .map(member -> new Payload.MembershipReport.MemberEntry(
+                                member.node(),
+                                member.active(),
+                                member.timeSinceResponse().map(Duration::toMillis),
+                                member.matchIndex()))
                         .toList());
     }
 
@@ -56,14 +60,18 @@ record MembershipView(Optional<Payload.MembershipReport> received, long received
             return leaderView(state, self, electionTimeout, nowNanos);
         }
         boolean isCurrent = state.leader().isPresent()
-                && received.filter(membershipReport -> membershipReport.term() == state.term())
+                && lastReport
+                        .filter(membershipReport -> membershipReport.term() == state.term())
                         .isPresent();
         Duration elapsed = Duration.ofNanos(Math.max(0, nowNanos - receivedAtNanos));
         return isCurrent
-                ? received.get().members().stream()
-                        .map(s -> new MemberActivity(
-                                        s.node(), s.active(), s.ageMillis().map(Duration::ofMillis), s.match())
-                                .agedBy(elapsed))
+                ? lastReport.get().members().stream()
+                        .map(member -> new MemberActivity(
+                                        member.node(),
+                                        member.active(),
+                                        member.ageMillis().map(Duration::ofMillis),
+                                        member.match())
+                                .plusElapsed(elapsed))
                         .toList()
                 : List.of();
     }

@@ -48,7 +48,7 @@ final class PeerRouter {
     private final RaftNodeSettings settings;
     private Incarnation incarnation;
     private final RaftTransport transport;
-    private final long connection;
+    private final long connectionId;
 
     private Optional<Configuration> configuration = Optional.empty();
     private Optional<RaftClusterId> clusterId = Optional.empty();
@@ -61,13 +61,13 @@ final class PeerRouter {
     private final Map<NodeId, StaleMessageFilter> staleFilters = new HashMap<>();
     private final Map<NodeId, Sender> senders = new HashMap<>();
     private long sequence;
-    private final Set<String> reported = new HashSet<>();
+    private final Set<String> loggedSubjects = new HashSet<>();
 
-    PeerRouter(RaftNodeSettings settings, Incarnation incarnation, RaftTransport transport, long connection) {
+    PeerRouter(RaftNodeSettings settings, Incarnation incarnation, RaftTransport transport, long connectionId) {
         this.settings = settings;
         this.incarnation = incarnation;
         this.transport = transport;
-        this.connection = connection;
+        this.connectionId = connectionId;
     }
 
     /**
@@ -83,7 +83,7 @@ final class PeerRouter {
                 || state.configurationIndex() > MembershipPlanner.BOOTSTRAP_INDEX
                 || state.log().lastIndex() > MAX_BOOTSTRAP_ENTRIES;
         configuration = state.configurationIndex() > 0 ? state.configuration() : Optional.empty();
-        clusterId = configuration.map(members -> leaderClusterId.orElse(members.group()));
+        clusterId = configuration.map(members -> leaderClusterId.orElse(members.clusterId()));
     }
 
     void setIncarnation(Incarnation newIncarnation) {
@@ -111,7 +111,7 @@ final class PeerRouter {
      * Sends a message to whichever node listens at the address. Used between nodes that do not know each other yet.
      * Bypasses flow control, so call it rarely.
      */
-    void sendTo(String address, Payload payload, long nowNanos) {
+    void sendToAddress(String address, Payload payload, long nowNanos) {
         transport.send(address, message(Optional.empty(), payload, nowNanos));
     }
 
@@ -123,7 +123,7 @@ final class PeerRouter {
                         incarnation,
                         settings.address(),
                         to,
-                        connection,
+                        connectionId,
                         ++sequence,
                         nowNanos),
                 payload);
@@ -152,11 +152,11 @@ final class PeerRouter {
 
     /** The known addresses of all other nodes. */
     Set<String> addresses() {
-        Set<String> all = new TreeSet<>();
-        settings.nodes().forEach(peer -> all.add(peer.address()));
-        configuration.ifPresent(c -> c.members().forEach(m -> addressOf(m.id()).ifPresent(all::add)));
-        all.remove(settings.address());
-        return all;
+        Set<String> peerAddresses = new TreeSet<>();
+        settings.nodes().forEach(peer -> peerAddresses.add(peer.address()));
+        configuration.ifPresent(c -> c.members().forEach(m -> addressOf(m.id()).ifPresent(peerAddresses::add)));
+        peerAddresses.remove(settings.address());
+        return peerAddresses;
     }
 
     boolean accepts(WireMessage message, long nowNanos) {
@@ -203,11 +203,11 @@ final class PeerRouter {
             }
             return false;
         }
-        boolean fresh = isFresh(header, nowNanos);
-        if (fresh && !isEstablished && isReplication(message.payload())) {
+        boolean isRecent = acceptIfRecent(header, nowNanos);
+        if (isRecent && !isEstablished && isReplication(message.payload())) {
             leaderClusterId = header.clusterId();
         }
-        return fresh;
+        return isRecent;
     }
 
     private static boolean isReplication(Payload payload) {
@@ -243,7 +243,7 @@ final class PeerRouter {
     private boolean isMember(WireMessage.Header header) {
         return configuration
                 .flatMap(c -> c.member(header.from()))
-                .filter(member -> member.is(header.from(), header.incarnation()))
+                .filter(member -> member.hasIdentity(header.from(), header.incarnation()))
                 .isPresent();
     }
 
@@ -275,20 +275,20 @@ final class PeerRouter {
                         || protocol.message() instanceof TimeoutNow);
     }
 
-    private boolean isFresh(WireMessage.Header header, long nowNanos) {
+    private boolean acceptIfRecent(WireMessage.Header header, long nowNanos) {
         if (senders.size() >= MAX_SENDERS && !senders.containsKey(header.from())) {
             return false;
         }
-        boolean fresh = staleFilters
+        boolean isRecent = staleFilters
                 .computeIfAbsent(
                         header.from(),
                         unused -> new StaleMessageFilter(settings.raft().electionTimeout()))
                 .accept(header, nowNanos);
-        if (fresh) {
+        if (isRecent) {
             senders.put(header.from(), new Sender(header.address(), header.incarnation()));
-            link(header.from()).onHeard(nowNanos);
+            link(header.from()).onMessageReceived(nowNanos);
         }
-        return fresh;
+        return isRecent;
     }
 
     boolean isActive(NodeId node, long nowNanos) {
@@ -297,9 +297,9 @@ final class PeerRouter {
     }
 
     /** The time of the node's last message; empty if there was none since this node started. */
-    OptionalLong heardAtNanos(NodeId node) {
+    OptionalLong lastMessageAtNanos(NodeId node) {
         PeerLink link = links.get(node);
-        return link == null ? OptionalLong.empty() : link.heardAtNanos();
+        return link == null ? OptionalLong.empty() : link.lastMessageAtNanos();
     }
 
     private PeerLink link(NodeId node) {
@@ -312,7 +312,7 @@ final class PeerRouter {
 
     /** Logs an error once per subject. */
     void logOnce(String subject, String text, Object... arguments) {
-        if (reported.size() < MAX_SENDERS && reported.add(subject)) {
+        if (loggedSubjects.size() < MAX_SENDERS && loggedSubjects.add(subject)) {
             LOG.error(text, arguments);
         }
     }

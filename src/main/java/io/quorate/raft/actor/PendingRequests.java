@@ -24,7 +24,7 @@ final class PendingRequests {
     interface Callback {
         void done(String text);
 
-        void failed(String reason, boolean unknown);
+        void failed(String reason, boolean isOutcomeUnknown);
 
         /** The leader refused the request. */
         void refused(String reason);
@@ -33,35 +33,35 @@ final class PendingRequests {
         boolean isDone();
     }
 
-    private long lastNumber;
+    private long lastRequestNumber;
     private final Map<Long, ProposalCallback> proposals = new HashMap<>();
     private final Map<Long, List<CompletableFuture<Void>>> readers = new HashMap<>();
     private final Map<Long, Callback> callbacks = new HashMap<>();
 
     long add(ProposalCallback callback) {
-        proposals.put(++lastNumber, callback);
-        return lastNumber;
+        proposals.put(++lastRequestNumber, callback);
+        return lastRequestNumber;
     }
 
     long add(List<CompletableFuture<Void>> barriers) {
-        readers.put(++lastNumber, List.copyOf(barriers));
-        return lastNumber;
+        readers.put(++lastRequestNumber, List.copyOf(barriers));
+        return lastRequestNumber;
     }
 
     long add(Callback callback) {
-        callbacks.put(++lastNumber, callback);
-        return lastNumber;
+        callbacks.put(++lastRequestNumber, callback);
+        return lastRequestNumber;
     }
 
-    void complete(Output.Proposed proposed) {
-        ProposalCallback callback = proposals.remove(proposed.number());
+    void complete(Output.ProposalResult proposed) {
+        ProposalCallback callback = proposals.remove(proposed.requestNumber());
         if (callback == null) {
             return;
         }
-        if (proposed instanceof Output.Proposed.Appended appended) {
+        if (proposed instanceof Output.ProposalResult.Appended appended) {
             callback.appended(appended.index(), appended.term());
         } else {
-            Output.Proposed.Refused refused = (Output.Proposed.Refused) proposed;
+            Output.ProposalResult.Refused refused = (Output.ProposalResult.Refused) proposed;
             callback.refused(refused.reason(), refused.leader());
         }
     }
@@ -69,26 +69,26 @@ final class PendingRequests {
     /**
      * Completes a read barrier request.
      *
-     * @param granted called for each reader with the index that must be applied before it may read
+     * @param onGranted called for each reader with the index that must be applied before it may read
      */
-    void complete(Output.ReadAnswer answer, java.util.function.BiConsumer<Long, CompletableFuture<Void>> granted) {
-        List<CompletableFuture<Void>> waiting = readers.remove(answer.context());
-        if (waiting == null) {
+    void complete(Output.ReadAnswer answer, java.util.function.BiConsumer<Long, CompletableFuture<Void>> onGranted) {
+        List<CompletableFuture<Void>> waitingReaders = readers.remove(answer.readId());
+        if (waitingReaders == null) {
             return;
         }
-        if (answer instanceof Output.ReadAnswer.Granted read) {
-            waiting.forEach(reader -> granted.accept(read.index(), reader));
+        if (answer instanceof Output.ReadAnswer.Granted grant) {
+            waitingReaders.forEach(reader -> onGranted.accept(grant.index(), reader));
         } else {
             String reason = ((Output.ReadAnswer.Refused) answer).reason();
-            waiting.forEach(reader -> reader.completeExceptionally(new NotProposed(reason)));
+            waitingReaders.forEach(reader -> reader.completeExceptionally(new NotProposed(reason)));
         }
     }
 
     void complete(Output.ChangeAnswer answer) {
-        withCallback(answer.number(), callback -> {
+        withCallback(answer.requestNumber(), callback -> {
             if (answer instanceof Output.ChangeAnswer.Failed failed) {
-                callback.failed(failed.reason(), failed.unknown());
-            } else if (answer instanceof Output.ChangeAnswer.NotYet notYet) {
+                callback.failed(failed.reason(), failed.isOutcomeUnknown());
+            } else if (answer instanceof Output.ChangeAnswer.Deferred notYet) {
                 callback.failed(notYet.reason(), false);
             } else if (answer instanceof Output.ChangeAnswer.Refused refused) {
                 callback.refused(refused.reason());
@@ -99,7 +99,7 @@ final class PendingRequests {
     }
 
     void complete(Output.TransferAnswer answer) {
-        withCallback(answer.number(), callback -> {
+        withCallback(answer.requestNumber(), callback -> {
             if (answer instanceof Output.TransferAnswer.Failed failed) {
                 callback.failed(failed.reason(), false);
             } else if (answer instanceof Output.TransferAnswer.Refused refused) {
@@ -111,7 +111,7 @@ final class PendingRequests {
     }
 
     /** Completes a request that was forwarded to the leader. */
-    void complete(Payload.Answered answer) {
+    void complete(Payload.LeaderResponse answer) {
         withCallback(answer.number(), callback -> {
             if (answer.done()) {
                 callback.done(answer.text());
@@ -123,26 +123,27 @@ final class PendingRequests {
         });
     }
 
-    private void withCallback(long number, Consumer<Callback> consumer) {
-        Callback callback = callbacks.remove(number);
+    private void withCallback(long requestNumber, Consumer<Callback> consumer) {
+        Callback callback = callbacks.remove(requestNumber);
         if (callback != null) {
             consumer.accept(callback);
         }
     }
 
     /** Drops callbacks whose callers have stopped waiting, because the leader may have failed without replying. */
-    void sweep() {
+    void removeAbandonedCallbacks() {
         callbacks.values().removeIf(Callback::isDone);
     }
 
-    int pendingCallbacks() {
+    int pendingCallbackCount() {
         return callbacks.size();
     }
 
     /** Call when the node stops. */
     void failAll(String reason) {
         readers.values()
-                .forEach(waiting -> waiting.forEach(reader -> reader.completeExceptionally(new NotProposed(reason))));
+                .forEach(waitingReaders ->
+                        waitingReaders.forEach(reader -> reader.completeExceptionally(new NotProposed(reason))));
         callbacks.values().forEach(callback -> callback.failed(reason, true));
         proposals.values().forEach(callback -> callback.refused(reason, Optional.empty()));
         readers.clear();

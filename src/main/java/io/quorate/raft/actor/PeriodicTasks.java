@@ -33,14 +33,17 @@ final class PeriodicTasks {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicTasks.class);
 
     /** The interval between the hello messages of a node that has not been admitted to the Raft cluster yet. */
-    private static final long JOINING_HELLO_NANOS = Duration.ofMillis(250).toNanos();
+    private static final long JOINING_HELLO_INTERVAL_NANOS =
+            Duration.ofMillis(250).toNanos();
 
     /** Members keep sending hellos to show that they are reachable and to compare their node lists. */
-    private static final long MEMBER_HELLO_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long MEMBER_HELLO_INTERVAL_NANOS =
+            Duration.ofSeconds(5).toNanos();
 
-    private static final long ADMIT_EVERY_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long MEMBERSHIP_CHECK_INTERVAL_NANOS =
+            Duration.ofMillis(200).toNanos();
     /** How long a removed node refrains from elections. The leader repeats the removal notice within this time. */
-    private static final Duration ABSTENTION = Duration.ofSeconds(15);
+    private static final Duration ELECTION_ABSTENTION_PERIOD = Duration.ofSeconds(15);
 
     /**
      * The leader reports its view of the members once per this many heartbeats. The report is only informational, so it
@@ -48,31 +51,32 @@ final class PeriodicTasks {
      */
     private static final int HEARTBEATS_PER_MEMBERSHIP_VIEW = 10;
 
-    private static final long SWEEP_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long SWEEP_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final CoreDriver driver;
     private final Forwarding forwarding;
-    private final AkkaClusterFormation formation;
+    private final AkkaClusterFormation akkaClusterFormation;
     private final Deadlines deadlines;
     private final ReachabilityTracker reachabilityTracker = new ReachabilityTracker();
     private final RemovalTracker removalTracker = new RemovalTracker();
     private final RaftClusterId newClusterId = new RaftClusterId(UUID.randomUUID());
     private long nextHelloAt;
-    private long nextAdmitAt;
+    private long nextMembershipCheckAt;
     private long nextSweepAt;
     private long nextMembershipViewAt;
     private boolean isChangePending;
     private CompletableFuture<Bytes> metadataProposal = CompletableFuture.completedFuture(Bytes.EMPTY);
-    private String lastObstacle = "";
+    private String lastBootstrapDelayReason = "";
 
-    PeriodicTasks(CoreDriver driver, Forwarding forwarding, AkkaClusterFormation formation, Deadlines deadlines) {
+    PeriodicTasks(
+            CoreDriver driver, Forwarding forwarding, AkkaClusterFormation akkaClusterFormation, Deadlines deadlines) {
         this.driver = driver;
         this.deadlines = deadlines;
-        this.formation = formation;
+        this.akkaClusterFormation = akkaClusterFormation;
         this.forwarding = forwarding;
         long now = System.nanoTime();
         nextHelloAt = now;
-        nextAdmitAt = now;
+        nextMembershipCheckAt = now;
         nextSweepAt = now;
         nextMembershipViewAt = now;
     }
@@ -81,25 +85,28 @@ final class PeriodicTasks {
         long now = System.nanoTime();
         forwarding.onTick();
         if (now - nextHelloAt >= 0) {
-            nextHelloAt = now + (isAdmitted() || removalTracker.isRemoved() ? MEMBER_HELLO_NANOS : JOINING_HELLO_NANOS);
+            nextHelloAt = now
+                    + (isAdmitted() || removalTracker.isRemoved()
+                            ? MEMBER_HELLO_INTERVAL_NANOS
+                            : JOINING_HELLO_INTERVAL_NANOS);
             sendHellos(now);
         }
         if (removalTracker.clearIfReadded(
                 driver.state().configurationIndex(),
                 isInConfiguration(driver.settings().node()))) {
             LOG.info("This node is a member of the Raft cluster again");
-            driver.published().publishRemoved(Optional.empty());
+            driver.publishedState().publishRemovalMessage(Optional.empty());
         }
-        if (now - nextAdmitAt >= 0) {
-            nextAdmitAt = now + ADMIT_EVERY_NANOS;
+        if (now - nextMembershipCheckAt >= 0) {
+            nextMembershipCheckAt = now + MEMBERSHIP_CHECK_INTERVAL_NANOS;
             if (isLogEmpty()) {
                 bootstrap(now);
             } else {
                 if (driver.isLeader()) {
                     reconcileMembership(now);
                 }
-                formation
-                        .onTick(driver.published().view().metadata(), driver.state(), driver.isLeader())
+                akkaClusterFormation
+                        .onTick(driver.publishedState().view().metadata(), driver.state(), driver.isLeader())
                         .ifPresent(this::proposeIfIdle);
             }
         }
@@ -110,12 +117,12 @@ final class PeriodicTasks {
             sendMembershipView(now);
         }
         if (now - nextSweepAt >= 0) {
-            nextSweepAt = now + SWEEP_EVERY_NANOS;
+            nextSweepAt = now + SWEEP_INTERVAL_NANOS;
             reachabilityTracker
-                    .check(otherMembers(), driver.router()::heardAtNanos, now)
+                    .check(otherMembers(), driver.router()::lastMessageAtNanos, now)
                     .forEach(this::logReachability);
             driver.applier().tell(Applier.Sweep.INSTANCE);
-            driver.requests().sweep();
+            driver.requests().removeAbandonedCallbacks();
         }
     }
 
@@ -133,13 +140,13 @@ final class PeriodicTasks {
                     "Node {} at {} has been unreachable for {} s",
                     change.node(),
                     address,
-                    change.silence().toSeconds());
+                    change.timeWithoutMessages().toSeconds());
         } else {
             LOG.info(
                     "Node {} at {} is reachable again after {} s",
                     change.node(),
                     address,
-                    change.silence().toSeconds());
+                    change.timeWithoutMessages().toSeconds());
         }
     }
 
@@ -165,7 +172,7 @@ final class PeriodicTasks {
      * interval to an unreachable peer, and Raft needs that message for itself.
      */
     private void sendMembershipView(long now) {
-        Payload view = MembershipView.payload(
+        Payload view = MembershipView.toReport(
                 driver.state(),
                 driver.settings().node(),
                 driver.settings().raft().electionTimeout(),
@@ -179,11 +186,11 @@ final class PeriodicTasks {
 
     private void sendHellos(long now) {
         Payload hello = hello(true);
-        driver.router().addresses().forEach(address -> driver.router().sendTo(address, hello, now));
+        driver.router().addresses().forEach(address -> driver.router().sendToAddress(address, hello, now));
     }
 
     private Payload hello(boolean wantsAnswer) {
-        return driver.planner().hello(wantsAnswer, !isLogEmpty(), driver.state().report());
+        return driver.planner().hello(wantsAnswer, !isLogEmpty(), driver.state().logReport());
     }
 
     /**
@@ -191,7 +198,7 @@ final class PeriodicTasks {
      * that this node has lost entries. A report from another Raft cluster is ignored, because its log positions do not
      * apply here.
      */
-    private void onReport(WireMessage.Header header, Payload.Hello hello, long now) {
+    private void onLogReport(WireMessage.Header header, Payload.Hello hello, long now) {
         boolean isSameCluster = header.clusterId().isPresent()
                 && header.clusterId().equals(driver.router().clusterId());
         LogReport report = hello.log().filter(log -> isSameCluster).orElse(LogReport.NONE);
@@ -204,15 +211,15 @@ final class PeriodicTasks {
                             + " again once the Raft cluster has admitted it",
                     header.from());
         }
-        driver.step(new Input.Reported(header.from(), report));
+        driver.step(new Input.LogReportReceived(header.from(), report));
     }
 
     void onHello(WireMessage.Header header, Payload.Hello hello) {
         long now = System.nanoTime();
         driver.planner().onHello(header, hello, now);
-        onReport(header, hello, now);
+        onLogReport(header, hello, now);
         if (hello.wantsAnswer()) {
-            driver.router().sendTo(header.address(), hello(false), now);
+            driver.router().sendToAddress(header.address(), hello(false), now);
         }
         RaftState state = driver.state();
         boolean isCommitted = state.configurationIndex() > 0 && state.configurationIndex() <= state.commitIndex();
@@ -220,7 +227,7 @@ final class PeriodicTasks {
                 && header.clusterId().isPresent()
                 && header.clusterId().equals(driver.router().clusterId());
         if (driver.isLeader() && isCommitted && wasMember && !isInConfiguration(header.from())) {
-            driver.router().sendTo(header.address(), new Payload.NotMember(state.configurationIndex()), now);
+            driver.router().sendToAddress(header.address(), new Payload.RemovalNotice(state.configurationIndex()), now);
         }
     }
 
@@ -232,7 +239,7 @@ final class PeriodicTasks {
      * Handles the leader's notice that this node was removed from the Raft cluster. The node stops starting elections,
      * because it cannot win them.
      */
-    void onNotMember(WireMessage.Header header, Payload.NotMember notice) {
+    void onNotMember(WireMessage.Header header, Payload.RemovalNotice notice) {
         if (!header.clusterId().equals(driver.router().clusterId())) {
             return;
         }
@@ -241,8 +248,8 @@ final class PeriodicTasks {
                 driver.state().configurationIndex(),
                 isInConfiguration(driver.settings().node()));
         if (removalTracker.isRemoved()) {
-            driver.step(new Input.Abstain(ABSTENTION.toNanos()));
-            driver.published().publishRemoved(removalTracker.message(driver.settings()));
+            driver.step(new Input.Abstain(ELECTION_ABSTENTION_PERIOD.toNanos()));
+            driver.publishedState().publishRemovalMessage(removalTracker.message(driver.settings()));
         }
         if (isFirstNotice) {
             LOG.warn("{}", removalTracker.message(driver.settings()).orElseThrow());
@@ -261,33 +268,34 @@ final class PeriodicTasks {
     }
 
     private void bootstrap(long now) {
-        Optional<String> obstacle = driver.planner().bootstrapObstacle(now);
-        if (obstacle.isEmpty()) {
+        Optional<String> delayReason = driver.planner().reasonCannotBootstrap(now);
+        if (delayReason.isEmpty()) {
             driver.step(new Input.Bootstrap(driver.planner().initialConfiguration(newClusterId, now)));
-        } else if (!obstacle.get().equals(lastObstacle)) {
-            lastObstacle = obstacle.get();
-            LOG.info("No Raft cluster yet: {}", lastObstacle);
+        } else if (!delayReason.get().equals(lastBootstrapDelayReason)) {
+            lastBootstrapDelayReason = delayReason.get();
+            LOG.info("No Raft cluster yet: {}", lastBootstrapDelayReason);
         }
     }
 
     private void reconcileMembership(long now) {
         RaftState state = driver.state();
-        boolean isConfigurationApplied = driver.published().view().index() >= state.configurationIndex();
+        boolean isConfigurationApplied = driver.publishedState().view().index() >= state.configurationIndex();
         if (isChangePending || state.configurationIndex() > state.commitIndex() || !isConfigurationApplied) {
             return;
         }
         Configuration configuration = state.configuration().orElseThrow();
-        if (lacksFirstList()) {
+        if (isInitialNodeListUnrecorded()) {
             // Record the initial node list before any membership change, so that a list that is edited soon afterwards
             // is recognized as new.
-            proposeIfIdle(new LogCommand.NodeListApplied(driver.planner().listText()));
+            proposeIfIdle(new LogCommand.NodeListApplied(driver.planner().nodeListText()));
         }
-        Optional<String> appliedList = driver.published().view().metadata().nodes();
-        Optional<MembershipChange> change = driver.planner().nextChange(state, appliedList, now);
+        Optional<String> appliedNodeList =
+                driver.publishedState().view().metadata().appliedNodeList();
+        Optional<MembershipChange> change = driver.planner().nextChange(state, appliedNodeList, now);
         if (change.isPresent()) {
             startChange(change.get());
-        } else if (driver.planner().canRecordList(configuration, appliedList, now)) {
-            proposeIfIdle(new LogCommand.NodeListApplied(driver.planner().listText()));
+        } else if (driver.planner().canRecordNodeList(configuration, appliedNodeList, now)) {
+            proposeIfIdle(new LogCommand.NodeListApplied(driver.planner().nodeListText()));
         }
     }
 
@@ -296,17 +304,17 @@ final class PeriodicTasks {
      * membership change. Otherwise a node that the operator removes would be added again, because it is still in the
      * configured list.
      */
-    void recordFirstList() {
-        if (driver.isLeader() && lacksFirstList()) {
-            var unused = propose(new LogCommand.NodeListApplied(driver.planner().listText()));
+    void recordInitialNodeList() {
+        if (driver.isLeader() && isInitialNodeListUnrecorded()) {
+            var unused = propose(new LogCommand.NodeListApplied(driver.planner().nodeListText()));
         }
     }
 
-    private boolean lacksFirstList() {
-        return driver.published().view().metadata().nodes().isEmpty()
+    private boolean isInitialNodeListUnrecorded() {
+        return driver.publishedState().view().metadata().appliedNodeList().isEmpty()
                 && driver.state()
                         .configuration()
-                        .filter(driver.planner()::matchesList)
+                        .filter(driver.planner()::matchesNodeList)
                         .isPresent();
     }
 
@@ -332,8 +340,8 @@ final class PeriodicTasks {
         isChangePending = true;
         LOG.info("Raft membership change: {}", MembershipChangeText.of(change));
         CompletableFuture<Void> answer = new CompletableFuture<>();
-        forwarding.change(change, answer);
-        var unused = answer.whenComplete((done, e) -> {
+        forwarding.changeMembership(change, answer);
+        var unused = answer.whenComplete((ignored, e) -> {
             // The future is completed on the RaftActor's thread, so this write is safe.
             isChangePending = false;
             if (e != null) {

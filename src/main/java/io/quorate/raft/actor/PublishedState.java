@@ -17,34 +17,34 @@ final class PublishedState<S> {
      * The state applied on this node.
      *
      * @param index the last applied entry
-     * @param stampMillis the timestamp that the leader gave that entry
+     * @param timestampMillis the timestamp that the leader gave that entry
      */
-    record View<S>(S state, long index, long stampMillis, RaftMetadata metadata) {}
+    record View<S>(S state, long index, long timestampMillis, RaftMetadata metadata) {}
 
     /** Empty until the journal has been replayed. */
-    private volatile Optional<RaftState> raft = Optional.empty();
+    private volatile Optional<RaftState> raftState = Optional.empty();
 
     private volatile View<S> view;
     private volatile MembershipView membershipView = MembershipView.NONE;
-    private volatile DiskLatency disk = DiskLatency.UNKNOWN;
-    private volatile Optional<String> removed = Optional.empty();
+    private volatile DiskLatency diskLatency = DiskLatency.UNKNOWN;
+    private volatile Optional<String> removalMessage = Optional.empty();
     private volatile boolean stopped;
     private volatile LeaderInfo leaderInfo = LeaderInfo.NONE;
-    private final CompletableFuture<S> ready = new CompletableFuture<>();
-    private final CompletableFuture<String> failed = new CompletableFuture<>();
-    private final List<Consumer<S>> onApplied = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<S> readyFuture = new CompletableFuture<>();
+    private final CompletableFuture<String> failureFuture = new CompletableFuture<>();
+    private final List<Consumer<S>> applyListeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<LeaderInfo>> leaderListeners = new CopyOnWriteArrayList<>();
 
-    PublishedState(S empty) {
-        view = new View<>(empty, 0, 0, RaftMetadata.EMPTY);
+    PublishedState(S emptyState) {
+        view = new View<>(emptyState, 0, 0, RaftMetadata.EMPTY);
     }
 
-    Optional<RaftState> raft() {
-        return raft;
+    Optional<RaftState> raftState() {
+        return raftState;
     }
 
     void publish(RaftState state) {
-        raft = Optional.of(state);
+        raftState = Optional.of(state);
     }
 
     MembershipView membershipView() {
@@ -55,29 +55,29 @@ final class PublishedState<S> {
         membershipView = updated;
     }
 
-    DiskLatency disk() {
-        return disk;
+    DiskLatency diskLatency() {
+        return diskLatency;
     }
 
     void publish(DiskLatency updated) {
-        disk = updated;
+        diskLatency = updated;
     }
 
     /** A message for the operator if this node was removed from the Raft cluster; empty for a member. */
-    Optional<String> removed() {
-        return removed;
+    Optional<String> removalMessage() {
+        return removalMessage;
     }
 
-    void publishRemoved(Optional<String> message) {
-        removed = message;
+    void publishRemovalMessage(Optional<String> message) {
+        removalMessage = message;
     }
 
     /** Marks the node as stopped, clears its leadership and reports the reason. */
     void markStopped(String reason) {
         stopped = true;
         publish(new LeaderInfo(false, leaderInfo.term(), Optional.empty()));
-        ready.completeExceptionally(new NotProposed(reason));
-        failed.complete(reason);
+        readyFuture.completeExceptionally(new NotProposed(reason));
+        failureFuture.complete(reason);
     }
 
     boolean isStopped() {
@@ -94,7 +94,7 @@ final class PublishedState<S> {
 
     void notifyApplied() {
         S state = view.state();
-        onApplied.forEach(listener -> listener.accept(state));
+        applyListeners.forEach(listener -> listener.accept(state));
     }
 
     LeaderInfo leaderInfo() {
@@ -106,16 +106,16 @@ final class PublishedState<S> {
         leaderListeners.forEach(listener -> listener.accept(updated));
     }
 
-    CompletableFuture<S> ready() {
-        return ready;
+    CompletableFuture<S> readyFuture() {
+        return readyFuture;
     }
 
-    CompletableFuture<String> failed() {
-        return failed;
+    CompletableFuture<String> failureFuture() {
+        return failureFuture;
     }
 
     List<Consumer<S>> appliedListeners() {
-        return onApplied;
+        return applyListeners;
     }
 
     List<Consumer<LeaderInfo>> leaderListeners() {

@@ -41,19 +41,19 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
     record Propose(Optional<RequestId> request, Bytes data, CompletableFuture<Bytes> answer) implements Command {}
 
     /** Answered when all previously acknowledged writes are applied on this node. */
-    record Barrier(CompletableFuture<Void> answer) implements Command {}
+    record ReadBarrier(CompletableFuture<Void> answer) implements Command {}
 
-    record Change(MembershipChange change, CompletableFuture<Void> answer) implements Command {}
+    record RequestMembershipChange(MembershipChange change, CompletableFuture<Void> answer) implements Command {}
 
-    record Transfer(Optional<NodeId> to, CompletableFuture<NodeId> answer) implements Command {}
+    record TransferLeadership(Optional<NodeId> to, CompletableFuture<NodeId> answer) implements Command {}
 
     record TakeSnapshot(CompletableFuture<Long> answer) implements Command {}
 
     /** Gives up leadership and starts no election for the given time. */
-    record Abstain(Duration time) implements Command {}
+    record Abstain(Duration duration) implements Command {}
 
     /** Names the members to avoid when choosing the next leader. Replaces the previous set. */
-    record Avoid(Set<NodeId> nodes) implements Command {}
+    record AvoidAsLeader(Set<NodeId> nodes) implements Command {}
 
     record Inbound(WireMessage message) implements Command {}
 
@@ -81,9 +81,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
     private final Forwarding forwarding;
     private final PeriodicTasks periodicTasks;
     private final List<Propose> proposals = new ArrayList<>();
-    private final List<Input.Proposal> forwarded = new ArrayList<>();
+    private final List<Input.Proposal> forwardedProposals = new ArrayList<>();
     private final List<CompletableFuture<Void>> barriers = new ArrayList<>();
-    private boolean flushDue;
+    private boolean isFlushScheduled;
 
     private RaftActor(ActorContext<Command> context, CoreDriver driver, Deadlines deadlines) {
         super(context);
@@ -97,9 +97,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
     }
 
     static Behavior<Command> create(
-            ActorContext<Command> context, CoreDriver driver, Deadlines deadlines, Duration tick) {
+            ActorContext<Command> context, CoreDriver driver, Deadlines deadlines, Duration tickInterval) {
         return Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(Tick.INSTANCE, tick);
+            timers.startTimerWithFixedDelay(Tick.INSTANCE, tickInterval);
             return new RaftActor(context, driver, deadlines);
         });
     }
@@ -113,14 +113,15 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
                 .onMessage(FromLogWriter.class, message -> onLogWriterEvent(message.event()))
                 .onMessage(FromApplier.class, message -> onApplierEvent(message.event()))
                 .onMessage(Tick.class, tick -> onTick())
-                .onMessage(Barrier.class, this::onBarrier)
-                .onMessage(Change.class, this::onChange)
-                .onMessage(Transfer.class, this::onTransfer)
+                .onMessage(ReadBarrier.class, this::onBarrier)
+                .onMessage(RequestMembershipChange.class, this::onChangeMembership)
+                .onMessage(TransferLeadership.class, this::onTransferLeadership)
                 .onMessage(TakeSnapshot.class, this::onTakeSnapshot)
                 .onMessage(FromSnapshotWriter.class, message -> onSnapshotWriterAnswer(message.answer()))
-                .onMessage(FromSnapshotLoader.class, fromSnapshotLoader -> onLoaded(fromSnapshotLoader.answer()))
+                .onMessage(
+                        FromSnapshotLoader.class, fromSnapshotLoader -> onSnapshotLoaded(fromSnapshotLoader.answer()))
                 .onMessage(Abstain.class, this::onAbstain)
-                .onMessage(Avoid.class, this::onAvoid)
+                .onMessage(AvoidAsLeader.class, this::onAvoidAsLeader)
                 .onMessage(ChildStopped.class, stopped -> fail("The " + stopped.name() + " has stopped"))
                 .onSignal(PostStop.class, stop -> onStop())
                 .build();
@@ -130,26 +131,26 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
 
     private Behavior<Command> onPropose(Propose propose) {
         proposals.add(propose);
-        return flushSoon();
+        return scheduleFlush();
     }
 
-    private Behavior<Command> onBarrier(Barrier barrier) {
+    private Behavior<Command> onBarrier(ReadBarrier barrier) {
         barriers.add(barrier.answer());
-        return flushSoon();
+        return scheduleFlush();
     }
 
-    private Behavior<Command> flushSoon() {
-        if (!flushDue) {
-            flushDue = true;
+    private Behavior<Command> scheduleFlush() {
+        if (!isFlushScheduled) {
+            isFlushScheduled = true;
             getContext().getSelf().tell(Flush.INSTANCE);
         }
         return this;
     }
 
     private Behavior<Command> onFlush() {
-        flushDue = false;
-        List<Input.Proposal> batch = new ArrayList<>(forwarded);
-        forwarded.clear();
+        isFlushScheduled = false;
+        List<Input.Proposal> batch = new ArrayList<>(forwardedProposals);
+        forwardedProposals.clear();
         for (Propose propose : proposals) {
             forwarding.route(propose).ifPresent(batch::add);
         }
@@ -158,36 +159,36 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
             driver.step(new Input.Propose(batch, System.currentTimeMillis()));
         }
         if (!barriers.isEmpty()) {
-            long context = requests.add(barriers);
+            long requestNumber = requests.add(barriers);
             barriers.clear();
-            driver.step(new Input.ReadIndex(context));
+            driver.step(new Input.ReadIndex(requestNumber));
         }
         return continueUnlessFailed();
     }
 
-    private Behavior<Command> onChange(Change change) {
-        periodicTasks.recordFirstList();
-        forwarding.change(change.change(), change.answer());
+    private Behavior<Command> onChangeMembership(RequestMembershipChange change) {
+        periodicTasks.recordInitialNodeList();
+        forwarding.changeMembership(change.change(), change.answer());
         return continueUnlessFailed();
     }
 
-    private Behavior<Command> onTransfer(Transfer transfer) {
-        forwarding.transfer(transfer.to(), transfer.answer());
+    private Behavior<Command> onTransferLeadership(TransferLeadership transfer) {
+        forwarding.transferLeadership(transfer.to(), transfer.answer());
         return continueUnlessFailed();
     }
 
-    private Behavior<Command> onTakeSnapshot(TakeSnapshot take) {
-        driver.takeSnapshot(Optional.of(take.answer()));
+    private Behavior<Command> onTakeSnapshot(TakeSnapshot request) {
+        driver.takeSnapshot(Optional.of(request.answer()));
         return this;
     }
 
     private Behavior<Command> onAbstain(Abstain abstain) {
-        driver.step(new Input.Abstain(abstain.time().toNanos()));
+        driver.step(new Input.Abstain(abstain.duration().toNanos()));
         return continueUnlessFailed();
     }
 
-    private Behavior<Command> onAvoid(Avoid avoid) {
-        driver.step(new Input.Avoid(avoid.nodes()));
+    private Behavior<Command> onAvoidAsLeader(AvoidAsLeader request) {
+        driver.step(new Input.AvoidAsTransferTargets(request.nodes()));
         return continueUnlessFailed();
     }
 
@@ -209,18 +210,18 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
             }
             driver.step(new Input.Received(header.from(), header.incarnation(), protocol.message()));
             driver.sendSnapshotChunks();
-        } else if (message.payload() instanceof Payload.Forward forward) {
-            forwarded.add(forwarding.accept(header.from(), forward));
-            return flushSoon();
+        } else if (message.payload() instanceof Payload.ForwardedProposal forward) {
+            forwardedProposals.add(forwarding.toLocalProposal(header.from(), forward));
+            return scheduleFlush();
         } else if (message.payload() instanceof Payload.Hello hello) {
             periodicTasks.onHello(header, hello);
-        } else if (message.payload() instanceof Payload.NotMember notice) {
+        } else if (message.payload() instanceof Payload.RemovalNotice notice) {
             periodicTasks.onNotMember(header, notice);
         } else if (message.payload() instanceof Payload.MembershipReport membershipReport) {
-            driver.published().publish(new MembershipView(Optional.of(membershipReport), now));
+            driver.publishedState().publish(new MembershipView(Optional.of(membershipReport), now));
         } else {
-            if (message.payload() instanceof Payload.AskChange) {
-                periodicTasks.recordFirstList();
+            if (message.payload() instanceof Payload.ChangeRequest) {
+                periodicTasks.recordInitialNodeList();
             }
             forwarding.onMessage(header.from(), message.payload());
         }
@@ -254,11 +255,11 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
             driver.onStored(stored.meta(), stored.bytes());
             return continueUnlessFailed();
         }
-        driver.onNotStored((SnapshotWriter.NotStored) answer);
+        driver.onNotStored((SnapshotWriter.StoreFailed) answer);
         return this;
     }
 
-    private Behavior<Command> onLoaded(SnapshotLoader.Answer answer) {
+    private Behavior<Command> onSnapshotLoaded(SnapshotLoader.Answer answer) {
         driver.onLoaded(answer);
         return continueUnlessFailed();
     }

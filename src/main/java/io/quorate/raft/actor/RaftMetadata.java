@@ -8,11 +8,11 @@ import java.util.Optional;
 /**
  * The replicated state of the Raft layer itself, kept beside that of the state machine.
  *
- * @param nodes the configured node list that was last applied to the membership; an operator's later membership changes
+ * @param appliedNodeList the configured node list that was last applied to the membership; an operator's later membership changes
  *     stay in effect until a different list is configured
  * @param akkaSeed the node that may start the Akka cluster
  */
-record RaftMetadata(Optional<String> nodes, Optional<AkkaSeed> akkaSeed) {
+record RaftMetadata(Optional<String> appliedNodeList, Optional<AkkaSeed> akkaSeed) {
 
     static final RaftMetadata EMPTY = new RaftMetadata(Optional.empty(), Optional.empty());
 
@@ -26,21 +26,23 @@ record RaftMetadata(Optional<String> nodes, Optional<AkkaSeed> akkaSeed) {
     record AkkaSeed(String address, int epoch) {}
 
     RaftMetadata with(LogCommand command) {
-        if (command instanceof LogCommand.NodeListApplied applied) {
-            return new RaftMetadata(Optional.of(applied.nodes()), akkaSeed);
+        if (command instanceof LogCommand.NodeListApplied nodeList) {
+            return new RaftMetadata(Optional.of(nodeList.nodes()), akkaSeed);
         }
-        if (command instanceof LogCommand.AkkaSeedChosen chosen
-                && akkaSeed.map(AkkaSeed::epoch).orElse(0) < chosen.epoch()) {
-            return new RaftMetadata(nodes, Optional.of(new AkkaSeed(chosen.address(), chosen.epoch())));
+        if (command instanceof LogCommand.AkkaSeedChosen chosenSeed
+                && akkaSeed.map(AkkaSeed::epoch).orElse(0) < chosenSeed.epoch()) {
+            return new RaftMetadata(
+                    appliedNodeList, Optional.of(new AkkaSeed(chosenSeed.address(), chosenSeed.epoch())));
         }
         return this;
     }
 
     Bytes encode() {
-        return Bytes.owning(new BinaryOut(64)
+        return Bytes.wrap(new BinaryOut(64)
                 .putByte(VERSION)
-                .putOptional(nodes, BinaryOut::putText)
-                .putOptional(akkaSeed, (out, f) -> out.putText(f.address()).putInt(f.epoch()))
+                .putOptional(appliedNodeList, BinaryOut::putText)
+                .putOptional(
+                        akkaSeed, (out, seed) -> out.putText(seed.address()).putInt(seed.epoch()))
                 .toArray());
     }
 
@@ -50,6 +52,7 @@ record RaftMetadata(Optional<String> nodes, Optional<AkkaSeed> akkaSeed) {
             throw new IllegalArgumentException("the Raft metadata was written by a newer version: upgrade this node");
         }
         return new RaftMetadata(
-                in.getOptional(BinaryIn::getText), in.getOptional(i -> new AkkaSeed(i.getText(), i.getInt())));
+                in.getOptional(BinaryIn::getText),
+                in.getOptional(input -> new AkkaSeed(input.getText(), input.getInt())));
     }
 }

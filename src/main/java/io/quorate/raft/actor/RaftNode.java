@@ -46,12 +46,12 @@ public final class RaftNode<S> {
      * @param index the last applied entry
      * @param stampMillis the timestamp that the leader gave that entry
      */
-    public record Applied<S>(S state, long index, long stampMillis) {}
+    public record StateAtIndex<S>(S state, long index, long stampMillis) {}
 
     private final RaftNodeSettings settings;
     private final StateMachine<S> machine;
     private final Function<ActorContext<?>, RaftTransport> transportFactory;
-    private final PublishedState<S> published;
+    private final PublishedState<S> publishedState;
     private final Deadlines deadlines;
     private volatile Optional<ActorRef<RaftActor.Command>> actor = Optional.empty();
 
@@ -67,7 +67,7 @@ public final class RaftNode<S> {
         this.settings = settings;
         this.machine = machine;
         this.transportFactory = transportFactory;
-        this.published = new PublishedState<>(machine.empty());
+        this.publishedState = new PublishedState<>(machine.empty());
         this.deadlines = new Deadlines(settings.proposalTimeout());
     }
 
@@ -75,14 +75,14 @@ public final class RaftNode<S> {
     public Behavior<Void> behavior() {
         return Behaviors.setup(context -> {
             ActorRef<RaftActor.Command> ref = context.spawn(
-                    Startup.create(settings, machine, published, transportFactory.apply(context), deadlines),
+                    Startup.create(settings, machine, publishedState, transportFactory.apply(context), deadlines),
                     "replica",
                     DispatcherSelector.fromConfig("quorate.raft-replica"));
             context.watch(ref);
             actor = Optional.of(ref);
             return Behaviors.receive(Void.class)
                     .onSignal(Terminated.class, terminated -> {
-                        published.markStopped("the Raft node has stopped");
+                        publishedState.markStopped("the Raft node has stopped");
                         deadlines.failAll("the Raft node has stopped");
                         return Behaviors.stopped();
                     })
@@ -99,12 +99,12 @@ public final class RaftNode<S> {
      * yet.
      */
     public CompletionStage<S> ready() {
-        return published.ready();
+        return publishedState.readyFuture();
     }
 
     /** Completes with the reason if the node stops unexpectedly. */
     public CompletionStage<String> failed() {
-        return published.failed();
+        return publishedState.failureFuture();
     }
 
     /**
@@ -112,30 +112,30 @@ public final class RaftNode<S> {
      * node. Proposals from one thread to one node are applied in order.
      *
      * @param command at most {@link #MAX_COMMAND_BYTES}; a larger command fails with {@code IllegalArgumentException}
-     * @param request a proposal with an ID that was already applied gets the earlier result and is not applied again
+     * @param requestId a proposal with an ID that was already applied gets the earlier result and is not applied again
      */
-    public CompletableFuture<Bytes> propose(Bytes command, Optional<RequestId> request) {
+    public CompletableFuture<Bytes> propose(Bytes command, Optional<RequestId> requestId) {
         if (command.size() > MAX_COMMAND_BYTES) {
             return CompletableFuture.failedFuture(new IllegalArgumentException(
                     "the command has " + command.size() + " bytes, but the limit is " + MAX_COMMAND_BYTES));
         }
         Bytes data = new LogCommand.ForStateMachine(command).encode();
-        return ask(answer -> new RaftActor.Propose(request, data, answer));
+        return ask(result -> new RaftActor.Propose(requestId, data, result));
     }
 
     /** The latest state applied on this node. */
     public S state() {
-        return published.view().state();
+        return publishedState.view().state();
     }
 
-    public Applied<S> applied() {
-        PublishedState.View<S> view = published.view();
-        return new Applied<>(view.state(), view.index(), view.stampMillis());
+    public StateAtIndex<S> stateAtIndex() {
+        PublishedState.View<S> view = publishedState.view();
+        return new StateAtIndex<>(view.state(), view.index(), view.timestampMillis());
     }
 
     /** The state of the Raft core; empty until the journal has been replayed, and after the node has stopped. */
-    public Optional<RaftState> raft() {
-        return published.isStopped() ? Optional.empty() : published.raft();
+    public Optional<RaftState> raftState() {
+        return publishedState.isStopped() ? Optional.empty() : publishedState.raftState();
     }
 
     /**
@@ -143,66 +143,67 @@ public final class RaftNode<S> {
      * which is normally at most about a second old, and adds the age of the report to each member's age.
      */
     public List<MemberActivity> memberActivity() {
-        return raft().map(state -> published
+        return raftState()
+                .map(state -> publishedState
                         .membershipView()
                         .activity(state, settings.node(), settings.raft().electionTimeout(), System.nanoTime()))
                 .orElse(List.of());
     }
 
-    public DiskLatency disk() {
-        return published.disk();
+    public DiskLatency diskLatency() {
+        return publishedState.diskLatency();
     }
 
     /** A message with the remedy if this node was removed from the Raft cluster; empty for a member. */
-    public Optional<String> removed() {
-        return published.removed();
+    public Optional<String> removalMessage() {
+        return publishedState.removalMessage();
     }
 
     public boolean isStopped() {
-        return published.isStopped();
+        return publishedState.isStopped();
     }
 
     public LeaderInfo leaderInfo() {
-        return published.leaderInfo();
+        return publishedState.leaderInfo();
     }
 
     /** Whether this node is the leader and its lease is valid now. Reads the monotonic clock and sends no message. */
-    public boolean leadsNow() {
-        Optional<RaftState> state = published.raft();
-        return !published.isStopped() && state.isPresent() && state.get().leadsAt(System.nanoTime());
+    public boolean holdsLeaderLease() {
+        Optional<RaftState> state = publishedState.raftState();
+        return !publishedState.isStopped() && state.isPresent() && state.get().holdsLeaseAt(System.nanoTime());
     }
 
     /** Completes when the local state includes every write that any node acknowledged before this call. */
     public CompletableFuture<Void> readBarrier() {
-        return ask(RaftActor.Barrier::new);
+        return ask(RaftActor.ReadBarrier::new);
     }
 
     /** Changes the membership. A follower forwards the request to the leader. */
-    public CompletableFuture<Void> change(MembershipChange change) {
-        return ask(answer -> new RaftActor.Change(change, answer));
+    public CompletableFuture<Void> changeMembership(MembershipChange change) {
+        return ask(result -> new RaftActor.RequestMembershipChange(change, result));
     }
 
     /** Transfers leadership to the given node, or else to the most up-to-date one. Completes with the new leader. */
-    public CompletableFuture<NodeId> transfer(Optional<NodeId> to) {
-        return ask(answer -> new RaftActor.Transfer(to, answer));
+    public CompletableFuture<NodeId> transferLeadership(Optional<NodeId> to) {
+        return ask(result -> new RaftActor.TransferLeadership(to, result));
     }
 
     /** Stores a snapshot of the current state and completes with its index. */
-    public CompletableFuture<Long> snapshot() {
+    public CompletableFuture<Long> takeSnapshot() {
         return ask(RaftActor.TakeSnapshot::new);
     }
 
     /** Gives up leadership, if this node has it, and starts no election for the given time. */
-    public void abstain(Duration time) {
-        actor.ifPresent(ref -> ref.tell(new RaftActor.Abstain(time)));
+    public void abstainFromLeadership(Duration duration) {
+        actor.ifPresent(ref -> ref.tell(new RaftActor.Abstain(duration)));
     }
 
     /**
      * Names the nodes to avoid as the next leader. This node transfers leadership to one of them only on explicit
      * request, or if no other node can take over.
      */
-    public void avoid(Set<NodeId> nodes) {
-        actor.ifPresent(ref -> ref.tell(new RaftActor.Avoid(nodes)));
+    public void avoidAsTransferTargets(Set<NodeId> nodes) {
+        actor.ifPresent(ref -> ref.tell(new RaftActor.AvoidAsLeader(nodes)));
     }
 
     /**
@@ -210,8 +211,8 @@ public final class RaftNode<S> {
      * unsubscribes.
      */
     public Runnable onApplied(Consumer<S> listener) {
-        published.appliedListeners().add(listener);
-        return () -> published.appliedListeners().remove(listener);
+        publishedState.appliedListeners().add(listener);
+        return () -> publishedState.appliedListeners().remove(listener);
     }
 
     /**
@@ -219,23 +220,23 @@ public final class RaftNode<S> {
      * unsubscribes.
      */
     public Runnable onLeaderChange(Consumer<LeaderInfo> listener) {
-        published.leaderListeners().add(listener);
-        return () -> published.leaderListeners().remove(listener);
+        publishedState.leaderListeners().add(listener);
+        return () -> publishedState.leaderListeners().remove(listener);
     }
 
     private <T> CompletableFuture<T> ask(Function<CompletableFuture<T>, RaftActor.Command> commandFactory) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> result = new CompletableFuture<>();
         Optional<ActorRef<RaftActor.Command>> ref = actor;
-        if (ref.isEmpty() || published.isStopped()) {
-            answer.completeExceptionally(new NotProposed("the Raft node is not running"));
-            return answer;
+        if (ref.isEmpty() || publishedState.isStopped()) {
+            result.completeExceptionally(new NotProposed("the Raft node is not running"));
+            return result;
         }
-        deadlines.add(answer, System.nanoTime());
-        ref.get().tell(commandFactory.apply(answer));
-        if (published.isStopped()) {
+        deadlines.add(result, System.nanoTime());
+        ref.get().tell(commandFactory.apply(result));
+        if (publishedState.isStopped()) {
             // The actor stopped concurrently and may have missed this request.
             deadlines.failAll("the Raft node has stopped");
         }
-        return answer;
+        return result;
     }
 }

@@ -65,9 +65,9 @@ public record RaftNodeSettings(
      *
      * @param certificate a PEM file with this node's certificate and any intermediate certificates
      * @param privateKey a PEM file
-     * @param authority a PEM file with the CA certificates that may sign a peer's certificate
+     * @param caCertificates a PEM file with the CA certificates that may sign a peer's certificate
      */
-    public record Tls(Path certificate, Path privateKey, Path authority) {}
+    public record Tls(Path certificate, Path privateKey, Path caCertificates) {}
 
     /** This and the following constants are the names of member labels. */
     public static final String ADDRESS = "address";
@@ -91,7 +91,7 @@ public record RaftNodeSettings(
     }
 
     /** Default settings for a node whose ID is its address. */
-    public static RaftNodeSettings at(String host, int port, List<String> nodes) {
+    public static RaftNodeSettings defaults(String host, int port, List<String> nodes) {
         return new RaftNodeSettings(
                 new NodeId(host + ":" + port),
                 host,
@@ -122,7 +122,7 @@ public record RaftNodeSettings(
     }
 
     /** Whether this is the only node, so that it may bootstrap without waiting for others. */
-    public boolean isAlone() {
+    public boolean isStandalone() {
         return !waitToJoin && nodes.stream().allMatch(peer -> peer.id().equals(node));
     }
 
@@ -140,8 +140,8 @@ public record RaftNodeSettings(
         return labels;
     }
 
-    public RaftNodeSettings withRaft(RaftSettings other) {
-        return copyWith(builder -> builder.raft = other);
+    public RaftNodeSettings withRaft(RaftSettings raftSettings) {
+        return copyWith(builder -> builder.raft = raftSettings);
     }
 
     public RaftNodeSettings withWaitToJoin() {
@@ -182,7 +182,7 @@ public record RaftNodeSettings(
      * A mutable copy of the settings that have a {@code with} method. The rest are read from {@code original}.
      */
     private static final class Builder {
-        private final RaftNodeSettings from;
+        private final RaftNodeSettings original;
 
         private boolean waitToJoin;
         private RaftSettings raft;
@@ -193,37 +193,37 @@ public record RaftNodeSettings(
         private boolean formCluster;
         private Map<String, String> capabilities;
 
-        Builder(RaftNodeSettings from) {
-            this.from = from;
+        Builder(RaftNodeSettings original) {
+            this.original = original;
 
-            this.waitToJoin = from.waitToJoin;
-            this.raft = from.raft;
-            this.dataFolder = from.dataFolder;
-            this.tls = from.tls;
-            this.version = from.version;
-            this.hostname = from.hostname;
-            this.formCluster = from.formCluster;
-            this.capabilities = from.capabilities;
+            this.waitToJoin = original.waitToJoin;
+            this.raft = original.raft;
+            this.dataFolder = original.dataFolder;
+            this.tls = original.tls;
+            this.version = original.version;
+            this.hostname = original.hostname;
+            this.formCluster = original.formCluster;
+            this.capabilities = original.capabilities;
         }
 
         RaftNodeSettings build() {
             return new RaftNodeSettings(
-                    from.node,
-                    from.bindHost,
-                    from.bindPort,
-                    from.advertisedHost,
-                    from.advertisedPort,
-                    from.dataCenter,
-                    from.httpUri,
-                    from.nodes,
+                    original.node,
+                    original.bindHost,
+                    original.bindPort,
+                    original.advertisedHost,
+                    original.advertisedPort,
+                    original.dataCenter,
+                    original.httpUri,
+                    original.nodes,
                     waitToJoin,
                     raft,
-                    from.proposalTimeout,
-                    from.logName,
-                    from.journalPlugin,
-                    from.snapshotPlugin,
+                    original.proposalTimeout,
+                    original.logName,
+                    original.journalPlugin,
+                    original.snapshotPlugin,
                     dataFolder,
-                    from.snapshotBytesPerSecond,
+                    original.snapshotBytesPerSecond,
                     tls,
                     version,
                     hostname,

@@ -22,9 +22,9 @@ final class ReachabilityTracker {
     /**
      * A member became unreachable or reachable again.
      *
-     * @param silence the time without any message from the member
+     * @param timeWithoutMessages the time without any message from the member
      */
-    record ReachabilityChange(NodeId node, boolean isUnreachable, Duration silence) {}
+    record ReachabilityChange(NodeId node, boolean isUnreachable, Duration timeWithoutMessages) {}
 
     private final Map<NodeId, Long> memberSince = new HashMap<>();
     private final Map<NodeId, Long> unreachableSince = new HashMap<>();
@@ -32,23 +32,23 @@ final class ReachabilityTracker {
     /**
      * Returns the changes since the previous call.
      *
-     * @param heardAt the time of a member's last message; empty if there was none since this node started
+     * @param lastMessageTime the time of a member's last message; empty if there was none since this node started
      */
-    List<ReachabilityChange> check(Set<NodeId> members, Function<NodeId, OptionalLong> heardAt, long nowNanos) {
+    List<ReachabilityChange> check(Set<NodeId> members, Function<NodeId, OptionalLong> lastMessageTime, long nowNanos) {
         unreachableSince.keySet().retainAll(members);
         memberSince.keySet().retainAll(members);
         List<ReachabilityChange> changes = new ArrayList<>();
         for (NodeId member : members) {
-            long since = memberSince.computeIfAbsent(member, unused -> nowNanos);
-            long lastHeardAt = heardAt.apply(member).orElse(since);
-            boolean isSilent = nowNanos - lastHeardAt >= UNREACHABLE_AFTER.toNanos();
-            Long lostAt = unreachableSince.get(member);
-            if (isSilent && lostAt == null) {
-                unreachableSince.put(member, lastHeardAt);
-                changes.add(new ReachabilityChange(member, true, Duration.ofNanos(nowNanos - lastHeardAt)));
-            } else if (!isSilent && lostAt != null) {
+            long trackedSince = memberSince.computeIfAbsent(member, unused -> nowNanos);
+            long lastMessageAt = lastMessageTime.apply(member).orElse(trackedSince);
+            boolean isUnreachable = nowNanos - lastMessageAt >= UNREACHABLE_AFTER.toNanos();
+            Long outageStartedAt = unreachableSince.get(member);
+            if (isUnreachable && outageStartedAt == null) {
+                unreachableSince.put(member, lastMessageAt);
+                changes.add(new ReachabilityChange(member, true, Duration.ofNanos(nowNanos - lastMessageAt)));
+            } else if (!isUnreachable && outageStartedAt != null) {
                 unreachableSince.remove(member);
-                changes.add(new ReachabilityChange(member, false, Duration.ofNanos(lastHeardAt - lostAt)));
+                changes.add(new ReachabilityChange(member, false, Duration.ofNanos(lastMessageAt - outageStartedAt)));
             }
         }
         return changes;

@@ -21,22 +21,23 @@ final class RemovalTracker {
     /**
      * Accepts the notice, unless this node has a newer configuration that includes it.
      *
-     * @param ownIndex the log index of this node's newest configuration
+     * @param configurationIndex the log index of this node's newest configuration
      * @param isInConfiguration whether that configuration includes this node
      * @return whether this is the first notice of the removal
      */
-    boolean accept(Notice received, long ownIndex, boolean isInConfiguration) {
-        if (isInConfiguration && ownIndex > received.index()) {
+    boolean accept(Notice removalNotice, long configurationIndex, boolean isInConfiguration) {
+        if (isInConfiguration && configurationIndex > removalNotice.index()) {
             return false;
         }
-        boolean isFirst = notice.isEmpty();
-        notice = Optional.of(received);
-        return isFirst;
+        boolean isFirstNotice = notice.isEmpty();
+        notice = Optional.of(removalNotice);
+        return isFirstNotice;
     }
 
     /** Clears the notice and returns true if a newer configuration includes this node again. */
-    boolean clearIfReadded(long ownIndex, boolean isInConfiguration) {
-        boolean isReadded = notice.filter(received -> isInConfiguration && ownIndex > received.index())
+    boolean clearIfReadded(long configurationIndex, boolean isInConfiguration) {
+        boolean isReadded = notice.filter(
+                        removalNotice -> isInConfiguration && configurationIndex > removalNotice.index())
                 .isPresent();
         if (isReadded) {
             notice = Optional.empty();
@@ -50,9 +51,9 @@ final class RemovalTracker {
 
     /** A message for the operator, with the remedy; empty for a member. */
     Optional<String> message(RaftNodeSettings settings) {
-        return notice.map(received -> "This node, " + settings.node()
-                + ", was removed from the Raft cluster (reported by leader " + received.leader() + ", entry "
-                + received.index()
+        return notice.map(removalNotice -> "This node, " + settings.node()
+                + ", was removed from the Raft cluster (reported by leader " + removalNotice.leader() + ", entry "
+                + removalNotice.index()
                 + "). It no longer votes or receives entries. Stop it, or add it again: quorate raft add "
                 + settings.address()
                 + (settings.node().text().equals(settings.address()) ? "" : " --id " + settings.node()));

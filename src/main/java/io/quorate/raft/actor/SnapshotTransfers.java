@@ -34,9 +34,9 @@ final class SnapshotTransfers {
 
     private final long bytesPerSecond;
     private final Map<NodeId, ChunkSender> senders = new HashMap<>();
-    private final Set<NodeId> waiting = new HashSet<>();
+    private final Set<NodeId> waitingNodes = new HashSet<>();
     private final ChunkReceiver receiver = new ChunkReceiver(MAX_BYTES);
-    private Optional<SnapshotMeta> loading = Optional.empty();
+    private Optional<SnapshotMeta> loadingSnapshot = Optional.empty();
     private long budgetBytes;
     private long refilledAtNanos;
 
@@ -46,42 +46,42 @@ final class SnapshotTransfers {
     }
 
     /** Starts a transfer. Returns the index of the snapshot to load, or empty if one is already being loaded. */
-    Optional<Long> begin(NodeId to, SnapshotMeta newest) {
+    Optional<Long> begin(NodeId to, SnapshotMeta newestSnapshot) {
         senders.remove(to);
-        waiting.add(to);
-        if (loading.isPresent()) {
+        waitingNodes.add(to);
+        if (loadingSnapshot.isPresent()) {
             return Optional.empty();
         }
-        loading = Optional.of(newest);
-        return Optional.of(newest.index());
+        loadingSnapshot = Optional.of(newestSnapshot);
+        return Optional.of(newestSnapshot.index());
     }
 
-    void loaded(StoredSnapshot snapshot) {
-        SnapshotMeta meta = loading.orElseThrow();
-        for (NodeId to : waiting) {
+    void onLoaded(StoredSnapshot snapshot) {
+        SnapshotMeta meta = loadingSnapshot.orElseThrow();
+        for (NodeId to : waitingNodes) {
             senders.put(to, new ChunkSender(meta, snapshot.bytes(), CHUNK_BYTES, RESEND_AFTER));
         }
-        waiting.clear();
-        loading = Optional.empty();
+        waitingNodes.clear();
+        loadingSnapshot = Optional.empty();
     }
 
     /** Handles a snapshot that failed to load, and returns the nodes that were waiting for it. */
-    List<NodeId> notLoaded() {
-        List<NodeId> affected = List.copyOf(waiting);
-        waiting.clear();
-        loading = Optional.empty();
-        return affected;
+    List<NodeId> onLoadFailed() {
+        List<NodeId> affectedNodes = List.copyOf(waitingNodes);
+        waitingNodes.clear();
+        loadingSnapshot = Optional.empty();
+        return affectedNodes;
     }
 
     void stop(NodeId to) {
         senders.remove(to);
-        waiting.remove(to);
+        waitingNodes.remove(to);
     }
 
     /** Call when this node loses leadership. */
     void stopAll() {
         senders.clear();
-        waiting.clear();
+        waitingNodes.clear();
     }
 
     void onAck(NodeId from, SnapshotAck ack, long nowNanos) {
@@ -99,17 +99,17 @@ final class SnapshotTransfers {
     }
 
     /** Returns the chunks that may be sent now. */
-    List<OutgoingChunk> next(long nowNanos, long term, long round) {
+    List<OutgoingChunk> nextChunks(long nowNanos, long term, long round) {
         if (senders.isEmpty()) {
             return List.of();
         }
-        long burst = Math.max(bytesPerSecond / 10, 4L * CHUNK_BYTES);
+        long maxBurstBytes = Math.max(bytesPerSecond / 10, 4L * CHUNK_BYTES);
         double seconds = (nowNanos - refilledAtNanos) / 1e9;
-        budgetBytes = Math.min(burst, budgetBytes + (long) (seconds * bytesPerSecond));
+        budgetBytes = Math.min(maxBurstBytes, budgetBytes + (long) (seconds * bytesPerSecond));
         refilledAtNanos = nowNanos;
         List<OutgoingChunk> chunks = new ArrayList<>();
         for (Map.Entry<NodeId, ChunkSender> entry : senders.entrySet()) {
-            for (SnapshotChunk chunk : entry.getValue().next(nowNanos, budgetBytes, term, round)) {
+            for (SnapshotChunk chunk : entry.getValue().nextChunks(nowNanos, budgetBytes, term, round)) {
                 budgetBytes -= chunk.data().size();
                 chunks.add(new OutgoingChunk(entry.getKey(), chunk));
             }

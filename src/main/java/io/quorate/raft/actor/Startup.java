@@ -29,7 +29,7 @@ final class Startup<S> {
 
     private final ActorContext<RaftActor.Command> context;
     private final RaftNodeSettings settings;
-    private final PublishedState<S> published;
+    private final PublishedState<S> publishedState;
     private final RaftTransport transport;
     private final Deadlines deadlines;
     private final LogWriter.Location location;
@@ -37,19 +37,19 @@ final class Startup<S> {
     private final ActorRef<Applier.Command> applier;
     private final ActorRef<SnapshotWriter.Command> snapshotWriter;
     private final ActorRef<Applier.Event> applierEvents;
-    private final ActorRef<SnapshotLoader.Answer> loaderAnswers;
+    private final ActorRef<SnapshotLoader.Answer> loaderReplyAdapter;
 
     private Startup(
             ActorContext<RaftActor.Command> context,
             RaftNodeSettings settings,
             StateMachine<S> machine,
-            PublishedState<S> published,
+            PublishedState<S> publishedState,
             RaftTransport transport,
             Deadlines deadlines) {
         this.context = context;
         this.deadlines = deadlines;
         this.settings = settings;
-        this.published = published;
+        this.publishedState = publishedState;
         this.transport = transport;
         this.location = new LogWriter.Location(
                 settings.logName(),
@@ -58,11 +58,12 @@ final class Startup<S> {
                 settings.snapshotPlugin(),
                 settings.dataFolder().map(folder -> folder.resolve("raft-" + settings.logName() + ".marker")));
         this.applierEvents = context.messageAdapter(Applier.Event.class, RaftActor.FromApplier::new);
-        this.loaderAnswers = context.messageAdapter(SnapshotLoader.Answer.class, RaftActor.FromSnapshotLoader::new);
+        this.loaderReplyAdapter =
+                context.messageAdapter(SnapshotLoader.Answer.class, RaftActor.FromSnapshotLoader::new);
         this.logWriter = LogWriter.spawn(
                 context, location, context.messageAdapter(LogWriter.Event.class, RaftActor.FromLogWriter::new));
         this.applier = context.spawn(
-                Applier.create(machine, published, applierEvents), "applier", DispatcherSelector.sameAsParent());
+                Applier.create(machine, publishedState, applierEvents), "applier", DispatcherSelector.sameAsParent());
         this.snapshotWriter = SnapshotWriter.spawn(context, location);
         context.watchWith(logWriter, new RaftActor.ChildStopped("Raft log writer"));
         context.watchWith(applier, new RaftActor.ChildStopped("applier"));
@@ -72,11 +73,11 @@ final class Startup<S> {
     static <S> Behavior<RaftActor.Command> create(
             RaftNodeSettings settings,
             StateMachine<S> machine,
-            PublishedState<S> published,
+            PublishedState<S> publishedState,
             RaftTransport transport,
             Deadlines deadlines) {
         return Behaviors.setup(
-                context -> new Startup<>(context, settings, machine, published, transport, deadlines).replaying());
+                context -> new Startup<>(context, settings, machine, publishedState, transport, deadlines).replaying());
     }
 
     private Behavior<RaftActor.Command> replaying() {
@@ -95,17 +96,17 @@ final class Startup<S> {
         LogWriter.Recovered recovered = (LogWriter.Recovered) event;
         recovered
                 .warning()
-                .ifPresent(note -> context.getLog()
+                .ifPresent(warning -> context.getLog()
                         .warn(
                                 "Node {} starts with a new storage identity: {}. Its votes count again"
                                         + " once the Raft cluster has admitted it",
                                 settings.node(),
-                                note));
-        Optional<SnapshotMeta> snapshot = recovered.durable().snapshot();
+                                warning));
+        Optional<SnapshotMeta> snapshot = recovered.durableState().snapshot();
         if (snapshot.isEmpty()) {
             return run(recovered);
         }
-        SnapshotLoader.load(context, location, snapshot.get().index(), loaderAnswers);
+        SnapshotLoader.load(context, location, snapshot.get().index(), loaderReplyAdapter);
         return restoring(recovered, snapshot.get());
     }
 
@@ -125,8 +126,8 @@ final class Startup<S> {
 
     private Behavior<RaftActor.Command> onLoaded(
             SnapshotLoader.Answer answer, LogWriter.Recovered recovered, SnapshotMeta meta) {
-        if (answer instanceof SnapshotLoader.NotLoaded failed) {
-            SnapshotLoader.loadBefore(context, location, meta.index(), loaderAnswers);
+        if (answer instanceof SnapshotLoader.LoadFailed failed) {
+            SnapshotLoader.loadBefore(context, location, meta.index(), loaderReplyAdapter);
             return loadingOlderSnapshot(recovered, failed);
         }
         applier.tell(new Applier.Restore(meta, ((SnapshotLoader.Loaded) answer).snapshot()));
@@ -134,11 +135,12 @@ final class Startup<S> {
     }
 
     private Behavior<RaftActor.Command> loadingOlderSnapshot(
-            LogWriter.Recovered recovered, SnapshotLoader.NotLoaded newest) {
+            LogWriter.Recovered recovered, SnapshotLoader.LoadFailed newestSnapshotFailure) {
         return Behaviors.receive(RaftActor.Command.class)
                 .onMessage(
                         RaftActor.FromSnapshotLoader.class,
-                        fromSnapshotLoader -> onOlderSnapshot(fromSnapshotLoader.answer(), recovered, newest))
+                        fromSnapshotLoader ->
+                                onOlderSnapshot(fromSnapshotLoader.answer(), recovered, newestSnapshotFailure))
                 .onMessage(RaftActor.ChildStopped.class, stopped -> fail("The " + stopped.name() + " has stopped"))
                 .onAnyMessage(Startup::refuse)
                 .onSignal(PostStop.class, stop -> onStop())
@@ -146,14 +148,18 @@ final class Startup<S> {
     }
 
     private Behavior<RaftActor.Command> onOlderSnapshot(
-            SnapshotLoader.Answer answer, LogWriter.Recovered recovered, SnapshotLoader.NotLoaded newest) {
-        Optional<StoredSnapshot> older =
+            SnapshotLoader.Answer answer,
+            LogWriter.Recovered recovered,
+            SnapshotLoader.LoadFailed newestSnapshotFailure) {
+        Optional<StoredSnapshot> olderSnapshot =
                 answer instanceof SnapshotLoader.Loaded loaded ? Optional.of(loaded.snapshot()) : Optional.empty();
-        Optional<DurableState> start = SnapshotFallback.of(
-                recovered.durable(), older.map(snapshot -> snapshot.content().meta()));
-        if (start.isEmpty()) {
-            return fail("The snapshot of entry " + newest.index() + ", on which the Raft log depends, cannot be read: "
-                    + newest.reason()
+        Optional<DurableState> fallbackState = SnapshotFallback.startingState(
+                recovered.durableState(),
+                olderSnapshot.map(snapshot -> snapshot.content().meta()));
+        if (fallbackState.isEmpty()) {
+            return fail("The snapshot of entry " + newestSnapshotFailure.index()
+                    + ", on which the Raft log depends, cannot be read: "
+                    + newestSnapshotFailure.reason()
                     + ". No older snapshot is usable. Stop the node, move its journal away and start it again: the"
                     + " other nodes rebuild it. On a standalone node, restore the journal from a backup");
         }
@@ -161,21 +167,23 @@ final class Startup<S> {
                 .warn(
                         "The snapshot of entry {} cannot be read: {}. This node starts from {} and"
                                 + " replays the Raft log. Check its disk",
-                        newest.index(),
-                        newest.reason(),
-                        start.get()
+                        newestSnapshotFailure.index(),
+                        newestSnapshotFailure.reason(),
+                        fallbackState
+                                .get()
                                 .snapshot()
                                 .map(meta -> "the snapshot of entry " + meta.index())
                                 .orElse("an empty state"));
-        logWriter.tell(new LogWriter.Rebase(start.get()));
-        return rebasing(recovered, older);
+        logWriter.tell(new LogWriter.Rebase(fallbackState.get()));
+        return rebasing(recovered, olderSnapshot);
     }
 
-    private Behavior<RaftActor.Command> rebasing(LogWriter.Recovered recovered, Optional<StoredSnapshot> older) {
+    private Behavior<RaftActor.Command> rebasing(
+            LogWriter.Recovered recovered, Optional<StoredSnapshot> olderSnapshot) {
         return Behaviors.receive(RaftActor.Command.class)
                 .onMessage(
                         RaftActor.FromLogWriter.class,
-                        fromLogWriter -> onRebased(fromLogWriter.event(), recovered, older))
+                        fromLogWriter -> onRebased(fromLogWriter.event(), recovered, olderSnapshot))
                 .onMessage(RaftActor.ChildStopped.class, stopped -> fail("The " + stopped.name() + " has stopped"))
                 .onAnyMessage(Startup::refuse)
                 .onSignal(PostStop.class, stop -> onStop())
@@ -183,18 +191,18 @@ final class Startup<S> {
     }
 
     private Behavior<RaftActor.Command> onRebased(
-            LogWriter.Event event, LogWriter.Recovered recovered, Optional<StoredSnapshot> older) {
+            LogWriter.Event event, LogWriter.Recovered recovered, Optional<StoredSnapshot> olderSnapshot) {
         if (!(event instanceof LogWriter.Rebased rebased)) {
             return fail(event instanceof LogWriter.Failed failed ? failed.reason() : "The Raft log writer restarted");
         }
-        LogWriter.Recovered start =
-                new LogWriter.Recovered(recovered.incarnation(), rebased.durable(), recovered.warning());
-        if (older.isEmpty()) {
-            return run(start);
+        LogWriter.Recovered rebasedState =
+                new LogWriter.Recovered(recovered.incarnation(), rebased.durableState(), recovered.warning());
+        if (olderSnapshot.isEmpty()) {
+            return run(rebasedState);
         }
-        SnapshotMeta meta = rebased.durable().snapshot().orElseThrow();
-        applier.tell(new Applier.Restore(meta, older.get()));
-        return restoring(start, meta);
+        SnapshotMeta meta = rebased.durableState().snapshot().orElseThrow();
+        applier.tell(new Applier.Restore(meta, olderSnapshot.get()));
+        return restoring(rebasedState, meta);
     }
 
     private Behavior<RaftActor.Command> onApplierEvent(Applier.Event event, LogWriter.Recovered recovered) {
@@ -211,18 +219,18 @@ final class Startup<S> {
                 snapshotWriter,
                 context.messageAdapter(SnapshotWriter.Answer.class, RaftActor.FromSnapshotWriter::new),
                 applierEvents,
-                index -> SnapshotLoader.load(context, location, index, loaderAnswers));
+                index -> SnapshotLoader.load(context, location, index, loaderReplyAdapter));
         CoreDriver driver = new CoreDriver(
                 settings,
                 core,
-                core.start(recovered.durable(), System.nanoTime(), random.nextLong()),
-                published,
+                core.start(recovered.durableState(), System.nanoTime(), random.nextLong()),
+                publishedState,
                 children,
                 router,
                 new MembershipPlanner(settings, recovered.incarnation()));
         ActorRef<RaftActor.Command> self = context.getSelf();
-        transport.receive(message -> self.tell(new RaftActor.Inbound(message)));
-        published.ready().complete(published.view().state());
+        transport.setReceiver(message -> self.tell(new RaftActor.Inbound(message)));
+        publishedState.readyFuture().complete(publishedState.view().state());
         Duration tick = settings.raft().heartbeat().dividedBy(5);
         return RaftActor.create(context, driver, deadlines, tick);
     }
@@ -231,26 +239,26 @@ final class Startup<S> {
         NotProposed refusal = new NotProposed(NOT_READY);
         if (command instanceof RaftActor.Propose propose) {
             propose.answer().completeExceptionally(refusal);
-        } else if (command instanceof RaftActor.Barrier barrier) {
+        } else if (command instanceof RaftActor.ReadBarrier barrier) {
             barrier.answer().completeExceptionally(refusal);
-        } else if (command instanceof RaftActor.Change change) {
+        } else if (command instanceof RaftActor.RequestMembershipChange change) {
             change.answer().completeExceptionally(refusal);
-        } else if (command instanceof RaftActor.Transfer transfer) {
+        } else if (command instanceof RaftActor.TransferLeadership transfer) {
             transfer.answer().completeExceptionally(refusal);
-        } else if (command instanceof RaftActor.TakeSnapshot take) {
-            take.answer().completeExceptionally(refusal);
+        } else if (command instanceof RaftActor.TakeSnapshot takeSnapshot) {
+            takeSnapshot.answer().completeExceptionally(refusal);
         }
         return Behaviors.same();
     }
 
     private Behavior<RaftActor.Command> fail(String reason) {
         context.getLog().error("{}", reason);
-        published.markStopped(reason);
+        publishedState.markStopped(reason);
         return Behaviors.stopped();
     }
 
     private Behavior<RaftActor.Command> onStop() {
-        published.markStopped("the Raft node has stopped");
+        publishedState.markStopped("the Raft node has stopped");
         return Behaviors.same();
     }
 }

@@ -34,29 +34,29 @@ final class WriteQueue {
     /** Writes that are stored atomically and acknowledged with the token. */
     record Batch(long token, List<Write> writes) {}
 
-    private record Step(long token, List<Write> writes) {}
+    private record StepWrites(long token, List<Write> writes) {}
 
-    private record Held(long token, Output.Outbound message) {}
+    private record DeferredMessage(long token, Output.Outbound message) {}
 
-    private final Deque<Step> waiting = new ArrayDeque<>();
-    private final Deque<Held> held = new ArrayDeque<>();
-    private long persisted;
-    private boolean writing;
+    private final Deque<StepWrites> queuedSteps = new ArrayDeque<>();
+    private final Deque<DeferredMessage> deferredMessages = new ArrayDeque<>();
+    private long persistedToken;
+    private boolean isWriting;
     private long writingSinceNanos;
     private int ticksWhileWriting;
 
     /** Queues a step's writes and the messages that must wait for them. */
     void add(Output output) {
-        if (output.token() > persisted) {
-            Step last = waiting.peekLast();
-            if (!output.writes().isEmpty() || last == null || last.token() < output.token()) {
-                waiting.add(new Step(output.token(), output.writes()));
+        if (output.token() > persistedToken) {
+            StepWrites lastStep = queuedSteps.peekLast();
+            if (!output.writes().isEmpty() || lastStep == null || lastStep.token() < output.token()) {
+                queuedSteps.add(new StepWrites(output.token(), output.writes()));
             }
         } else if (!output.writes().isEmpty()) {
             throw new IllegalStateException("cannot add writes to batch " + output.token() + ": it is already on disk");
         }
-        for (Output.Outbound message : output.sendAfter()) {
-            held.add(new Held(output.token(), message));
+        for (Output.Outbound message : output.sendAfterPersist()) {
+            deferredMessages.add(new DeferredMessage(output.token(), message));
         }
     }
 
@@ -64,16 +64,16 @@ final class WriteQueue {
      * The next batch; empty while a batch is being written or nothing is queued. A batch without writes needs no disk
      * access.
      */
-    Optional<Batch> next(long nowNanos) {
-        if (writing || waiting.isEmpty()) {
+    Optional<Batch> nextBatch(long nowNanos) {
+        if (isWriting || queuedSteps.isEmpty()) {
             return Optional.empty();
         }
         List<Write> writes = new ArrayList<>();
-        long token = persisted;
+        long token = persistedToken;
         long bytes = 0;
         long entries = 0;
-        while (!waiting.isEmpty() && bytes < MAX_BYTES && entries < MAX_ENTRIES) {
-            Step step = waiting.remove();
+        while (!queuedSteps.isEmpty() && bytes < MAX_BYTES && entries < MAX_ENTRIES) {
+            StepWrites step = queuedSteps.remove();
             token = Math.max(token, step.token());
             writes.addAll(step.writes());
             for (Write write : step.writes()) {
@@ -85,7 +85,7 @@ final class WriteQueue {
                 }
             }
         }
-        writing = true;
+        isWriting = true;
         writingSinceNanos = nowNanos;
         ticksWhileWriting = 0;
         return Optional.of(new Batch(token, writes));
@@ -96,24 +96,24 @@ final class WriteQueue {
      * counted as well as time, so that a paused process is not mistaken for a hung disk.
      */
     boolean isHung(long nowNanos) {
-        return writing
+        return isWriting
                 && ++ticksWhileWriting >= HANG_TIMEOUT_TICKS
                 && nowNanos - writingSinceNanos > HANG_TIMEOUT_NANOS;
     }
 
     /** Records that a batch is on disk, and returns the messages that may now be sent. */
-    List<Output.Outbound> written(long token) {
-        writing = false;
-        persisted = token;
-        return released();
+    List<Output.Outbound> onWritten(long token) {
+        isWriting = false;
+        persistedToken = token;
+        return releaseMessages();
     }
 
     /** Removes and returns the deferred messages whose writes are durable. */
-    List<Output.Outbound> released() {
-        List<Output.Outbound> sendable = new ArrayList<>();
-        while (!held.isEmpty() && held.element().token() <= persisted) {
-            sendable.add(held.remove().message());
+    List<Output.Outbound> releaseMessages() {
+        List<Output.Outbound> sendableMessages = new ArrayList<>();
+        while (!deferredMessages.isEmpty() && deferredMessages.element().token() <= persistedToken) {
+            sendableMessages.add(deferredMessages.remove().message());
         }
-        return sendable;
+        return sendableMessages;
     }
 }

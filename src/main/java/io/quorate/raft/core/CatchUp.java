@@ -5,34 +5,40 @@ package io.quorate.raft.core;
  * each of which sends the entries that the leader had when the round began. If a round takes less than an election
  * timeout, the remaining lag is small enough. Requiring the whole log instead would never succeed on a busy leader.
  *
- * @param target the last index of the current round
- * @param since when the round began
- * @param complete whether the round has reached its target
- * @param wasFast whether the last complete round was fast enough
+ * @param targetIndex the last index of the current round
+ * @param roundStartedAt when the round began
+ * @param isRoundComplete whether the round has reached its target
+ * @param wasLastRoundFast whether the last complete round was fast enough
  */
-record CatchUp(long target, long since, boolean complete, boolean wasFast) {
+record CatchUp(long targetIndex, long roundStartedAt, boolean isRoundComplete, boolean wasLastRoundFast) {
 
-    static CatchUp begin(long target, long now) {
-        return new CatchUp(target, now, false, false);
+    static CatchUp begin(long targetIndex, long now) {
+        return new CatchUp(targetIndex, now, false, false);
     }
 
     /** Records that the learner's log matches the leader's up to {@code matchIndex}. */
-    CatchUp onMatch(long match, long last, long now, long electionTimeout) {
-        if (match < target) {
+    CatchUp onMatch(long matchIndex, long leaderLastIndex, long now, long electionTimeout) {
+        if (matchIndex < targetIndex) {
             return this;
         }
-        if (match >= last) {
-            return new CatchUp(match, now, true, true);
+        if (matchIndex >= leaderLastIndex) {
+            return new CatchUp(matchIndex, now, true, true);
         }
-        return new CatchUp(last, now, false, complete ? wasFast : now - since < electionTimeout);
+        return new CatchUp(
+                leaderLastIndex,
+                now,
+                false,
+                isRoundComplete ? wasLastRoundFast : now - roundStartedAt < electionTimeout);
     }
 
     /** Starts a new round if the previous round is complete and the leader's log has grown. */
-    CatchUp onLogGrowth(long last, long now) {
-        return complete && last > target ? new CatchUp(last, now, false, wasFast) : this;
+    CatchUp onLogGrowth(long leaderLastIndex, long now) {
+        return isRoundComplete && leaderLastIndex > targetIndex
+                ? new CatchUp(leaderLastIndex, now, false, wasLastRoundFast)
+                : this;
     }
 
     boolean isCaughtUp(long now, long electionTimeout) {
-        return wasFast && (complete || now - since < electionTimeout);
+        return wasLastRoundFast && (isRoundComplete || now - roundStartedAt < electionTimeout);
     }
 }

@@ -4,12 +4,12 @@ import io.quorate.raft.core.membership.Configuration;
 import io.quorate.raft.core.membership.Member;
 import io.quorate.raft.core.membership.MembershipChange;
 import io.quorate.raft.core.membership.MembershipChange.AddLearner;
-import io.quorate.raft.core.membership.MembershipChange.Bind;
-import io.quorate.raft.core.membership.MembershipChange.Prefer;
+import io.quorate.raft.core.membership.MembershipChange.BindIncarnation;
 import io.quorate.raft.core.membership.MembershipChange.Promote;
 import io.quorate.raft.core.membership.MembershipChange.Relabel;
 import io.quorate.raft.core.membership.MembershipChange.Remove;
-import io.quorate.raft.core.membership.MembershipChange.Replace;
+import io.quorate.raft.core.membership.MembershipChange.ReplaceIncarnation;
+import io.quorate.raft.core.membership.MembershipChange.SetPriority;
 import io.quorate.raft.core.membership.NodeId;
 import io.quorate.raft.core.membership.Suffrage;
 import java.util.Optional;
@@ -21,7 +21,7 @@ final class ChangeRules {
 
     sealed interface Plan {}
 
-    record Next(Configuration configuration) implements Plan {}
+    record Approval(Configuration configuration) implements Plan {}
 
     /**
      * The change is not allowed.
@@ -36,39 +36,39 @@ final class ChangeRules {
     }
 
     static Plan plan(Step step, MembershipChange change) {
-        Configuration current = step.state.configuration().orElseThrow();
-        Optional<Member> existing = current.member(change.node());
+        Configuration currentConfiguration = step.state.configuration().orElseThrow();
+        Optional<Member> existingMember = currentConfiguration.member(change.node());
         if (change instanceof AddLearner add) {
-            return existing.isEmpty()
-                    ? new Next(current.with(add.learner().with(Suffrage.LEARNER)))
+            return existingMember.isEmpty()
+                    ? new Approval(currentConfiguration.with(add.learner().with(Suffrage.LEARNER)))
                     : new Refusal(change.node() + " is a member already; replace it if its storage has changed");
         }
-        if (existing.isEmpty()) {
+        if (existingMember.isEmpty()) {
             return new Refusal(change.node() + " is not a member");
         }
-        Member member = existing.get();
+        Member member = existingMember.get();
         if (change instanceof Promote) {
-            return promote(step, current, member);
+            return promote(step, currentConfiguration, member);
         }
         if (change instanceof Remove) {
-            return remove(step, current, member);
+            return remove(step, currentConfiguration, member);
         }
-        if (change instanceof Replace replace) {
-            return replace(step, current, member, replace);
+        if (change instanceof ReplaceIncarnation replace) {
+            return replace(step, currentConfiguration, member, replace);
         }
-        if (change instanceof Bind bind) {
+        if (change instanceof BindIncarnation bind) {
             return member.incarnation().isEmpty()
-                    ? new Next(current.with(member.with(bind.incarnation())))
+                    ? new Approval(currentConfiguration.with(member.with(bind.incarnation())))
                     : new Refusal(
                             change.node() + " already has a storage identity; replace it if its storage has changed");
         }
         if (change instanceof Relabel relabel) {
-            return new Next(current.with(member.withLabels(relabel.labels())));
+            return new Approval(currentConfiguration.with(member.withLabels(relabel.labels())));
         }
-        return new Next(current.with(member.withPriority(((Prefer) change).priority())));
+        return new Approval(currentConfiguration.with(member.withPriority(((SetPriority) change).priority())));
     }
 
-    private static Plan promote(Step step, Configuration current, Member member) {
+    private static Plan promote(Step step, Configuration currentConfiguration, Member member) {
         if (member.isVoter()) {
             return new Refusal(member.id() + " is a voter already");
         }
@@ -77,55 +77,57 @@ final class ChangeRules {
             return new Refusal(member.id() + " has not responded within an election timeout");
         }
         if (!progress.catchUp.isCaughtUp(step.now, step.raftTimeouts.election())) {
-            return new Refusal(member.id() + " has not caught up: it has " + progress.match + " of "
+            return new Refusal(member.id() + " has not caught up: it has " + progress.matchIndex + " of "
                     + step.state.log().lastIndex() + " entries");
         }
-        return requireActiveMajority(step, current.with(member.with(Suffrage.VOTER)));
+        return requireActiveMajority(step, currentConfiguration.with(member.with(Suffrage.VOTER)));
     }
 
-    private static Plan remove(Step step, Configuration current, Member member) {
-        Configuration next = current.without(member.id());
-        if (next.voters().isEmpty()) {
+    private static Plan remove(Step step, Configuration currentConfiguration, Member member) {
+        Configuration newConfiguration = currentConfiguration.without(member.id());
+        if (newConfiguration.voters().isEmpty()) {
             return new Refusal(member.id() + " is the last voter");
         }
-        return member.isVoter() ? requireActiveMajority(step, next) : new Next(next);
+        return member.isVoter() ? requireActiveMajority(step, newConfiguration) : new Approval(newConfiguration);
     }
 
     /**
      * Plans the replacement of a member's incarnation (storage identity). The new incarnation starts as a learner, so
      * replacing a voter has the same effect on the quorum as removing it.
      */
-    private static Plan replace(Step step, Configuration current, Member member, Replace change) {
+    private static Plan replace(
+            Step step, Configuration currentConfiguration, Member member, ReplaceIncarnation change) {
         if (member.incarnation().equals(Optional.of(change.incarnation()))) {
             return new Refusal(member.id() + " already has that storage identity");
         }
         if (member.id().equals(step.self)) {
             return new Refusal("the leader's storage identity cannot be replaced");
         }
-        Configuration next = current.with(member.with(change.incarnation()).with(Suffrage.LEARNER));
-        if (next.voters().isEmpty()) {
+        Configuration newConfiguration =
+                currentConfiguration.with(member.with(change.incarnation()).with(Suffrage.LEARNER));
+        if (newConfiguration.voters().isEmpty()) {
             return new Refusal(member.id() + " is the last voter");
         }
-        return member.isVoter() ? requireActiveMajority(step, next) : new Next(next);
+        return member.isVoter() ? requireActiveMajority(step, newConfiguration) : new Approval(newConfiguration);
     }
 
     /**
      * Refuses a change that would leave no reachable majority. The refusal is temporary on a new leader, which has not
      * heard from every member yet.
      */
-    private static Plan requireActiveMajority(Step step, Configuration next) {
-        if (next.isMajority(member -> isActive(step, member))) {
-            return new Next(next);
+    private static Plan requireActiveMajority(Step step, Configuration newConfiguration) {
+        if (newConfiguration.isMajority(member -> isActive(step, member))) {
+            return new Approval(newConfiguration);
         }
         boolean isNewLeader = step.now - step.leaderState().electedAt < step.raftTimeouts.election();
         return new Refusal(
                 "after the change, only "
-                        + next.voters().stream()
-                                .filter(m -> isActive(step, m))
+                        + newConfiguration.voters().stream()
+                                .filter(voter -> isActive(step, voter))
                                 .map(Member::id)
                                 .map(NodeId::text)
                                 .toList()
-                        + " of " + next.voters().size() + " voters would be reachable",
+                        + " of " + newConfiguration.voters().size() + " voters would be reachable",
                 isNewLeader);
     }
 
@@ -134,6 +136,6 @@ final class ChangeRules {
         return step.isSelf(member)
                 || (progress != null
                         && progress.isAdmittedAs(member)
-                        && progress.heardWithin(step.raftTimeouts.election(), step.now));
+                        && progress.hasRespondedWithin(step.raftTimeouts.election(), step.now));
     }
 }

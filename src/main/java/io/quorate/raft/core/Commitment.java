@@ -16,9 +16,10 @@ final class Commitment {
             return;
         }
         MutableState state = step.state;
-        long agreed = Quorums.majorityValue(state.configuration().orElseThrow(), member -> durableIndex(step, member));
-        if (agreed > state.commitIndex && state.log().matches(agreed, state.term())) {
-            state.commitIndex = agreed;
+        long majorityIndex =
+                Quorums.majorityValue(state.configuration().orElseThrow(), member -> durableIndex(step, member));
+        if (majorityIndex > state.commitIndex && state.log().matches(majorityIndex, state.term())) {
+            state.commitIndex = majorityIndex;
             MembershipChanges.onCommit(step);
         }
     }
@@ -37,6 +38,6 @@ final class Commitment {
             return step.state.durability.index();
         }
         Progress progress = step.leaderState().peers.get(member.id());
-        return progress != null && progress.isAdmittedAs(member) ? progress.match : 0;
+        return progress != null && progress.isAdmittedAs(member) ? progress.matchIndex : 0;
     }
 }

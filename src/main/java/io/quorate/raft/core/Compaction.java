@@ -21,11 +21,12 @@ final class Compaction {
         MutableState state = step.state;
         if (index > state.dispatchedIndex) {
             throw Invariants.violation(
-                    state, "entry " + index + " was applied, but the state machine was given entries only up to "
-                    + state.dispatchedIndex);
+                    state,
+                    "entry " + index + " was applied, but the state machine was given entries only up to "
+                            + state.dispatchedIndex);
         }
         state.appliedIndex = Math.max(state.appliedIndex, index);
-        long snapshotIndex = state.stored.snapshotIndex();
+        long snapshotIndex = state.durableState.snapshotIndex();
         step.out.wantsSnapshot = state.appliedIndex - snapshotIndex >= step.settings.snapshotEntries()
                 || state.log().bytes(snapshotIndex + 1, state.appliedIndex) >= step.settings.snapshotBytes();
     }
@@ -34,36 +35,37 @@ final class Compaction {
      * Compacts the log after this node has stored a snapshot. Ignores a snapshot that is not newer than the current
      * one.
      */
-    static void onTaken(Step step, SnapshotMeta snapshot) {
-        if (snapshot.index() <= step.state.stored.snapshotIndex()) {
+    static void onSnapshotTaken(Step step, SnapshotMeta snapshot) {
+        if (snapshot.index() <= step.state.durableState.snapshotIndex()) {
             return;
         }
         if (snapshot.index() > step.state.dispatchedIndex) {
             throw Invariants.violation(
-                    step.state, "a snapshot includes entry " + snapshot.index() + ", which the state machine has not been given");
+                    step.state,
+                    "a snapshot includes entry " + snapshot.index() + ", which the state machine has not been given");
         }
         step.state.appliedIndex = Math.max(step.state.appliedIndex, snapshot.index());
-        long first = Math.max(step.state.log().firstIndex(), firstToKeep(step, snapshot.index()));
-        step.write(new Write.Compact(snapshot, first));
+        long firstIndex = Math.max(step.state.log().firstIndex(), firstIndexToKeep(step, snapshot.index()));
+        step.write(new Write.Compact(snapshot, firstIndex));
     }
 
-    private static long firstToKeep(Step step, long index) {
-        long usual = tailStart(step, index, 1);
+    private static long firstIndexToKeep(Step step, long index) {
+        long usualTailStart = tailStart(step, index, 1);
         if (!step.isLeader()) {
-            return usual;
+            return usualTailStart;
         }
-        long slowest = step.leaderState().peers.values().stream()
-                .filter(progress -> progress.heardWithin(step.raftTimeouts.election(), step.now))
-                .mapToLong(progress -> progress.match + 1)
+        long slowestPeerNextIndex = step.leaderState().peers.values().stream()
+                .filter(progress -> progress.hasRespondedWithin(step.raftTimeouts.election(), step.now))
+                .mapToLong(progress -> progress.matchIndex + 1)
                 .min()
-                .orElse(usual);
-        return Math.max(tailStart(step, index, CATCH_UP_TAIL_FACTOR), Math.min(usual, slowest));
+                .orElse(usualTailStart);
+        return Math.max(tailStart(step, index, CATCH_UP_TAIL_FACTOR), Math.min(usualTailStart, slowestPeerNextIndex));
     }
 
     /** The first index of a log tail that ends at {@code index} and is {@code factor} times the usual length. */
     private static long tailStart(Step step, long index, int factor) {
-        long first = index + 1 - (long) factor * step.settings.keepEntries();
+        long firstIndex = index + 1 - (long) factor * step.settings.retainedEntries();
         long bytes = (long) factor * TAIL_BYTES_FACTOR * step.settings.snapshotBytes();
-        return step.state.log().firstWithin(first, index, bytes);
+        return step.state.log().firstIndexWithinByteLimit(firstIndex, index, bytes);
     }
 }

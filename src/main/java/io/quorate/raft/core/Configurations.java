@@ -12,36 +12,36 @@ import java.util.Optional;
  * The configurations in the snapshot and the log, in order. The last one is in effect, whether or not it is committed
  * (thesis §4.1). Truncating it from the log restores the previous one.
  */
-record Configurations(List<Indexed> history) {
+record Configurations(List<IndexedConfiguration> history) {
 
     /** A configuration with the index of its log entry. */
-    record Indexed(long index, Configuration configuration) {}
+    record IndexedConfiguration(long index, Configuration configuration) {}
 
     Configurations {
         history = List.copyOf(history);
     }
 
     static Configurations of(Optional<SnapshotMeta> snapshot, Log log) {
-        Configurations base = new Configurations(snapshot.stream()
-                .map(meta -> new Indexed(meta.configurationIndex(), meta.configuration()))
+        Configurations snapshotConfigurations = new Configurations(snapshot.stream()
+                .map(meta -> new IndexedConfiguration(meta.configurationIndex(), meta.configuration()))
                 .toList());
         long snapshotIndex = snapshot.map(SnapshotMeta::index).orElse(0L);
-        return base.with(log.slice(Math.max(snapshotIndex + 1, log.firstIndex()), log.lastIndex()));
+        return snapshotConfigurations.with(log.slice(Math.max(snapshotIndex + 1, log.firstIndex()), log.lastIndex()));
     }
 
     /** Adds the configurations in newly appended entries. */
     Configurations with(List<Entry> entries) {
-        List<Indexed> added = new ArrayList<>();
+        List<IndexedConfiguration> configurations = new ArrayList<>();
         for (Entry entry : entries) {
             if (entry.content() instanceof Entry.Membership membership) {
-                added.add(new Indexed(entry.index(), membership.configuration()));
+                configurations.add(new IndexedConfiguration(entry.index(), membership.configuration()));
             }
         }
-        if (added.isEmpty()) {
+        if (configurations.isEmpty()) {
             return this;
         }
-        added.addAll(0, history);
-        return new Configurations(added);
+        configurations.addAll(0, history);
+        return new Configurations(configurations);
     }
 
     /** Drops the configurations at index {@code from} and later. */
@@ -49,15 +49,15 @@ record Configurations(List<Indexed> history) {
         return history.isEmpty() || history.get(history.size() - 1).index < from
                 ? this
                 : new Configurations(
-                        history.stream().filter(p -> p.index < from).toList());
+                        history.stream().filter(indexed -> indexed.index < from).toList());
     }
 
-    Optional<Indexed> latest() {
+    Optional<IndexedConfiguration> latest() {
         return at(Long.MAX_VALUE);
     }
 
     /** The configuration in effect at an index; empty before the first configuration, or if it was compacted away. */
-    Optional<Indexed> at(long index) {
+    Optional<IndexedConfiguration> at(long index) {
         for (int i = history.size() - 1; i >= 0; i--) {
             if (history.get(i).index <= index) {
                 return Optional.of(history.get(i));

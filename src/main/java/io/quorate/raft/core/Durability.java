@@ -10,18 +10,18 @@ import java.util.Deque;
  */
 final class Durability {
 
-    private record Written(long token, long upTo) {}
+    private record PendingWrite(long token, long lastIndex) {}
 
     private long index;
     private long persistedToken;
     private long termToken;
-    private final Deque<Written> inFlight;
+    private final Deque<PendingWrite> inFlight;
 
     Durability(long index) {
         this(index, 0, 0, new ArrayDeque<>());
     }
 
-    private Durability(long index, long persistedToken, long termToken, Deque<Written> inFlight) {
+    private Durability(long index, long persistedToken, long termToken, Deque<PendingWrite> inFlight) {
         this.index = index;
         this.persistedToken = persistedToken;
         this.termToken = termToken;
@@ -46,30 +46,31 @@ final class Durability {
         return persistedToken >= token;
     }
 
-    void termWritten(long token) {
+    void onTermWriteQueued(long token) {
         termToken = token;
     }
 
     /** Records that the log will be durable up to {@code lastIndex} once this token is acknowledged. */
-    void logWritten(long token, long upTo) {
-        inFlight.addLast(new Written(token, upTo));
+    void onLogWriteQueued(long token, long lastIndex) {
+        inFlight.addLast(new PendingWrite(token, lastIndex));
     }
 
     /** Discards the durable and pending positions beyond {@code lastRetainedIndex}. */
-    void truncateAfter(long last) {
-        index = Math.min(index, last);
-        if (inFlight.stream().anyMatch(written -> written.upTo > last)) {
-            Deque<Written> lowered = new ArrayDeque<>();
-            inFlight.forEach(written -> lowered.add(new Written(written.token, Math.min(written.upTo, last))));
+    void truncateAfter(long lastRetainedIndex) {
+        index = Math.min(index, lastRetainedIndex);
+        if (inFlight.stream().anyMatch(pendingWrite -> pendingWrite.lastIndex > lastRetainedIndex)) {
+            Deque<PendingWrite> truncatedWrites = new ArrayDeque<>();
+            inFlight.forEach(pendingWrite -> truncatedWrites.add(
+                    new PendingWrite(pendingWrite.token, Math.min(pendingWrite.lastIndex, lastRetainedIndex))));
             inFlight.clear();
-            inFlight.addAll(lowered);
+            inFlight.addAll(truncatedWrites);
         }
     }
 
-    void persisted(long token) {
+    void onPersisted(long token) {
         persistedToken = Math.max(persistedToken, token);
         while (!inFlight.isEmpty() && inFlight.getFirst().token <= token) {
-            index = Math.max(index, inFlight.removeFirst().upTo);
+            index = Math.max(index, inFlight.removeFirst().lastIndex);
         }
     }
 }

@@ -45,11 +45,11 @@ final class Elections {
      * may have forgotten a later round.
      */
     static void onTimeoutNow(Step step, NodeId from, long round) {
-        boolean fromLeader = step.state.leader.filter(from::equals).isPresent();
-        boolean isValid =
-                step.state.heardRound.roundIn(step.state.term()) <= round && !LeaderStickiness.isSoonAfterStart(step);
-        if (fromLeader && isValid && step.state.role == Role.FOLLOWER && mayCampaign(step)) {
-            step.state.campaignRound = OptionalLong.of(round);
+        boolean isFromLeader = step.state.leader.filter(from::equals).isPresent();
+        boolean isValid = step.state.latestLeaderRound.roundIn(step.state.term()) <= round
+                && !LeaderStickiness.isSoonAfterStart(step);
+        if (isFromLeader && isValid && step.state.role == Role.FOLLOWER && mayCampaign(step)) {
+            step.state.transferRound = OptionalLong.of(round);
             campaign(step, "the leader is transferring leadership");
         }
     }
@@ -62,30 +62,30 @@ final class Elections {
             if (!wasTermDurable && step.state.durability.isTermDurable()) {
                 step.resetElectionDeadline();
             }
-            tally(step);
+            countVotes(step);
         }
     }
 
     static void onVoteResponse(Step step, NodeId from, Incarnation incarnation, VoteResponse response) {
         MutableState state = step.state;
-        boolean expected = response.preVote()
+        boolean isForCurrentElection = response.preVote()
                 ? state.role == Role.PRE_CANDIDATE && response.term() == state.term() + 1
                 : state.role == Role.CANDIDATE && response.term() == state.term();
-        if (expected && response.granted() && step.isAdmitted(from, incarnation)) {
+        if (isForCurrentElection && response.granted() && step.isAdmitted(from, incarnation)) {
             state.votes.add(from);
-            tally(step);
+            countVotes(step);
         }
     }
 
     /** Counts the votes. The candidate's own vote counts only once it is on disk. */
-    static void tally(Step step) {
+    static void countVotes(Step step) {
         MutableState state = step.state;
         Configuration configuration = state.configuration().orElseThrow();
-        if (state.role == Role.PRE_CANDIDATE && configuration.isMajority(m -> hasVoteOf(step, m))) {
+        if (state.role == Role.PRE_CANDIDATE && configuration.isMajority(member -> hasVoteFrom(step, member))) {
             campaign(step, "a majority would vote for this node");
         } else if (state.role == Role.CANDIDATE
                 && state.durability.isTermDurable()
-                && configuration.isMajority(m -> hasVoteOf(step, m))) {
+                && configuration.isMajority(member -> hasVoteFrom(step, member))) {
             Roles.becomeLeader(step, "elected in term " + state.term());
         }
     }
@@ -100,11 +100,11 @@ final class Elections {
             return false;
         }
         OptionalLong abstainUntil = step.state.abstainUntil;
-        boolean abstains = abstainUntil.isPresent() && step.now - abstainUntil.getAsLong() < 0;
-        return !abstains && (step.isVoter() || step.isVoterIn(step.state.fallbackConfiguration()));
+        boolean isAbstaining = abstainUntil.isPresent() && step.now - abstainUntil.getAsLong() < 0;
+        return !isAbstaining && (step.isVoter() || step.isVoterIn(step.state.fallbackConfiguration()));
     }
 
-    private static boolean hasVoteOf(Step step, Member member) {
+    private static boolean hasVoteFrom(Step step, Member member) {
         return step.isSelf(member) || step.state.votes.contains(member.id());
     }
 
@@ -113,10 +113,10 @@ final class Elections {
         state.role = Role.PRE_CANDIDATE;
         state.leader = Optional.empty();
         state.votes.clear();
-        state.campaignRound = OptionalLong.empty();
-        step.out.leadershipReason = "no contact with the leader for an election timeout";
+        state.transferRound = OptionalLong.empty();
+        step.out.leadershipChangeReason = "no contact with the leader for an election timeout";
         requestVotes(step, state.term() + 1, true);
-        tally(step);
+        countVotes(step);
     }
 
     private static void campaign(Step step, String reason) {
@@ -124,8 +124,8 @@ final class Elections {
         state.role = Role.CANDIDATE;
         state.leader = Optional.empty();
         state.votes.clear();
-        step.out.leadershipReason = reason;
-        state.campaigns++;
+        step.out.leadershipChangeReason = reason;
+        state.campaignCount++;
         step.resetElectionDeadline();
         step.write(new Write.HardState(state.term() + 1, Optional.of(step.self)));
         requestVotes(step, state.term(), false);
@@ -134,7 +134,7 @@ final class Elections {
     private static void requestVotes(Step step, long term, boolean preVote) {
         MutableState state = step.state;
         VoteRequest request = new VoteRequest(
-                term, preVote, state.log().lastIndex(), state.log().lastTerm(), state.campaignRound);
+                term, preVote, state.log().lastIndex(), state.log().lastTerm(), state.transferRound);
         for (Member voter : state.configuration().orElseThrow().voters()) {
             if (voter.id().equals(step.self)) {
                 continue;
@@ -142,7 +142,7 @@ final class Elections {
             if (preVote) {
                 step.out.sendNow(voter.id(), request);
             } else {
-                step.out.sendAfter(voter.id(), request);
+                step.out.sendAfterPersist(voter.id(), request);
             }
         }
     }

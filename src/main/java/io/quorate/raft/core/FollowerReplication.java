@@ -29,20 +29,22 @@ final class FollowerReplication {
             return;
         }
         onLeaderContact(step, from, request.term(), request.round());
-        AppendRequest known = withoutCompacted(state.log(), request);
-        if (!state.log().matches(known.prevIndex(), known.prevTerm())) {
-            if (known.prevIndex() <= state.commitIndex) {
-                throw Invariants.violation(state, "the log of " + from + " conflicts with committed entry " + known.prevIndex());
+        AppendRequest trimmedRequest = withoutCompacted(state.log(), request);
+        if (!state.log().matches(trimmedRequest.prevIndex(), trimmedRequest.prevTerm())) {
+            if (trimmedRequest.prevIndex() <= state.commitIndex) {
+                throw Invariants.violation(
+                        state, "the log of " + from + " conflicts with committed entry " + trimmedRequest.prevIndex());
             }
             Rollbacks.onAppend(step, request);
-            reject(step, from, known);
+            reject(step, from, trimmedRequest);
             return;
         }
-        append(step, known);
-        long verified = known.prevIndex() + known.entries().size();
-        Commitment.updateFromLeader(step, Math.min(request.commit(), verified));
+        append(step, trimmedRequest);
+        long verifiedIndex =
+                trimmedRequest.prevIndex() + trimmedRequest.entries().size();
+        Commitment.updateFromLeader(step, Math.min(request.commit(), verifiedIndex));
         Rollbacks.onAppend(step, request);
-        accept(step, from, request, verified);
+        accept(step, from, request, verifiedIndex);
     }
 
     /** Handles a message from the current leader: becomes its follower and restarts the election timeout. */
@@ -50,14 +52,15 @@ final class FollowerReplication {
         MutableState state = step.state;
         if (term == state.term()
                 && state.leader.filter(leader -> !leader.equals(from)).isPresent()) {
-            throw Invariants.violation(state, from + " claims to be the leader in the same term as " + state.leader.get());
+            throw Invariants.violation(
+                    state, from + " claims to be the leader in the same term as " + state.leader.get());
         }
         if (term > state.term() || state.role != Role.FOLLOWER || !state.leader.equals(Optional.of(from))) {
             Roles.becomeFollower(step, term, Optional.of(from), from + " is the leader in term " + term);
         }
-        state.heardRound = state.heardRound.max(term, round);
-        state.leaderHeardAt = OptionalLong.of(step.now);
-        state.campaigns = 0;
+        state.latestLeaderRound = state.latestLeaderRound.max(term, round);
+        state.lastLeaderContactAt = OptionalLong.of(step.now);
+        state.campaignCount = 0;
         step.resetElectionDeadline();
     }
 
@@ -66,18 +69,21 @@ final class FollowerReplication {
      * committed, so they match the leader's.
      */
     private static AppendRequest withoutCompacted(Log log, AppendRequest request) {
-        long base = log.baseIndex();
-        if (request.prevIndex() >= base) {
+        long baseIndex = log.baseIndex();
+        if (request.prevIndex() >= baseIndex) {
             return request;
         }
-        int covered =
-                (int) Math.min(base - request.prevIndex(), request.entries().size());
-        boolean reaches = request.prevIndex() + covered == base;
+        int compactedCount = (int)
+                Math.min(baseIndex - request.prevIndex(), request.entries().size());
+        boolean reachesBaseIndex = request.prevIndex() + compactedCount == baseIndex;
         return new AppendRequest(
                 request.term(),
-                base,
-                log.termAt(base).orElseThrow(),
-                reaches ? request.entries().subList(covered, request.entries().size()) : List.of(),
+                baseIndex,
+                log.termAt(baseIndex).orElseThrow(),
+                reachesBaseIndex
+                        ? request.entries()
+                                .subList(compactedCount, request.entries().size())
+                        : List.of(),
                 request.commit(),
                 request.round());
     }
@@ -89,33 +95,35 @@ final class FollowerReplication {
     private static void append(Step step, AppendRequest request) {
         Log log = step.state.log();
         List<Entry> entries = request.entries();
-        int same = 0;
-        while (same < entries.size()
-                && log.matches(entries.get(same).index(), entries.get(same).term())) {
-            same++;
+        int matchingCount = 0;
+        while (matchingCount < entries.size()
+                && log.matches(
+                        entries.get(matchingCount).index(),
+                        entries.get(matchingCount).term())) {
+            matchingCount++;
         }
-        if (same == entries.size()) {
+        if (matchingCount == entries.size()) {
             return;
         }
-        long from = entries.get(same).index();
+        long from = entries.get(matchingCount).index();
         if (from <= step.state.commitIndex) {
             throw Invariants.violation(step.state, "entry " + from + " is committed and would be overwritten");
         }
-        step.write(new Write.Splice(from, entries.subList(same, entries.size())));
+        step.write(new Write.Splice(from, entries.subList(matchingCount, entries.size())));
     }
 
     /**
      * Acknowledges entries only after they are on disk. A heartbeat is answered at once, with the index that is already
      * durable.
      */
-    private static void accept(Step step, NodeId from, AppendRequest request, long verified) {
+    private static void accept(Step step, NodeId from, AppendRequest request, long verifiedIndex) {
         MutableState state = step.state;
-        long agreed = Math.max(verified, state.commitIndex);
+        long matchIndex = Math.max(verifiedIndex, state.commitIndex);
         if (request.entries().isEmpty() && state.durability.isTermDurable()) {
-            long durable = Math.min(agreed, state.durability.index());
-            step.out.sendNow(from, new AppendResponse(state.term(), true, durable, 0, request.round()));
+            long durableIndex = Math.min(matchIndex, state.durability.index());
+            step.out.sendNow(from, new AppendResponse(state.term(), true, durableIndex, 0, request.round()));
         } else {
-            step.out.sendAfter(from, new AppendResponse(state.term(), true, agreed, 0, request.round()));
+            step.out.sendAfterPersist(from, new AppendResponse(state.term(), true, matchIndex, 0, request.round()));
         }
     }
 
@@ -128,7 +136,7 @@ final class FollowerReplication {
         if (step.state.durability.isTermDurable()) {
             step.out.sendNow(from, response);
         } else {
-            step.out.sendAfter(from, response);
+            step.out.sendAfterPersist(from, response);
         }
     }
 }

@@ -15,16 +15,16 @@ final class ForwardedReads {
 
     private ForwardedReads() {}
 
-    static void onReadIndex(Step step, long context) {
+    static void onReadIndex(Step step, long readId) {
         MutableState state = step.state;
         if (state.leader.isEmpty()) {
-            refuse(step, context, "no leader is known");
+            refuse(step, readId, "no leader is known");
         } else if (state.forwardedReads.size() >= step.settings.maxPendingProposals()) {
-            refuse(step, context, state.forwardedReads.size() + " reads are already waiting");
+            refuse(step, readId, state.forwardedReads.size() + " reads are already waiting");
         } else {
             state.forwardedReads.put(
-                    context, new ForwardedRead(step.now, step.now + TIMEOUT_FACTOR * step.raftTimeouts.election()));
-            ask(step, state.leader.get(), context);
+                    readId, new ForwardedRead(step.now, step.now + TIMEOUT_FACTOR * step.raftTimeouts.election()));
+            sendRequest(step, state.leader.get(), readId);
         }
     }
 
@@ -33,40 +33,40 @@ final class ForwardedReads {
      * valid even if the leader has changed since. A refused request is retried on a later tick.
      */
     static void onResponse(Step step, ReadIndexResponse response) {
-        long context = response.context() - step.state.readContextOffset;
-        if (response.granted() && step.state.forwardedReads.remove(context) != null) {
-            step.out.reads.add(new Output.ReadAnswer.Granted(context, response.index()));
+        long readId = response.context() - step.state.readIdOffset;
+        if (response.granted() && step.state.forwardedReads.remove(readId) != null) {
+            step.out.reads.add(new Output.ReadAnswer.Granted(readId, response.index()));
         }
     }
 
     static void onTick(Step step) {
-        for (Map.Entry<Long, ForwardedRead> pending : new TreeMap<>(step.state.forwardedReads).entrySet()) {
-            long context = pending.getKey();
-            ForwardedRead read = pending.getValue();
+        for (Map.Entry<Long, ForwardedRead> entry : new TreeMap<>(step.state.forwardedReads).entrySet()) {
+            long readId = entry.getKey();
+            ForwardedRead read = entry.getValue();
             if (step.now - read.expiresAt() >= 0) {
-                step.state.forwardedReads.remove(context);
+                step.state.forwardedReads.remove(readId);
                 refuse(
                         step,
-                        context,
+                        readId,
                         "no leader has answered within "
                                 + Duration.ofNanos(TIMEOUT_FACTOR * step.raftTimeouts.election())
                                         .toMillis() + " ms");
             } else if (step.isLeader()) {
-                step.state.forwardedReads.remove(context);
-                Reads.onReadIndex(step, context);
-            } else if (step.now - read.askedAt() >= 2 * step.raftTimeouts.heartbeat()
+                step.state.forwardedReads.remove(readId);
+                Reads.onReadIndex(step, readId);
+            } else if (step.now - read.requestedAt() >= 2 * step.raftTimeouts.heartbeat()
                     && step.state.leader.isPresent()) {
-                step.state.forwardedReads.put(context, new ForwardedRead(step.now, read.expiresAt()));
-                ask(step, step.state.leader.get(), context);
+                step.state.forwardedReads.put(readId, new ForwardedRead(step.now, read.expiresAt()));
+                sendRequest(step, step.state.leader.get(), readId);
             }
         }
     }
 
-    private static void ask(Step step, NodeId leader, long context) {
-        step.out.sendNow(leader, new ReadIndexRequest(step.state.term(), step.state.readContextOffset + context));
+    private static void sendRequest(Step step, NodeId leader, long readId) {
+        step.out.sendNow(leader, new ReadIndexRequest(step.state.term(), step.state.readIdOffset + readId));
     }
 
-    private static void refuse(Step step, long context, String reason) {
-        step.out.reads.add(new Output.ReadAnswer.Refused(context, reason));
+    private static void refuse(Step step, long readId, String reason) {
+        step.out.reads.add(new Output.ReadAnswer.Refused(readId, reason));
     }
 }

@@ -17,7 +17,7 @@ final class Heartbeats {
         if (step.now - leaderState.nextHeartbeatAt >= 0) {
             startRound(step);
         }
-        long quorumContactAt = leaderState.rounds.confirmedAt().orElse(leaderState.electedAt);
+        long quorumContactAt = leaderState.rounds.confirmedRoundStartedAt().orElse(leaderState.electedAt);
         if (step.now - quorumContactAt > step.raftTimeouts.quorumTimeout() && step.now - leaderState.graceUntil >= 0) {
             Roles.stepDown(
                     step,
@@ -34,12 +34,12 @@ final class Heartbeats {
         leaderState.nextHeartbeatAt = step.now + step.raftTimeouts.heartbeat();
         Reads.onRound(step);
         Transfers.onHeartbeat(step);
-        leaderState.peers.forEach((id, progress) -> Replication.heartbeat(step, id, progress));
-        confirm(step);
+        leaderState.peers.forEach((id, progress) -> Replication.sendHeartbeat(step, id, progress));
+        confirmRound(step);
     }
 
     /** Confirms the latest round that a majority has acknowledged. */
-    static void confirm(Step step) {
+    static void confirmRound(Step step) {
         Rounds rounds = step.leaderState().rounds;
         step.state
                 .configuration()
@@ -58,11 +58,11 @@ final class Heartbeats {
             return OptionalLong.empty();
         }
         LeaderState leaderState = state.leaderState.orElseThrow();
-        OptionalLong from = leaderState.rounds.leaseFrom();
-        if (from.isEmpty() || Transfers.isTimeoutNowSent(state) || state.commitIndex < leaderState.firstIndex) {
+        OptionalLong leaseStart = leaderState.rounds.leaseStart();
+        if (leaseStart.isEmpty() || Transfers.isTimeoutNowSent(state) || state.commitIndex < leaderState.firstIndex) {
             return OptionalLong.empty();
         }
-        return OptionalLong.of(from.getAsLong() + raftTimeouts.lease());
+        return OptionalLong.of(leaseStart.getAsLong() + raftTimeouts.lease());
     }
 
     private static long ackedRound(Step step, Member member) {

@@ -23,7 +23,7 @@ public sealed interface Input {
     record Received(NodeId from, Incarnation incarnation, Message message) implements Input {}
 
     /**
-     * Commands to append, in this order. Each is answered by one {@link Output.Proposed} with the same number.
+     * Commands to append, in this order. Each is answered by one {@link Output.ProposalResult} with the same number.
      *
      * @param nowMillis the wall clock, used to timestamp the entries
      */
@@ -36,15 +36,15 @@ public sealed interface Input {
     /**
      * One command to append.
      *
-     * @param number the caller's request number, unique on this node
+     * @param requestNumber the caller's request number, unique on this node
      * @param isForwarded whether another node waits for the result, so that the commit must be announced at once
      *     instead of on the next tick
      */
-    record Proposal(long number, Optional<RequestId> request, Bytes data, boolean isForwarded) {
+    record Proposal(long requestNumber, Optional<RequestId> requestId, Bytes data, boolean isForwarded) {
 
         /** A proposal that originates on this node. */
-        public Proposal(long number, Optional<RequestId> request, Bytes data) {
-            this(number, request, data, false);
+        public Proposal(long requestNumber, Optional<RequestId> requestId, Bytes data) {
+            this(requestNumber, requestId, data, false);
         }
     }
 
@@ -59,7 +59,7 @@ public sealed interface Input {
 
     /**
      * A leader's snapshot was completely received, verified and stored. The core responds with a
-     * {@link io.quorate.raft.core.log.Write.Install} and {@link Output#restore}, or ignores the snapshot if it is
+     * {@link io.quorate.raft.core.log.Write.Install} and {@link Output#snapshotToRestore}, or ignores the snapshot if it is
      * outdated.
      */
     record SnapshotReceived(SnapshotMeta snapshot) implements Input {}
@@ -71,18 +71,18 @@ public sealed interface Input {
      * Requests the index at which a read is linearizable; answered by one {@link Output.ReadAnswer}. A follower asks
      * the leader.
      *
-     * @param context the caller's request number, unique on this node
+     * @param readId the caller's request number, unique on this node
      */
-    record ReadIndex(long context) implements Input {}
+    record ReadIndex(long readId) implements Input {}
 
     /** Requests a membership change, on the leader only. Answered by one {@link Output.ChangeAnswer}. */
-    record ChangeMembership(long number, MembershipChange change) implements Input {}
+    record ChangeMembership(long requestNumber, MembershipChange change) implements Input {}
 
     /**
      * Requests a leadership transfer to the given node, or else to the most up-to-date one. Answered by one
      * {@link Output.TransferAnswer}.
      */
-    record Transfer(long number, Optional<NodeId> to) implements Input {}
+    record Transfer(long requestNumber, Optional<NodeId> to) implements Input {}
 
     /** Lets a node with an empty log campaign with this configuration. The winner writes it as the first entry. */
     record Bootstrap(Configuration configuration) implements Input {}
@@ -94,14 +94,14 @@ public sealed interface Input {
      * Makes this node give up leadership and start no election for a while, for example because its backend is failing
      * or an operator asked it to yield.
      */
-    record Abstain(long forNanos) implements Input {}
+    record Abstain(long durationNanos) implements Input {}
 
     /**
      * Names the members that fail their health checks. They get leadership only on request, or if no other member can
      * take it. Replaces the previous set.
      */
-    record Avoid(Set<NodeId> nodes) implements Input {
-        public Avoid {
+    record AvoidAsTransferTargets(Set<NodeId> nodes) implements Input {
+        public AvoidAsTransferTargets {
             nodes = Set.copyOf(nodes);
         }
     }
@@ -110,11 +110,11 @@ public sealed interface Input {
     record Rejoining() implements Input {}
 
     /** Another node's log report has arrived in a hello message. */
-    record Reported(NodeId from, LogReport report) implements Input {}
+    record LogReportReceived(NodeId from, LogReport report) implements Input {}
 
     /**
      * This node has taken a new incarnation (storage identity), because a leader reported that the previous incarnation
      * lost acknowledged entries.
      */
-    record Renewed() implements Input {}
+    record IncarnationRenewed() implements Input {}
 }

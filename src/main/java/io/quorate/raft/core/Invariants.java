@@ -16,8 +16,8 @@ final class Invariants {
         require(
                 after,
                 after.term() > before.term()
-                        || before.stored.votedFor().isEmpty()
-                        || before.stored.votedFor().equals(after.stored.votedFor()),
+                        || before.durableState.votedFor().isEmpty()
+                        || before.durableState.votedFor().equals(after.durableState.votedFor()),
                 () -> "the vote changed within the term");
         require(
                 after,
@@ -30,23 +30,33 @@ final class Invariants {
 
     /** Creates an exception that includes the node's role, term and log position. */
     static IllegalStateException violation(MutableState state, String description) {
-        return new IllegalStateException("Raft invariant violated on a " + state.role + " of term " + state.term()
-                + " (last log index " + state.log().lastIndex() + ", commit index " + state.commitIndex + "): " + description);
+        return new IllegalStateException(
+                "Raft invariant violated on a " + state.role + " of term " + state.term() + " (last log index "
+                        + state.log().lastIndex() + ", commit index " + state.commitIndex + "): " + description);
     }
 
     private static void checkIndexOrder(MutableState after) {
         Log log = after.log();
         require(after, after.commitIndex <= log.lastIndex(), () -> "the commit index exceeds the last log index");
-        require(after, after.appliedIndex <= after.dispatchedIndex, () -> "the applied index exceeds the last index sent to the state machine");
-        require(after, after.dispatchedIndex <= after.commitIndex, () -> "uncommitted entries were sent to the state machine");
         require(
                 after,
-                after.stored.snapshotIndex() <= after.commitIndex,
+                after.appliedIndex <= after.dispatchedIndex,
+                () -> "the applied index exceeds the last index sent to the state machine");
+        require(
+                after,
+                after.dispatchedIndex <= after.commitIndex,
+                () -> "uncommitted entries were sent to the state machine");
+        require(
+                after,
+                after.durableState.snapshotIndex() <= after.commitIndex,
                 () -> "the snapshot index exceeds the commit index");
-        require(after, after.durability.index() <= log.lastIndex(), () -> "the durable index exceeds the last log index");
         require(
                 after,
-                log.baseIndex() <= after.appliedIndex || log.baseIndex() == after.stored.snapshotIndex(),
+                after.durability.index() <= log.lastIndex(),
+                () -> "the durable index exceeds the last log index");
+        require(
+                after,
+                log.baseIndex() <= after.appliedIndex || log.baseIndex() == after.durableState.snapshotIndex(),
                 () -> "entries were discarded before they were applied");
     }
 
@@ -54,8 +64,8 @@ final class Invariants {
     private static void checkCommittedUnchanged(MutableState before, MutableState after) {
         long index = before.commitIndex;
         long term = before.log().termAt(index).orElse(0);
-        boolean same = index < after.log().baseIndex() || after.log().matches(index, term);
-        require(after, same, () -> "committed entry " + index + " of term " + term + " was overwritten");
+        boolean isUnchanged = index < after.log().baseIndex() || after.log().matches(index, term);
+        require(after, isUnchanged, () -> "committed entry " + index + " of term " + term + " was overwritten");
     }
 
     /** A leader never overwrites or deletes entries of its own log (figure 3, leader append-only). */
@@ -66,9 +76,9 @@ final class Invariants {
                 () -> "the role and the leader state disagree");
         if (before.role == Role.LEADER && after.role == Role.LEADER && before.term() == after.term()) {
             Log log = before.log();
-            boolean kept =
+            boolean isLastEntryKept =
                     log.lastIndex() < after.log().baseIndex() || after.log().matches(log.lastIndex(), log.lastTerm());
-            require(after, kept, () -> "the leader's last entry " + log.lastIndex() + " was overwritten");
+            require(after, isLastEntryKept, () -> "the leader's last entry " + log.lastIndex() + " was overwritten");
         }
     }
 

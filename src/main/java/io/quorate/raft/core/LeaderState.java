@@ -21,14 +21,14 @@ final class LeaderState {
     /** Reads that wait for a round of heartbeats, oldest first. */
     final List<PendingRead> reads;
     /** The membership change whose entry is not committed yet. */
-    Optional<PendingChange> change = Optional.empty();
+    Optional<PendingChange> pendingChange = Optional.empty();
 
     long nextHeartbeatAt;
     /**
      * Followers are waiting to learn that the log is committed up to this index, so the leader announces that commit at
      * once.
      */
-    long awaitedByFollowers;
+    long commitIndexAwaitedByFollowers;
     /** The leader does not step down before this time, because responses may still be unread after a process pause. */
     long graceUntil;
     /** When the leader next checks for a member with a higher priority. */
@@ -53,12 +53,12 @@ final class LeaderState {
     }
 
     LeaderState copy() {
-        NavigableMap<NodeId, Progress> copied = new TreeMap<>();
-        peers.forEach((id, progress) -> copied.put(id, progress.copy()));
-        LeaderState copy = new LeaderState(firstIndex, electedAt, copied, rounds.copy(), new ArrayList<>(reads));
-        copy.change = change;
+        NavigableMap<NodeId, Progress> copiedPeers = new TreeMap<>();
+        peers.forEach((id, progress) -> copiedPeers.put(id, progress.copy()));
+        LeaderState copy = new LeaderState(firstIndex, electedAt, copiedPeers, rounds.copy(), new ArrayList<>(reads));
+        copy.pendingChange = pendingChange;
         copy.nextHeartbeatAt = nextHeartbeatAt;
-        copy.awaitedByFollowers = awaitedByFollowers;
+        copy.commitIndexAwaitedByFollowers = commitIndexAwaitedByFollowers;
         copy.graceUntil = graceUntil;
         copy.nextPriorityCheckAt = nextPriorityCheckAt;
         return copy;

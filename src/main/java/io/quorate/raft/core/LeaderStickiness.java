@@ -20,8 +20,8 @@ final class LeaderStickiness {
             return false;
         }
         return step.isLeader()
-                || (state.leaderHeardAt.isPresent()
-                        && step.now - state.leaderHeardAt.getAsLong() < step.raftTimeouts.election());
+                || (state.lastLeaderContactAt.isPresent()
+                        && step.now - state.lastLeaderContactAt.getAsLong() < step.raftTimeouts.election());
     }
 
     /**
@@ -37,7 +37,7 @@ final class LeaderStickiness {
      */
     private static boolean isLeadershipTransfer(MutableState state, VoteRequest request) {
         return request.transfer().isPresent()
-                && state.heardRound.roundIn(request.term() - 1)
+                && state.latestLeaderRound.roundIn(request.term() - 1)
                         <= request.transfer().getAsLong();
     }
 }

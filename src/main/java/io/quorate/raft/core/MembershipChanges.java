@@ -17,32 +17,32 @@ final class MembershipChanges {
      * A repeated request with the number of the pending change is ignored; the answer follows when that change commits.
      */
     static void onChange(Step step, Input.ChangeMembership request) {
-        if (isPending(step, request.number())) {
+        if (isPending(step, request.requestNumber())) {
             return;
         }
-        Optional<String> obstacle = failureReason(step);
-        if (obstacle.isPresent()) {
-            step.out.changes.add(new Output.ChangeAnswer.Failed(request.number(), obstacle.get(), false));
+        Optional<String> failureReason = failureReason(step);
+        if (failureReason.isPresent()) {
+            step.out.changes.add(new Output.ChangeAnswer.Failed(request.requestNumber(), failureReason.get(), false));
             return;
         }
-        Optional<String> blocker = deferralReason(step);
-        if (blocker.isPresent()) {
-            defer(step, request.number(), blocker.get());
+        Optional<String> deferralReason = deferralReason(step);
+        if (deferralReason.isPresent()) {
+            defer(step, request.requestNumber(), deferralReason.get());
             return;
         }
         ChangeRules.Plan plan = ChangeRules.plan(step, request.change());
         if (plan instanceof ChangeRules.Refusal refusal) {
             if (refusal.isTemporary()) {
-                defer(step, request.number(), refusal.reason());
+                defer(step, request.requestNumber(), refusal.reason());
             } else {
-                refuse(step, request.number(), refusal.reason());
+                refuse(step, request.requestNumber(), refusal.reason());
             }
         } else {
-            Configuration next = ((ChangeRules.Next) plan).configuration();
-            Entry entry = Roles.append(step, new Entry.Membership(next));
-            step.leaderState().change = Optional.of(new PendingChange(request.number(), entry.index()));
+            Configuration newConfiguration = ((ChangeRules.Approval) plan).configuration();
+            Entry entry = Roles.append(step, new Entry.Membership(newConfiguration));
+            step.leaderState().pendingChange = Optional.of(new PendingChange(request.requestNumber(), entry.index()));
             Replication.addPeers(step);
-            Heartbeats.confirm(step);
+            Heartbeats.confirmRound(step);
             Commitment.advance(step);
         }
     }
@@ -57,10 +57,11 @@ final class MembershipChanges {
         if (state.configurationIndex() > state.commitIndex) {
             return;
         }
-        leaderState.change.ifPresent(change -> step.out.changes.add(new Output.ChangeAnswer.Done(change.number())));
-        leaderState.change = Optional.empty();
+        leaderState.pendingChange.ifPresent(
+                change -> step.out.changes.add(new Output.ChangeAnswer.Done(change.requestNumber())));
+        leaderState.pendingChange = Optional.empty();
         Configuration configuration = state.configuration().orElseThrow();
-        dismissPeers(step, configuration);
+        dropRemovedPeers(step, configuration);
         if (!configuration.isVoter(step.self)) {
             Heartbeats.startRound(step);
             Transfers.handOverAfterRemoval(step);
@@ -69,29 +70,29 @@ final class MembershipChanges {
     }
 
     /** Stops tracking removed members, after a best-effort message that tells them that their removal is committed. */
-    private static void dismissPeers(Step step, Configuration configuration) {
+    private static void dropRemovedPeers(Step step, Configuration configuration) {
         step.leaderState().peers.entrySet().removeIf(peer -> {
             boolean isRemoved = configuration.member(peer.getKey()).isEmpty();
             if (isRemoved) {
-                Replication.dismiss(step, peer.getKey(), peer.getValue());
+                Replication.notifyRemovedPeer(step, peer.getKey(), peer.getValue());
             }
             return isRemoved;
         });
     }
 
-    static void abandon(Step step) {
+    static void failPendingChange(Step step) {
         step.leaderState()
-                .change
+                .pendingChange
                 .ifPresent(change -> step.out.changes.add(new Output.ChangeAnswer.Failed(
-                        change.number(), "leadership was lost before the change was committed", true)));
-        step.leaderState().change = Optional.empty();
+                        change.requestNumber(), "leadership was lost before the change was committed", true)));
+        step.leaderState().pendingChange = Optional.empty();
     }
 
-    private static boolean isPending(Step step, long number) {
+    private static boolean isPending(Step step, long requestNumber) {
         return step.isLeader()
                 && step.leaderState()
-                        .change
-                        .filter(change -> change.number() == number)
+                        .pendingChange
+                        .filter(change -> change.requestNumber() == requestNumber)
                         .isPresent();
     }
 
@@ -113,11 +114,11 @@ final class MembershipChanges {
         return Optional.empty();
     }
 
-    private static void defer(Step step, long number, String reason) {
-        step.out.changes.add(new Output.ChangeAnswer.NotYet(number, reason));
+    private static void defer(Step step, long requestNumber, String reason) {
+        step.out.changes.add(new Output.ChangeAnswer.Deferred(requestNumber, reason));
     }
 
-    private static void refuse(Step step, long number, String reason) {
-        step.out.changes.add(new Output.ChangeAnswer.Refused(number, reason));
+    private static void refuse(Step step, long requestNumber, String reason) {
+        step.out.changes.add(new Output.ChangeAnswer.Refused(requestNumber, reason));
     }
 }

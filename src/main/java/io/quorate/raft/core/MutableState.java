@@ -19,7 +19,7 @@ import java.util.TreeSet;
 final class MutableState {
 
     /** The persistent state, including writes that are not on disk yet; {@link #durability} tracks which are. */
-    DurableState stored;
+    DurableState durableState;
 
     Configurations configurations;
     final Durability durability;
@@ -44,13 +44,13 @@ final class MutableState {
     long startedAt;
     long electionDeadline;
     /** The number of campaigns since this node last heard from a leader or was the leader. */
-    int campaigns;
+    int campaignCount;
 
-    long tickedAt;
+    long lastTickAt;
     /** When a message from a leader, of this term or an earlier one, last arrived. */
-    OptionalLong leaderHeardAt = OptionalLong.empty();
+    OptionalLong lastLeaderContactAt = OptionalLong.empty();
 
-    HeardRound heardRound = HeardRound.NONE;
+    LatestLeaderRound latestLeaderRound = LatestLeaderRound.NONE;
     /** This node does not stand for election before this moment. */
     OptionalLong abstainUntil = OptionalLong.empty();
 
@@ -58,15 +58,15 @@ final class MutableState {
     Optional<Rejoin> rejoin = Optional.empty();
 
     /** The latest entry that another node has reported as committed. */
-    LogPosition committedElsewhere = LogPosition.START;
+    LogPosition highestReportedCommit = LogPosition.START;
 
     /** Members that should not take over leadership. */
-    Set<NodeId> avoided = Set.of();
+    Set<NodeId> avoidedMembers = Set.of();
 
     /** The other nodes that granted their vote to this candidate or pre-candidate. */
     final Set<NodeId> votes;
     /** The round from the leader's {@code TimeoutNow}, if this campaign is a leadership transfer. */
-    OptionalLong campaignRound = OptionalLong.empty();
+    OptionalLong transferRound = OptionalLong.empty();
 
     /** Present on a leader only. */
     Optional<LeaderState> leaderState = Optional.empty();
@@ -80,21 +80,26 @@ final class MutableState {
      * A random offset that is added to the ID of each read-index request that this node sends. It keeps a
      * response to a request from before a restart from matching a current request.
      */
-    long readContextOffset;
+    long readIdOffset;
 
-    long random;
+    long randomState;
 
-    MutableState(DurableState stored, Configurations configurations) {
-        this(stored, configurations, new Durability(stored.log().lastIndex()), new TreeSet<>(), new TreeMap<>());
+    MutableState(DurableState durableState, Configurations configurations) {
+        this(
+                durableState,
+                configurations,
+                new Durability(durableState.log().lastIndex()),
+                new TreeSet<>(),
+                new TreeMap<>());
     }
 
     private MutableState(
-            DurableState stored,
+            DurableState durableState,
             Configurations configurations,
             Durability durability,
             Set<NodeId> votes,
             NavigableMap<Long, ForwardedRead> forwardedReads) {
-        this.stored = stored;
+        this.durableState = durableState;
         this.configurations = configurations;
         this.durability = durability;
         this.votes = votes;
@@ -103,7 +108,7 @@ final class MutableState {
 
     MutableState copy() {
         MutableState copy = new MutableState(
-                stored, configurations, durability.copy(), new TreeSet<>(votes), new TreeMap<>(forwardedReads));
+                durableState, configurations, durability.copy(), new TreeSet<>(votes), new TreeMap<>(forwardedReads));
         copy.token = token;
         copy.role = role;
         copy.leader = leader;
@@ -113,35 +118,35 @@ final class MutableState {
         copy.bootstrapConfiguration = bootstrapConfiguration;
         copy.startedAt = startedAt;
         copy.electionDeadline = electionDeadline;
-        copy.campaigns = campaigns;
-        copy.tickedAt = tickedAt;
-        copy.leaderHeardAt = leaderHeardAt;
-        copy.heardRound = heardRound;
+        copy.campaignCount = campaignCount;
+        copy.lastTickAt = lastTickAt;
+        copy.lastLeaderContactAt = lastLeaderContactAt;
+        copy.latestLeaderRound = latestLeaderRound;
         copy.abstainUntil = abstainUntil;
         copy.rejoin = rejoin;
-        copy.committedElsewhere = committedElsewhere;
-        copy.avoided = avoided;
-        copy.campaignRound = campaignRound;
+        copy.highestReportedCommit = highestReportedCommit;
+        copy.avoidedMembers = avoidedMembers;
+        copy.transferRound = transferRound;
         copy.leaderState = leaderState.map(LeaderState::copy);
         copy.transfer = transfer;
-        copy.readContextOffset = readContextOffset;
-        copy.random = random;
+        copy.readIdOffset = readIdOffset;
+        copy.randomState = randomState;
         return copy;
     }
 
     long term() {
-        return stored.term();
+        return durableState.term();
     }
 
     Log log() {
-        return stored.log();
+        return durableState.log();
     }
 
     /** The latest configuration in the log or the snapshot, or else the bootstrap configuration. */
     Optional<Configuration> configuration() {
         return configurations
                 .latest()
-                .map(Configurations.Indexed::configuration)
+                .map(Configurations.IndexedConfiguration::configuration)
                 .or(() -> bootstrapConfiguration);
     }
 
@@ -150,14 +155,17 @@ final class MutableState {
      * current configuration is known to be committed. No earlier configuration can take effect again.
      */
     Optional<Configuration> fallbackConfiguration() {
-        long latest = configurationIndex();
-        return latest > commitIndex
-                ? configurations.at(latest - 1).map(Configurations.Indexed::configuration)
+        long latestIndex = configurationIndex();
+        return latestIndex > commitIndex
+                ? configurations.at(latestIndex - 1).map(Configurations.IndexedConfiguration::configuration)
                 : Optional.empty();
     }
 
     /** The log index of the current configuration; 0 if there is none. */
     long configurationIndex() {
-        return configurations.latest().map(Configurations.Indexed::index).orElse(0L);
+        return configurations
+                .latest()
+                .map(Configurations.IndexedConfiguration::index)
+                .orElse(0L);
     }
 }

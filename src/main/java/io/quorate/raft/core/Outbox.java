@@ -14,20 +14,20 @@ import java.util.Optional;
 final class Outbox {
 
     final List<Write> writes = new ArrayList<>();
-    final List<NodeId> sendSnapshot = new ArrayList<>();
-    final List<NodeId> stopSnapshot = new ArrayList<>();
-    final List<Output.Proposed> proposed = new ArrayList<>();
+    final List<NodeId> snapshotTransfersToStart = new ArrayList<>();
+    final List<NodeId> snapshotTransfersToStop = new ArrayList<>();
+    final List<Output.ProposalResult> proposalResults = new ArrayList<>();
     final List<Output.ReadAnswer> reads = new ArrayList<>();
     final List<Output.ChangeAnswer> changes = new ArrayList<>();
     final List<Output.TransferAnswer> transfers = new ArrayList<>();
-    Optional<SnapshotMeta> restore = Optional.empty();
+    Optional<SnapshotMeta> snapshotToRestore = Optional.empty();
     Optional<SnapshotChunk> chunk = Optional.empty();
     boolean wantsSnapshot;
     /** Why the role or the leader changed. */
-    String leadershipReason = "";
+    String leadershipChangeReason = "";
 
-    private final List<Outbound> immediate = new ArrayList<>();
-    private final List<Outbound> afterPersist = new ArrayList<>();
+    private final List<Outbound> immediateMessages = new ArrayList<>();
+    private final List<Outbound> deferredMessages = new ArrayList<>();
 
     /** Adds a write. Of two consecutive writes of the term and vote in one step, only the second is kept. */
     void write(Write write) {
@@ -40,38 +40,38 @@ final class Outbox {
     }
 
     void sendNow(NodeId to, Message message) {
-        immediate.add(new Outbound(to, message));
+        immediateMessages.add(new Outbound(to, message));
     }
 
-    void sendAfter(NodeId to, Message message) {
-        afterPersist.add(new Outbound(to, message));
+    void sendAfterPersist(NodeId to, Message message) {
+        deferredMessages.add(new Outbound(to, message));
     }
 
     /** Whether the step has writes, or messages that wait for writes. */
     boolean needsToken() {
-        return !writes.isEmpty() || !afterPersist.isEmpty();
+        return !writes.isEmpty() || !deferredMessages.isEmpty();
     }
 
     /** Sends the deferred messages at once. Call only when no write is pending. */
     void releaseDeferred() {
-        immediate.addAll(afterPersist);
-        afterPersist.clear();
+        immediateMessages.addAll(deferredMessages);
+        deferredMessages.clear();
     }
 
-    Output build(long token, Optional<Long> applyTo, Optional<Output.Leadership> leadership) {
+    Output build(long token, Optional<Long> applyUpToIndex, Optional<Output.Leadership> leadership) {
         return new Output(
                 token,
                 List.copyOf(writes),
-                List.copyOf(immediate),
-                List.copyOf(afterPersist),
-                applyTo,
-                restore,
+                List.copyOf(immediateMessages),
+                List.copyOf(deferredMessages),
+                applyUpToIndex,
+                snapshotToRestore,
                 chunk,
-                List.copyOf(sendSnapshot),
-                List.copyOf(stopSnapshot),
+                List.copyOf(snapshotTransfersToStart),
+                List.copyOf(snapshotTransfersToStop),
                 wantsSnapshot,
                 leadership,
-                List.copyOf(proposed),
+                List.copyOf(proposalResults),
                 List.copyOf(reads),
                 List.copyOf(changes),
                 List.copyOf(transfers));

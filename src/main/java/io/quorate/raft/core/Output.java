@@ -10,19 +10,19 @@ import java.util.Optional;
 
 /**
  * The actions that the caller must carry out after one step. The order is fixed: pass {@link #writes} to the disk, send
- * {@link #sendNow} at once, and send {@link #sendAfter} when this step's token, and thus every earlier one, is
+ * {@link #sendNow} at once, and send {@link #sendAfterPersist} when this step's token, and thus every earlier one, is
  * persisted. Everything else depends only on durable state and may be done at once.
  *
  * @param token identifies this step's writes; it increases by one with each step that has writes or waits for them, and
  *     is otherwise unchanged
  * @param writes to be made durable in this order, after those of all earlier steps
  * @param sendNow messages that need not wait for the disk
- * @param sendAfter messages that report a vote, a term or stored entries, and must wait for the disk
- * @param applyTo the new commit index, up to which entries may be applied; empty if it has not changed
- * @param restore a snapshot that the state machine must restore before it applies further entries
+ * @param sendAfterPersist messages that report a vote, a term or stored entries, and must wait for the disk
+ * @param applyUpToIndex the new commit index, up to which entries may be applied; empty if it has not changed
+ * @param snapshotToRestore a snapshot that the state machine must restore before it applies further entries
  * @param chunk a snapshot chunk from the current leader, which the caller stores and acknowledges
- * @param sendSnapshot the nodes to which the caller must start sending the newest stored snapshot
- * @param stopSnapshot the nodes whose snapshot transfer must be cancelled
+ * @param snapshotTransfersToStart the nodes to which the caller must start sending the newest stored snapshot
+ * @param snapshotTransfersToStop the nodes whose snapshot transfer must be cancelled
  * @param wantsSnapshot whether the log has grown enough for a snapshot of the applied state
  * @param leadership present if the role, term or leader has changed
  */
@@ -30,15 +30,15 @@ public record Output(
         long token,
         List<Write> writes,
         List<Outbound> sendNow,
-        List<Outbound> sendAfter,
-        Optional<Long> applyTo,
-        Optional<SnapshotMeta> restore,
+        List<Outbound> sendAfterPersist,
+        Optional<Long> applyUpToIndex,
+        Optional<SnapshotMeta> snapshotToRestore,
         Optional<SnapshotChunk> chunk,
-        List<NodeId> sendSnapshot,
-        List<NodeId> stopSnapshot,
+        List<NodeId> snapshotTransfersToStart,
+        List<NodeId> snapshotTransfersToStop,
         boolean wantsSnapshot,
         Optional<Leadership> leadership,
-        List<Proposed> proposed,
+        List<ProposalResult> proposalResults,
         List<ReadAnswer> reads,
         List<ChangeAnswer> changes,
         List<TransferAnswer> transfers) {
@@ -54,57 +54,57 @@ public record Output(
     public record Leadership(Role role, long term, Optional<NodeId> leader, String reason) {}
 
     /** Whether a proposal was appended to the log. */
-    public sealed interface Proposed {
-        long number();
+    public sealed interface ProposalResult {
+        long requestNumber();
 
         /** The proposal was appended at this index. It was lost if the entry applied at that index has another term. */
-        record Appended(long number, long index, long term) implements Proposed {}
+        record Appended(long requestNumber, long index, long term) implements ProposalResult {}
 
         /**
          * The proposal was not appended and never will be.
          *
          * @param leader the node to ask instead, if known
          */
-        record Refused(long number, String reason, Optional<NodeId> leader) implements Proposed {}
+        record Refused(long requestNumber, String reason, Optional<NodeId> leader) implements ProposalResult {}
     }
 
     /** Answers {@link Input.ReadIndex}. A granted read may proceed once {@code index} is applied. */
     public sealed interface ReadAnswer {
-        long context();
+        long readId();
 
-        record Granted(long context, long index) implements ReadAnswer {}
+        record Granted(long readId, long index) implements ReadAnswer {}
 
-        record Refused(long context, String reason) implements ReadAnswer {}
+        record Refused(long readId, String reason) implements ReadAnswer {}
     }
 
     /** Answers {@link Input.ChangeMembership}; {@code Done} once it is committed. */
     public sealed interface ChangeAnswer {
-        long number();
+        long requestNumber();
 
-        record Done(long number) implements ChangeAnswer {}
+        record Done(long requestNumber) implements ChangeAnswer {}
 
         /**
          * The change did not complete. If {@code isOutcomeUnknown} is set, leadership was lost first and the change may
          * still commit.
          */
-        record Failed(long number, String reason, boolean unknown) implements ChangeAnswer {}
+        record Failed(long requestNumber, String reason, boolean isOutcomeUnknown) implements ChangeAnswer {}
 
         /** The current membership does not allow the change. */
-        record Refused(long number, String reason) implements ChangeAnswer {}
+        record Refused(long requestNumber, String reason) implements ChangeAnswer {}
 
         /** The change cannot be made yet, but a retry may succeed shortly. */
-        record NotYet(long number, String reason) implements ChangeAnswer {}
+        record Deferred(long requestNumber, String reason) implements ChangeAnswer {}
     }
 
     /** Answers {@link Input.Transfer}; {@code Done} once another node is known to be the leader. */
     public sealed interface TransferAnswer {
-        long number();
+        long requestNumber();
 
-        record Done(long number, NodeId leader) implements TransferAnswer {}
+        record Done(long requestNumber, NodeId leader) implements TransferAnswer {}
 
         /** The leader refused the transfer, or the target did not take over in time. */
-        record Refused(long number, String reason) implements TransferAnswer {}
+        record Refused(long requestNumber, String reason) implements TransferAnswer {}
 
-        record Failed(long number, String reason) implements TransferAnswer {}
+        record Failed(long requestNumber, String reason) implements TransferAnswer {}
     }
 }

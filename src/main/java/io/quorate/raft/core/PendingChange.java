@@ -1,4 +1,4 @@
 package io.quorate.raft.core;
 
 /** A membership change that this leader has appended but not yet committed. */
-record PendingChange(long number, long index) {}
+record PendingChange(long requestNumber, long index) {}

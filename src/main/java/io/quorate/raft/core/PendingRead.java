@@ -11,14 +11,14 @@ import java.util.OptionalLong;
  * @param round the heartbeat round that a majority must acknowledge; empty until a round starts after the read arrived
  * @param index the commit index when that round started
  */
-record PendingRead(Optional<NodeId> from, long context, OptionalLong round, long index) {
+record PendingRead(Optional<NodeId> from, long readId, OptionalLong round, long index) {
 
-    static PendingRead waiting(Optional<NodeId> from, long context) {
-        return new PendingRead(from, context, OptionalLong.empty(), 0);
+    static PendingRead withoutRound(Optional<NodeId> from, long readId) {
+        return new PendingRead(from, readId, OptionalLong.empty(), 0);
     }
 
-    PendingRead inRound(long newRound, long commitIndex) {
-        return new PendingRead(from, context, OptionalLong.of(newRound), commitIndex);
+    PendingRead assignedToRound(long newRound, long commitIndex) {
+        return new PendingRead(from, readId, OptionalLong.of(newRound), commitIndex);
     }
 
     boolean isConfirmedBy(long confirmedRound) {

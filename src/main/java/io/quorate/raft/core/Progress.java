@@ -24,9 +24,9 @@ final class Progress {
 
     Mode mode = Mode.PROBE;
     /** The peer's durable log is known to match the leader's up to this index. */
-    long match;
+    long matchIndex;
     /**
-     * The heartbeat round in which {@link #match} last increased. Messages of later rounds were sent after the leader
+     * The heartbeat round in which {@link #matchIndex} last increased. Messages of later rounds were sent after the leader
      * had received that acknowledgement.
      */
     long matchRound;
@@ -35,51 +35,51 @@ final class Progress {
      * An incarnation (storage identity) of the peer that lost entries after acknowledging them. Responses from this
      * incarnation are ignored.
      */
-    Optional<Incarnation> rolledBack = Optional.empty();
+    Optional<Incarnation> rolledBackIncarnation = Optional.empty();
 
     /** The index of the next entry to send. */
-    long next;
+    long nextIndex;
     /** Whether a probe message is unanswered. */
-    boolean probing;
-    /** The incarnation that {@link #match} refers to; empty until the peer responds. */
+    boolean isProbeInFlight;
+    /** The incarnation that {@link #matchIndex} refers to; empty until the peer responds. */
     Optional<Incarnation> incarnation = Optional.empty();
 
-    OptionalLong heardAt = OptionalLong.empty();
+    OptionalLong lastResponseAt = OptionalLong.empty();
     /** The newest heartbeat round that the peer has acknowledged. */
     long ackedRound;
     /** The highest commit index sent to the peer. */
-    long sentCommit;
+    long sentCommitIndex;
 
     CatchUp catchUp;
 
     private long bytesInFlight;
     private final Deque<InFlight> inFlight;
     /** When the oldest message in flight reached the front of the queue. */
-    private long oldestSince;
+    private long oldestInFlightSince;
 
-    Progress(long next, long now) {
-        this(new ArrayDeque<>(), next, CatchUp.begin(next - 1, now));
+    Progress(long nextIndex, long now) {
+        this(new ArrayDeque<>(), nextIndex, CatchUp.begin(nextIndex - 1, now));
     }
 
-    private Progress(Deque<InFlight> inFlight, long next, CatchUp catchUp) {
+    private Progress(Deque<InFlight> inFlight, long nextIndex, CatchUp catchUp) {
         this.inFlight = inFlight;
-        this.next = next;
+        this.nextIndex = nextIndex;
         this.catchUp = catchUp;
     }
 
     Progress copy() {
-        Progress copy = new Progress(new ArrayDeque<>(inFlight), next, catchUp);
+        Progress copy = new Progress(new ArrayDeque<>(inFlight), nextIndex, catchUp);
         copy.mode = mode;
-        copy.match = match;
+        copy.matchIndex = matchIndex;
         copy.matchRound = matchRound;
-        copy.rolledBack = rolledBack;
-        copy.probing = probing;
+        copy.rolledBackIncarnation = rolledBackIncarnation;
+        copy.isProbeInFlight = isProbeInFlight;
         copy.incarnation = incarnation;
-        copy.heardAt = heardAt;
+        copy.lastResponseAt = lastResponseAt;
         copy.ackedRound = ackedRound;
-        copy.sentCommit = sentCommit;
+        copy.sentCommitIndex = sentCommitIndex;
         copy.bytesInFlight = bytesInFlight;
-        copy.oldestSince = oldestSince;
+        copy.oldestInFlightSince = oldestInFlightSince;
         return copy;
     }
 
@@ -87,16 +87,16 @@ final class Progress {
      * Records a response. If it comes from a different incarnation, the progress of the previous incarnation is
      * discarded.
      */
-    void heardFrom(Incarnation peerIncarnation, long now) {
+    void recordResponse(Incarnation peerIncarnation, long now) {
         if (incarnation.isPresent() && !incarnation.get().equals(peerIncarnation)) {
-            match = 0;
+            matchIndex = 0;
             ackedRound = 0;
-            sentCommit = 0;
-            probe(next);
-            catchUp = CatchUp.begin(next - 1, now);
+            sentCommitIndex = 0;
+            startProbing(nextIndex);
+            catchUp = CatchUp.begin(nextIndex - 1, now);
         }
         incarnation = Optional.of(peerIncarnation);
-        heardAt = OptionalLong.of(now);
+        lastResponseAt = OptionalLong.of(now);
     }
 
     /**
@@ -104,13 +104,13 @@ final class Progress {
      * incarnation.
      */
     void markRolledBack(long lastIndex, long now) {
-        rolledBack = incarnation;
+        rolledBackIncarnation = incarnation;
         incarnation = Optional.empty();
-        heardAt = OptionalLong.empty();
-        match = 0;
+        lastResponseAt = OptionalLong.empty();
+        matchIndex = 0;
         ackedRound = 0;
-        sentCommit = 0;
-        probe(lastIndex + 1);
+        sentCommitIndex = 0;
+        startProbing(lastIndex + 1);
         catchUp = CatchUp.begin(lastIndex, now);
     }
 
@@ -122,50 +122,50 @@ final class Progress {
         return incarnation.isPresent() && incarnation.equals(member.incarnation());
     }
 
-    boolean heardWithin(long nanos, long now) {
-        return heardAt.isPresent() && now - heardAt.getAsLong() < nanos;
+    boolean hasRespondedWithin(long timeoutNanos, long now) {
+        return lastResponseAt.isPresent() && now - lastResponseAt.getAsLong() < timeoutNanos;
     }
 
-    void probe(long from) {
+    void startProbing(long from) {
         mode = Mode.PROBE;
-        next = from;
-        probing = false;
+        nextIndex = from;
+        isProbeInFlight = false;
         clearInFlight();
     }
 
-    void replicate() {
+    void startReplicating() {
         mode = Mode.REPLICATE;
-        next = match + 1;
-        probing = false;
+        nextIndex = matchIndex + 1;
+        isProbeInFlight = false;
         clearInFlight();
     }
 
     void awaitSnapshot() {
         mode = Mode.SNAPSHOT;
-        probing = false;
+        isProbeInFlight = false;
         clearInFlight();
     }
 
     /** Records that the peer's log matches up to this index. */
-    void matched(long index, long now) {
-        match = Math.max(match, index);
-        next = Math.max(next, match + 1);
+    void recordMatch(long index, long now) {
+        matchIndex = Math.max(matchIndex, index);
+        nextIndex = Math.max(nextIndex, matchIndex + 1);
         while (!inFlight.isEmpty() && inFlight.getFirst().lastIndex <= index) {
             bytesInFlight -= inFlight.removeFirst().bytes;
-            oldestSince = now;
+            oldestInFlightSince = now;
         }
     }
 
-    void sent(long lastIndex, long bytes, long now) {
+    void recordSent(long lastIndex, long bytes, long now) {
         if (inFlight.isEmpty()) {
-            oldestSince = now;
+            oldestInFlightSince = now;
         }
         inFlight.addLast(new InFlight(lastIndex, bytes));
         bytesInFlight += bytes;
-        next = lastIndex + 1;
+        nextIndex = lastIndex + 1;
     }
 
-    boolean hasRoom(int maxMessages, long maxBytes) {
+    boolean canSendMore(int maxMessages, long maxBytes) {
         return inFlight.size() < maxMessages && bytesInFlight < maxBytes;
     }
 
@@ -174,8 +174,8 @@ final class Progress {
     }
 
     /** Whether a message has been unanswered for so long that it may be lost. */
-    boolean isStalled(long nanos, long now) {
-        return !inFlight.isEmpty() && now - oldestSince > nanos;
+    boolean isStalled(long timeoutNanos, long now) {
+        return !inFlight.isEmpty() && now - oldestInFlightSince > timeoutNanos;
     }
 
     private void clearInFlight() {

@@ -14,24 +14,26 @@ final class Proposals {
 
     static void onPropose(Step step, Input.Propose propose) {
         MutableState state = step.state;
-        long stamp = Math.max(propose.nowMillis(), state.stored.lastStampMillis());
+        long stampMillis = Math.max(propose.nowMillis(), state.durableState.lastStampMillis());
         List<Entry> entries = new ArrayList<>();
         long bytes = pendingBytes(state);
         for (Input.Proposal proposal : propose.proposals()) {
-            Optional<String> obstacle = refusalReason(step, entries.size(), bytes);
-            if (obstacle.isPresent()) {
-                step.out.proposed.add(
-                        new Output.Proposed.Refused(proposal.number(), obstacle.get(), otherLeader(step)));
+            Optional<String> refusalReason = refusalReason(step, entries.size(), bytes);
+            if (refusalReason.isPresent()) {
+                step.out.proposalResults.add(new Output.ProposalResult.Refused(
+                        proposal.requestNumber(), refusalReason.get(), otherLeader(step)));
                 continue;
             }
             long index = state.log().lastIndex() + 1 + entries.size();
-            Entry entry = new Entry(index, state.term(), stamp, new Entry.Command(proposal.request(), proposal.data()));
+            Entry entry = new Entry(
+                    index, state.term(), stampMillis, new Entry.Command(proposal.requestId(), proposal.data()));
             entries.add(entry);
             if (proposal.isForwarded()) {
-                step.leaderState().awaitedByFollowers = index;
+                step.leaderState().commitIndexAwaitedByFollowers = index;
             }
             bytes += entry.sizeBytes();
-            step.out.proposed.add(new Output.Proposed.Appended(proposal.number(), index, state.term()));
+            step.out.proposalResults.add(
+                    new Output.ProposalResult.Appended(proposal.requestNumber(), index, state.term()));
         }
         if (!entries.isEmpty()) {
             step.write(new Write.Splice(entries.get(0).index(), entries));
@@ -39,11 +41,11 @@ final class Proposals {
     }
 
     /** The number of entries of this leader's term that it has not yet applied or does not yet have on disk. */
-    static int pending(MutableState state) {
-        return state.leaderState.isEmpty() ? 0 : (int) (state.log().lastIndex() - firstPending(state) + 1);
+    static int pendingCount(MutableState state) {
+        return state.leaderState.isEmpty() ? 0 : (int) (state.log().lastIndex() - firstPendingIndex(state) + 1);
     }
 
-    private static Optional<String> refusalReason(Step step, int batched, long bytes) {
+    private static Optional<String> refusalReason(Step step, int batchedCount, long bytes) {
         if (!step.isLeader()) {
             return Optional.of(step.notLeaderReason());
         }
@@ -51,7 +53,7 @@ final class Proposals {
             return Optional.of("leadership is being transferred to "
                     + step.state.transfer.get().target());
         }
-        int count = pending(step.state) + batched;
+        int count = pendingCount(step.state) + batchedCount;
         if (count >= step.settings.maxPendingProposals()) {
             return Optional.of(count + " commands are already waiting");
         }
@@ -68,11 +70,11 @@ final class Proposals {
     private static long pendingBytes(MutableState state) {
         return state.leaderState.isEmpty()
                 ? 0
-                : state.log().bytes(firstPending(state), state.log().lastIndex());
+                : state.log().bytes(firstPendingIndex(state), state.log().lastIndex());
     }
 
-    private static long firstPending(MutableState state) {
-        long done = Math.min(state.appliedIndex, state.durability.index());
-        return Math.max(done + 1, state.leaderState.orElseThrow().firstIndex);
+    private static long firstPendingIndex(MutableState state) {
+        long lastCompletedIndex = Math.min(state.appliedIndex, state.durability.index());
+        return Math.max(lastCompletedIndex + 1, state.leaderState.orElseThrow().firstIndex);
     }
 }

@@ -11,18 +11,18 @@ final class Quorums {
     private Quorums() {}
 
     /** The highest value that a majority of the voters has reached; 0 if there are no voters. */
-    static long majorityValue(Configuration configuration, ToLongFunction<Member> number) {
-        long[] numbers = new long[configuration.members().size()];
-        int voters = 0;
+    static long majorityValue(Configuration configuration, ToLongFunction<Member> valueOfMember) {
+        long[] values = new long[configuration.members().size()];
+        int voterCount = 0;
         for (Member member : configuration.members()) {
             if (member.isVoter()) {
-                numbers[voters++] = number.applyAsLong(member);
+                values[voterCount++] = valueOfMember.applyAsLong(member);
             }
         }
-        if (voters == 0) {
+        if (voterCount == 0) {
             return 0;
         }
-        Arrays.sort(numbers, 0, voters);
-        return numbers[voters - configuration.majority()];
+        Arrays.sort(values, 0, voterCount);
+        return values[voterCount - configuration.majority()];
     }
 }

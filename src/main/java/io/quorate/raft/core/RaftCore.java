@@ -43,15 +43,16 @@ public final class RaftCore {
      * @param nowNanos monotonic, as in {@link #step}
      * @param seed must differ at each start
      */
-    public RaftState start(DurableState durable, long nowNanos, long seed) {
-        MutableState state = new MutableState(durable, Configurations.of(durable.snapshot(), durable.log()));
-        state.commitIndex = durable.snapshotIndex();
-        state.dispatchedIndex = durable.snapshotIndex();
-        state.appliedIndex = durable.snapshotIndex();
+    public RaftState start(DurableState durableState, long nowNanos, long seed) {
+        MutableState state =
+                new MutableState(durableState, Configurations.of(durableState.snapshot(), durableState.log()));
+        state.commitIndex = durableState.snapshotIndex();
+        state.dispatchedIndex = durableState.snapshotIndex();
+        state.appliedIndex = durableState.snapshotIndex();
         state.startedAt = nowNanos;
-        state.tickedAt = nowNanos;
-        state.readContextOffset = Randomness.number(Randomness.next(seed));
-        state.random = Randomness.next(seed) ^ self.text().hashCode();
+        state.lastTickAt = nowNanos;
+        state.readIdOffset = Randomness.nextLong(Randomness.nextState(seed));
+        state.randomState = Randomness.nextState(seed) ^ self.text().hashCode();
         Step step = new Step(settings, raftTimeouts, self, incarnation, nowNanos, state);
         if (isOnlyVoter(step)) {
             state.electionDeadline = nowNanos;
@@ -70,14 +71,14 @@ public final class RaftCore {
     public Transition step(RaftState state, long nowNanos, Input input) {
         MutableState before = state.unsafeState();
         Step step = new Step(settings, raftTimeouts, self, incarnation, nowNanos, state.copy());
-        accept(step, input);
+        handleInput(step, input);
         Reads.process(step);
         Replication.flush(step);
-        Transfers.observe(step);
+        Transfers.finishIfLeaderElected(step);
         return finish(step, before);
     }
 
-    private void accept(Step step, Input input) {
+    private void handleInput(Step step, Input input) {
         if (input instanceof Input.Received received) {
             receive(step, received.from(), received.incarnation(), received.message());
         } else if (input instanceof Input.Tick) {
@@ -90,18 +91,18 @@ public final class RaftCore {
             Compaction.onApplied(step, applied.index());
         } else if (input instanceof Input.ReadIndex read) {
             if (step.isLeader()) {
-                Reads.onReadIndex(step, read.context());
+                Reads.onReadIndex(step, read.readId());
             } else {
-                ForwardedReads.onReadIndex(step, read.context());
+                ForwardedReads.onReadIndex(step, read.readId());
             }
         } else {
-            acceptRare(step, input);
+            handleInfrequentInput(step, input);
         }
     }
 
-    private void acceptRare(Step step, Input input) {
-        if (input instanceof Input.SnapshotTaken taken) {
-            Compaction.onTaken(step, taken.snapshot());
+    private void handleInfrequentInput(Step step, Input input) {
+        if (input instanceof Input.SnapshotTaken snapshotTaken) {
+            Compaction.onSnapshotTaken(step, snapshotTaken.snapshot());
         } else if (input instanceof Input.SnapshotReceived received) {
             Snapshots.onReceived(step, received.snapshot());
         } else if (input instanceof Input.SnapshotSendFailed failed) {
@@ -115,21 +116,21 @@ public final class RaftCore {
         } else if (input instanceof Input.Unreachable unreachable) {
             Replication.onUnreachable(step, unreachable.node());
         } else if (input instanceof Input.Abstain abstain) {
-            Transfers.onAbstain(step, abstain.forNanos());
+            Transfers.onAbstain(step, abstain.durationNanos());
         } else {
-            acceptNotice(step, input);
+            handleNotification(step, input);
         }
     }
 
-    private static void acceptNotice(Step step, Input input) {
-        if (input instanceof Input.Reported reported) {
+    private static void handleNotification(Step step, Input input) {
+        if (input instanceof Input.LogReportReceived reported) {
             Rollbacks.onReport(step, reported.from(), reported.report());
         } else if (input instanceof Input.Rejoining) {
             Rollbacks.onRejoin(step);
-        } else if (input instanceof Input.Renewed) {
-            Rollbacks.onRenewed(step);
-        } else if (input instanceof Input.Avoid avoid) {
-            step.state.avoided = avoid.nodes();
+        } else if (input instanceof Input.IncarnationRenewed) {
+            Rollbacks.onIncarnationRenewed(step);
+        } else if (input instanceof Input.AvoidAsTransferTargets avoid) {
+            step.state.avoidedMembers = avoid.nodes();
         }
     }
 
@@ -160,9 +161,9 @@ public final class RaftCore {
     }
 
     private void onPersisted(Step step, long token) {
-        boolean hadTerm = step.state.durability.isTermDurable();
-        step.state.durability.persisted(token);
-        Elections.onPersisted(step, hadTerm);
+        boolean wasTermDurable = step.state.durability.isTermDurable();
+        step.state.durability.onPersisted(token);
+        Elections.onPersisted(step, wasTermDurable);
         Commitment.advance(step);
     }
 
@@ -190,7 +191,7 @@ public final class RaftCore {
     private Transition finish(Step step, MutableState before) {
         MutableState state = step.state;
         // A committed entry is durable on a majority, so it can be applied before it is on this node's own disk.
-        Optional<Long> applyTo =
+        Optional<Long> applyUpToIndex =
                 state.commitIndex > state.dispatchedIndex ? Optional.of(state.commitIndex) : Optional.empty();
         state.dispatchedIndex = state.commitIndex;
         if (step.out.needsToken() && step.out.writes.isEmpty() && state.durability.isPersisted(state.token)) {
@@ -200,15 +201,17 @@ public final class RaftCore {
             state.token++;
         }
         Invariants.check(before, state);
-        Output output = step.out.build(state.token, applyTo, leadershipChange(step, before));
+        Output output = step.out.build(state.token, applyUpToIndex, leadershipChange(step, before));
         return new Transition(new RaftState(state, raftTimeouts, self, incarnation), output);
     }
 
     private static Optional<Output.Leadership> leadershipChange(Step step, MutableState before) {
         MutableState state = step.state;
-        boolean same = state.role == before.role && state.term() == before.term() && state.leader.equals(before.leader);
-        return same
+        boolean isUnchanged =
+                state.role == before.role && state.term() == before.term() && state.leader.equals(before.leader);
+        return isUnchanged
                 ? Optional.empty()
-                : Optional.of(new Output.Leadership(state.role, state.term(), state.leader, step.out.leadershipReason));
+                : Optional.of(
+                        new Output.Leadership(state.role, state.term(), state.leader, step.out.leadershipChangeReason));
     }
 }

@@ -19,7 +19,7 @@ import java.time.Duration;
  * @param maxPendingBytes the most bytes in those proposals
  * @param snapshotEntries a snapshot is due after this many entries
  * @param snapshotBytes a snapshot is due after this many bytes of entries
- * @param keepEntries the entries kept before a snapshot for lagging followers, limited to four times
+ * @param retainedEntries the entries kept before a snapshot for lagging followers, limited to four times
  *     {@code snapshotBytes}; both limits are four times higher while a follower is catching up
  */
 public record RaftSettings(
@@ -35,13 +35,13 @@ public record RaftSettings(
         int maxPendingBytes,
         int snapshotEntries,
         int snapshotBytes,
-        int keepEntries) {
+        int retainedEntries) {
 
     public RaftSettings {
         if (heartbeat.multipliedBy(3).compareTo(lease) > 0 || lease.compareTo(electionTimeout) >= 0) {
             throw new IllegalArgumentException("the heartbeat interval (" + heartbeat
-            + ") must be at most a third of the lease (" + lease
-            + "), and the lease must be shorter than the election timeout (" + electionTimeout + ")");
+                    + ") must be at most a third of the lease (" + lease
+                    + "), and the lease must be shorter than the election timeout (" + electionTimeout + ")");
         }
     }
 
@@ -70,7 +70,7 @@ public record RaftSettings(
      * Returns these settings with {@code snapshotBytes} lowered, if necessary, to fit the heap. The log is kept in
      * memory, and can grow to 17 times {@code snapshotBytes}.
      */
-    public RaftSettings fittedTo(long heapBytes) {
+    public RaftSettings limitedToHeap(long heapBytes) {
         return new RaftSettings(
                 electionTimeout,
                 heartbeat,
@@ -84,6 +84,6 @@ public record RaftSettings(
                 maxPendingBytes,
                 snapshotEntries,
                 (int) Math.min(snapshotBytes, heapBytes / 128),
-                keepEntries);
+                retainedEntries);
     }
 }

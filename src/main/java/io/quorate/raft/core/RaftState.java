@@ -50,7 +50,7 @@ public final class RaftState {
     }
 
     public Optional<NodeId> votedFor() {
-        return state.stored.votedFor();
+        return state.durableState.votedFor();
     }
 
     /** The leader of the current term, if known; this node's own ID while it is the leader. */
@@ -74,8 +74,8 @@ public final class RaftState {
     }
 
     /** The persistent state, including writes that are not on disk yet. */
-    public DurableState stored() {
-        return state.stored;
+    public DurableState durableState() {
+        return state.durableState;
     }
 
     public Log log() {
@@ -83,7 +83,7 @@ public final class RaftState {
     }
 
     public Optional<SnapshotMeta> snapshot() {
-        return state.stored.snapshot();
+        return state.durableState.snapshot();
     }
 
     /**
@@ -105,7 +105,7 @@ public final class RaftState {
     /** The metadata for a snapshot at this index; empty if the index is in neither the log nor the current snapshot. */
     public Optional<SnapshotMeta> snapshotAt(long index) {
         if (!state.log().contains(index)) {
-            return state.stored.snapshot().filter(snapshot -> snapshot.index() == index);
+            return state.durableState.snapshot().filter(snapshot -> snapshot.index() == index);
         }
         return state.configurations
                 .at(index)
@@ -134,19 +134,19 @@ public final class RaftState {
     }
 
     /** Whether this node holds the leader's lease at the given time ({@link #leaseUntilNanos}). */
-    public boolean leadsAt(long nowNanos) {
+    public boolean holdsLeaseAt(long nowNanos) {
         OptionalLong until = leaseUntilNanos();
         return until.isPresent() && nowNanos - until.getAsLong() < 0;
     }
 
     /** The monotonic time of the last message from a leader; empty if there was none since this node started. */
-    public OptionalLong leaderHeardAtNanos() {
-        return state.leaderHeardAt;
+    public OptionalLong lastLeaderContactAtNanos() {
+        return state.lastLeaderContactAt;
     }
 
     /** On a leader, the number of entries of its term that are not yet applied or not yet on its disk. */
     public int pendingProposals() {
-        return Proposals.pending(state);
+        return Proposals.pendingCount(state);
     }
 
     /** The target of the leadership transfer in progress, if any. */
@@ -158,7 +158,7 @@ public final class RaftState {
     public long round() {
         return state.leaderState
                 .map(leaderState -> leaderState.rounds.current())
-                .orElse(state.heardRound.roundIn(state.term()));
+                .orElse(state.latestLeaderRound.roundIn(state.term()));
     }
 
     public Incarnation incarnation() {
@@ -166,7 +166,7 @@ public final class RaftState {
     }
 
     /** The log report that this node sends in its hello messages. */
-    public LogReport report() {
+    public LogReport logReport() {
         return Rollbacks.report(state);
     }
 
@@ -184,27 +184,28 @@ public final class RaftState {
     }
 
     /** Why the cluster cannot rely on this node yet; empty for a leader, and for a voter that has caught up. */
-    public Optional<String> whyNotReady() {
+    public Optional<String> notReadyReason() {
         if (state.role == Role.LEADER) {
             return Optional.empty();
         }
         Optional<Member> member = state.configuration().flatMap(configuration -> configuration.member(self));
         if (member.flatMap(Member::incarnation)
-                .filter(known -> !known.equals(incarnation))
+                .filter(admittedIncarnation -> !admittedIncarnation.equals(incarnation))
                 .isPresent()) {
             return Optional.of(
                     "this node's store was wiped, copied or restored from an older copy, and its vote does not"
                             + " count yet. The leader readmits it once a majority of the other voters is reachable");
         }
-        if (state.leader.isEmpty() && LogPosition.endOf(log()).isBefore(state.committedElsewhere)) {
-            return Optional.of("this node lacks committed entries up to " + state.committedElsewhere.index()
+        if (state.leader.isEmpty() && LogPosition.endOf(log()).isBefore(state.highestReportedCommit)) {
+            return Optional.of("this node lacks committed entries up to " + state.highestReportedCommit.index()
                     + " and votes only for a node that has them. Start or reconnect such a node");
         }
         if (isRejoining()) {
             return Optional.of("this node has not caught up with a leader since it started; its log ends at entry "
                     + log().lastIndex());
         }
-        return member.filter(own -> own.isVoter() && own.is(self, incarnation)).isPresent()
+        return member.filter(ownMember -> ownMember.isVoter() && ownMember.hasIdentity(self, incarnation))
+                        .isPresent()
                 ? Optional.empty()
                 : Optional.of("this node is not a voter yet. The leader promotes it once it has caught up");
     }
@@ -222,11 +223,11 @@ public final class RaftState {
                 .isPresent();
         return new PeerStatus(
                 isAdmitted,
-                progress.match,
-                progress.next,
+                progress.matchIndex,
+                progress.nextIndex,
                 progress.mode.name().toLowerCase(Locale.ROOT),
                 progress.messagesInFlight(),
-                progress.catchUp.isCaughtUp(state.tickedAt, raftTimeouts.election()),
-                progress.heardAt);
+                progress.catchUp.isCaughtUp(state.lastTickAt, raftTimeouts.election()),
+                progress.lastResponseAt);
     }
 }

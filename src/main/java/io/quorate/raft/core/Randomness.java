@@ -8,19 +8,19 @@ final class Randomness {
     private Randomness() {}
 
     /** The generator's next state. */
-    static long next(long state) {
+    static long nextState(long state) {
         return state + GOLDEN_GAMMA;
     }
 
     /** The pseudorandom number for a generator state. */
-    static long number(long state) {
+    static long nextLong(long state) {
         long z = (state ^ (state >>> 30)) * 0xBF58476D1CE4E5B9L;
         z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
         return z ^ (z >>> 31);
     }
 
     /** A number from 0 (inclusive) to the bound (exclusive). */
-    static long below(long bound, long state) {
-        return Long.remainderUnsigned(number(state), bound);
+    static long nextLongBelow(long bound, long state) {
+        return Long.remainderUnsigned(nextLong(state), bound);
     }
 }

@@ -16,8 +16,8 @@ final class Reads {
     private Reads() {}
 
     /** Handles a local read on the leader. {@link ForwardedReads} handles local reads on a follower. */
-    static void onReadIndex(Step step, long context) {
-        enqueue(step, Optional.empty(), context);
+    static void onReadIndex(Step step, long readId) {
+        enqueue(step, Optional.empty(), readId);
     }
 
     static void onRequest(Step step, NodeId from, ReadIndexRequest request) {
@@ -37,7 +37,7 @@ final class Reads {
         if (step.state.commitIndex >= leaderState.firstIndex) {
             leaderState.reads.replaceAll(read -> read.round().isPresent()
                     ? read
-                    : read.inRound(leaderState.rounds.current(), step.state.commitIndex));
+                    : read.assignedToRound(leaderState.rounds.current(), step.state.commitIndex));
         }
     }
 
@@ -60,23 +60,24 @@ final class Reads {
     }
 
     /** Refuses all pending reads when leadership ends. */
-    static void abandon(Step step) {
+    static void refusePendingReads(Step step) {
         for (PendingRead read : step.leaderState().reads) {
             refuse(step, read, "leadership was lost");
         }
         step.leaderState().reads.clear();
     }
 
-    private static void enqueue(Step step, Optional<NodeId> from, long context) {
+    private static void enqueue(Step step, Optional<NodeId> from, long readId) {
         List<PendingRead> reads = step.leaderState().reads;
-        PendingRead read = PendingRead.waiting(from, context);
+        PendingRead read = PendingRead.withoutRound(from, readId);
         if (hasLease(step)) {
             grant(step, read, step.state.commitIndex);
         } else if (reads.size() >= step.settings.maxPendingProposals()) {
             refuse(step, read, reads.size() + " reads are already waiting");
         } else if (from.isEmpty()
                 || reads.stream()
-                        .noneMatch(r -> r.context() == context && r.from().equals(from))) {
+                        .noneMatch(queuedRead -> queuedRead.readId() == readId
+                                && queuedRead.from().equals(from))) {
             reads.add(read);
         }
     }
@@ -88,30 +89,31 @@ final class Reads {
     }
 
     private static void answerConfirmed(Step step) {
-        long confirmed = step.leaderState().rounds.confirmed();
+        long confirmedRound = step.leaderState().rounds.confirmed();
         step.leaderState().reads.removeIf(read -> {
-            boolean answered = read.isConfirmedBy(confirmed);
-            if (answered) {
+            boolean isConfirmed = read.isConfirmedBy(confirmedRound);
+            if (isConfirmed) {
                 grant(step, read, read.index());
             }
-            return answered;
+            return isConfirmed;
         });
     }
 
     private static void grant(Step step, PendingRead read, long index) {
         if (read.from().isPresent()) {
-            step.leaderState().awaitedByFollowers = Math.max(step.leaderState().awaitedByFollowers, index);
-            step.out.sendNow(read.from().get(), new ReadIndexResponse(step.state.term(), read.context(), true, index));
+            step.leaderState().commitIndexAwaitedByFollowers =
+                    Math.max(step.leaderState().commitIndexAwaitedByFollowers, index);
+            step.out.sendNow(read.from().get(), new ReadIndexResponse(step.state.term(), read.readId(), true, index));
         } else {
-            step.out.reads.add(new Output.ReadAnswer.Granted(read.context(), index));
+            step.out.reads.add(new Output.ReadAnswer.Granted(read.readId(), index));
         }
     }
 
     private static void refuse(Step step, PendingRead read, String reason) {
         if (read.from().isPresent()) {
-            step.out.sendNow(read.from().get(), new ReadIndexResponse(step.state.term(), read.context(), false, 0));
+            step.out.sendNow(read.from().get(), new ReadIndexResponse(step.state.term(), read.readId(), false, 0));
         } else {
-            step.out.reads.add(new Output.ReadAnswer.Refused(read.context(), reason));
+            step.out.reads.add(new Output.ReadAnswer.Refused(read.readId(), reason));
         }
     }
 }

@@ -9,29 +9,31 @@ import java.util.Set;
  * What a node has learned between its start and catching up with a leader. During that time it collects the other
  * nodes' log reports, to detect whether its own store has lost entries.
  *
- * @param since the monotonic time at which the node began to ask for reports
- * @param reported the nodes whose reports have arrived
- * @param longest the most up-to-date log that a voter has reported
+ * @param startedAt the monotonic time at which the node began to ask for reports
+ * @param reportingNodes the nodes whose reports have arrived
+ * @param mostAdvancedLog the most up-to-date log that a voter has reported
  * @param target the position that the node must reach to have caught up: the latest leader's term, and the first commit
  *     index that this leader sent
  */
-record Rejoin(long since, Set<NodeId> reported, LogPosition longest, LogPosition target) {
+record Rejoin(long startedAt, Set<NodeId> reportingNodes, LogPosition mostAdvancedLog, LogPosition target) {
 
     static Rejoin begin(long now) {
         return new Rejoin(now, Set.of(), LogPosition.START, LogPosition.START);
     }
 
-    Rejoin withReport(NodeId from, LogPosition last) {
-        Set<NodeId> updated = new HashSet<>(reported);
-        updated.add(from);
-        return new Rejoin(since, Set.copyOf(updated), longest.max(last), target);
+    Rejoin withReport(NodeId from, LogPosition lastPosition) {
+        Set<NodeId> updatedNodes = new HashSet<>(reportingNodes);
+        updatedNodes.add(from);
+        return new Rejoin(startedAt, Set.copyOf(updatedNodes), mostAdvancedLog.max(lastPosition), target);
     }
 
     /**
      * Sets the target to the first commit index received in a term. Later commit indexes do not move the target,
      * because the node might never reach the latest commit index of a busy leader.
      */
-    Rejoin withLeader(long term, long commit) {
-        return term == target.term() ? this : new Rejoin(since, reported, longest, new LogPosition(term, commit));
+    Rejoin withLeader(long term, long commitIndex) {
+        return term == target.term()
+                ? this
+                : new Rejoin(startedAt, reportingNodes, mostAdvancedLog, new LogPosition(term, commitIndex));
     }
 }

@@ -41,19 +41,20 @@ final class Replication {
     }
 
     /** Sends a heartbeat: the next probe in probe mode, and otherwise a request without entries. */
-    static void heartbeat(Step step, NodeId id, Progress progress) {
-        progress.probing = false;
-        if (progress.mode == Progress.Mode.REPLICATE && !progress.heardWithin(step.raftTimeouts.election(), step.now)) {
-            progress.probe(progress.match + 1);
+    static void sendHeartbeat(Step step, NodeId id, Progress progress) {
+        progress.isProbeInFlight = false;
+        if (progress.mode == Progress.Mode.REPLICATE
+                && !progress.hasRespondedWithin(step.raftTimeouts.election(), step.now)) {
+            progress.startProbing(progress.matchIndex + 1);
         }
-        if (progress.mode == Progress.Mode.PROBE && canSendFrom(step, progress.next)) {
-            probe(step, id, progress);
+        if (progress.mode == Progress.Mode.PROBE && canSendFrom(step, progress.nextIndex)) {
+            sendProbe(step, id, progress);
             return;
         }
         Log log = step.state.log();
-        boolean mayBeLost =
-                progress.isStalled(2 * step.raftTimeouts.heartbeat(), step.now) && canSendFrom(step, progress.next);
-        long prevIndex = mayBeLost ? progress.next - 1 : progress.match;
+        boolean mayBeLost = progress.isStalled(2 * step.raftTimeouts.heartbeat(), step.now)
+                && canSendFrom(step, progress.nextIndex);
+        long prevIndex = mayBeLost ? progress.nextIndex - 1 : progress.matchIndex;
         send(step, id, progress, log.termAt(prevIndex).isPresent() ? prevIndex : 0, List.of());
     }
 
@@ -70,22 +71,22 @@ final class Replication {
         }
         if (response.accepted()) {
             onAccepted(step, from, progress, response.index());
-        } else if (response.index() < progress.match && response.round() > progress.matchRound) {
+        } else if (response.index() < progress.matchIndex && response.round() > progress.matchRound) {
             onRolledBack(step, from, progress);
         } else {
             onRejected(step, progress, response);
         }
-        Heartbeats.confirm(step);
+        Heartbeats.confirmRound(step);
         Commitment.advance(step);
         Transfers.onProgress(step);
     }
 
     /** Sends a last message to a removed peer, to tell it that its removal is committed. */
-    static void dismiss(Step step, NodeId id, Progress progress) {
+    static void notifyRemovedPeer(Step step, NodeId id, Progress progress) {
         if (progress.mode == Progress.Mode.SNAPSHOT) {
-            step.out.stopSnapshot.add(id);
-        } else if (canSendFrom(step, progress.next)) {
-            send(step, id, progress, progress.next - 1, List.of());
+            step.out.snapshotTransfersToStop.add(id);
+        } else if (canSendFrom(step, progress.nextIndex)) {
+            send(step, id, progress, progress.nextIndex - 1, List.of());
         }
     }
 
@@ -95,38 +96,41 @@ final class Replication {
      * incarnation in the configuration is still responding.
      */
     static boolean recordResponse(Step step, NodeId from, Progress progress, Incarnation incarnation, long round) {
-        if (progress.rolledBack.filter(incarnation::equals).isPresent()) {
+        if (progress.rolledBackIncarnation.filter(incarnation::equals).isPresent()) {
             return false;
         }
-        boolean isOtherIncarnation =
-                progress.incarnation.filter(known -> !known.equals(incarnation)).isPresent();
-        boolean isAdmitted = progress.incarnation
-                .filter(known -> step.isAdmitted(from, known))
+        boolean isOtherIncarnation = progress.incarnation
+                .filter(recordedIncarnation -> !recordedIncarnation.equals(incarnation))
                 .isPresent();
-        if (isOtherIncarnation && isAdmitted && progress.heardWithin(step.raftTimeouts.election(), step.now)) {
+        boolean isAdmitted = progress.incarnation
+                .filter(recordedIncarnation -> step.isAdmitted(from, recordedIncarnation))
+                .isPresent();
+        if (isOtherIncarnation && isAdmitted && progress.hasRespondedWithin(step.raftTimeouts.election(), step.now)) {
             return false;
         }
-        progress.heardFrom(incarnation, step.now);
+        progress.recordResponse(incarnation, step.now);
         progress.ackedRound = Math.max(progress.ackedRound, round);
         return true;
     }
 
     /** Records that the peer's durable log matches the leader's up to this index. */
     static void onAccepted(Step step, NodeId id, Progress progress, long index) {
-        long last = step.state.log().lastIndex();
-        if (index > last) {
-            throw Invariants.violation(step.state, id + " acknowledged entry " + index + ", but the log ends at " + last);
+        long lastIndex = step.state.log().lastIndex();
+        if (index > lastIndex) {
+            throw Invariants.violation(
+                    step.state, id + " acknowledged entry " + index + ", but the log ends at " + lastIndex);
         }
-        if (index > progress.match) {
+        if (index > progress.matchIndex) {
             progress.matchRound = step.leaderState().rounds.current();
         }
-        progress.matched(index, step.now);
-        progress.catchUp = progress.catchUp.onMatch(progress.match, last, step.now, step.raftTimeouts.election());
+        progress.recordMatch(index, step.now);
+        progress.catchUp =
+                progress.catchUp.onMatch(progress.matchIndex, lastIndex, step.now, step.raftTimeouts.election());
         if (progress.mode == Progress.Mode.PROBE) {
-            progress.replicate();
-        } else if (progress.mode == Progress.Mode.SNAPSHOT && canSendFrom(step, progress.match + 1)) {
-            progress.replicate();
-            step.out.stopSnapshot.add(id);
+            progress.startReplicating();
+        } else if (progress.mode == Progress.Mode.SNAPSHOT && canSendFrom(step, progress.matchIndex + 1)) {
+            progress.startReplicating();
+            step.out.snapshotTransfersToStop.add(id);
         }
     }
 
@@ -136,7 +140,7 @@ final class Replication {
      */
     private static void onRolledBack(Step step, NodeId id, Progress progress) {
         if (progress.mode == Progress.Mode.SNAPSHOT) {
-            step.out.stopSnapshot.add(id);
+            step.out.snapshotTransfersToStop.add(id);
         }
         progress.markRolledBack(step.state.log().lastIndex(), step.now);
     }
@@ -145,8 +149,8 @@ final class Replication {
     static void onUnreachable(Step step, NodeId id) {
         Progress progress = step.isLeader() ? step.leaderState().peers.get(id) : null;
         if (progress != null && progress.mode == Progress.Mode.REPLICATE) {
-            progress.probe(progress.match + 1);
-            progress.probing = true;
+            progress.startProbing(progress.matchIndex + 1);
+            progress.isProbeInFlight = true;
         }
     }
 
@@ -162,26 +166,26 @@ final class Replication {
      * drops to {@code matchIndex} or below.
      */
     private static void onRejected(Step step, Progress progress, AppendResponse response) {
-        boolean isStale = response.index() < progress.match || progress.mode == Progress.Mode.SNAPSHOT;
+        boolean isStale = response.index() < progress.matchIndex || progress.mode == Progress.Mode.SNAPSHOT;
         if (isStale) {
             return;
         }
-        long candidate = step.state.log().lastWithTermAtMost(response.index(), response.conflictTerm());
+        long possibleMatchIndex = step.state.log().lastWithTermAtMost(response.index(), response.conflictTerm());
         if (response.index() < step.state.log().baseIndex()) {
-            candidate = response.index();
+            possibleMatchIndex = response.index();
         }
-        long next = Math.max(progress.match, candidate) + 1;
-        progress.probe(Math.min(progress.next, next));
+        long nextIndex = Math.max(progress.matchIndex, possibleMatchIndex) + 1;
+        progress.startProbing(Math.min(progress.nextIndex, nextIndex));
     }
 
     private static void replicateTo(Step step, NodeId id, Progress progress) {
         progress.catchUp = progress.catchUp.onLogGrowth(step.state.log().lastIndex(), step.now);
         switch (progress.mode) {
             case PROBE -> {
-                if (!canSendFrom(step, progress.next)) {
+                if (!canSendFrom(step, progress.nextIndex)) {
                     offerSnapshot(step, id, progress);
-                } else if (!progress.probing) {
-                    probe(step, id, progress);
+                } else if (!progress.isProbeInFlight) {
+                    sendProbe(step, id, progress);
                 }
             }
             case REPLICATE -> pipeline(step, id, progress);
@@ -191,37 +195,42 @@ final class Replication {
 
     /** Starts a snapshot transfer only if the peer has responded recently. */
     private static void offerSnapshot(Step step, NodeId id, Progress progress) {
-        if (progress.heardWithin(step.raftTimeouts.election(), step.now)) {
+        if (progress.hasRespondedWithin(step.raftTimeouts.election(), step.now)) {
             progress.awaitSnapshot();
-            step.out.sendSnapshot.add(id);
+            step.out.snapshotTransfersToStart.add(id);
         }
     }
 
     /** Sends one message, then waits for the response or the next heartbeat. An unreachable peer gets no entries. */
-    private static void probe(Step step, NodeId id, Progress progress) {
-        boolean silent = !progress.heardWithin(step.raftTimeouts.election(), step.now)
+    private static void sendProbe(Step step, NodeId id, Progress progress) {
+        boolean isUnreachable = !progress.hasRespondedWithin(step.raftTimeouts.election(), step.now)
                 && step.now - step.leaderState().electedAt > step.raftTimeouts.election();
-        progress.probing = true;
-        send(step, id, progress, progress.next - 1, silent ? List.of() : batch(step, progress.next));
+        progress.isProbeInFlight = true;
+        send(
+                step,
+                id,
+                progress,
+                progress.nextIndex - 1,
+                isUnreachable ? List.of() : nextBatch(step, progress.nextIndex));
     }
 
     private static void pipeline(Step step, NodeId id, Progress progress) {
-        if (!canSendFrom(step, progress.next)) {
+        if (!canSendFrom(step, progress.nextIndex)) {
             offerSnapshot(step, id, progress);
             return;
         }
         RaftSettings settings = step.settings;
-        while (progress.next <= step.state.log().lastIndex()
-                && progress.hasRoom(settings.maxInflightMessages(), settings.maxInflightBytes())) {
-            List<Entry> entries = batch(step, progress.next);
-            long last = progress.next + entries.size() - 1;
-            long bytes = step.state.log().bytes(progress.next, last);
-            send(step, id, progress, progress.next - 1, entries);
-            progress.sent(last, bytes, step.now);
+        while (progress.nextIndex <= step.state.log().lastIndex()
+                && progress.canSendMore(settings.maxInflightMessages(), settings.maxInflightBytes())) {
+            List<Entry> entries = nextBatch(step, progress.nextIndex);
+            long lastIndex = progress.nextIndex + entries.size() - 1;
+            long bytes = step.state.log().bytes(progress.nextIndex, lastIndex);
+            send(step, id, progress, progress.nextIndex - 1, entries);
+            progress.recordSent(lastIndex, bytes, step.now);
         }
         if (shouldSendCommit(step, progress)
-                && step.state.log().termAt(progress.match).isPresent()) {
-            send(step, id, progress, progress.match, List.of());
+                && step.state.log().termAt(progress.matchIndex).isPresent()) {
+            send(step, id, progress, progress.matchIndex, List.of());
         }
     }
 
@@ -230,11 +239,12 @@ final class Replication {
      * next tick.
      */
     private static boolean shouldSendCommit(Step step, Progress progress) {
-        boolean isCommitUnsent = progress.sentCommit < Math.min(step.state.commitIndex, progress.match);
-        return isCommitUnsent && (step.isTick || progress.sentCommit < step.leaderState().awaitedByFollowers);
+        boolean isCommitUnsent = progress.sentCommitIndex < Math.min(step.state.commitIndex, progress.matchIndex);
+        return isCommitUnsent
+                && (step.isTick || progress.sentCommitIndex < step.leaderState().commitIndexAwaitedByFollowers);
     }
 
-    private static List<Entry> batch(Step step, long from) {
+    private static List<Entry> nextBatch(Step step, long from) {
         return step.state.log().batch(from, step.settings.maxAppendEntries(), step.settings.maxAppendBytes());
     }
 
@@ -243,6 +253,7 @@ final class Replication {
         long term = prevIndex == 0 ? 0 : state.log().termAt(prevIndex).orElseThrow();
         long round = step.leaderState().rounds.current();
         step.out.sendNow(id, new AppendRequest(state.term(), prevIndex, term, entries, state.commitIndex, round));
-        progress.sentCommit = Math.max(progress.sentCommit, Math.min(state.commitIndex, prevIndex + entries.size()));
+        progress.sentCommitIndex =
+                Math.max(progress.sentCommitIndex, Math.min(state.commitIndex, prevIndex + entries.size()));
     }
 }

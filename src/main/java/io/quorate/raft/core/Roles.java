@@ -25,16 +25,16 @@ final class Roles {
             step.write(new Write.HardState(term, Optional.empty()));
         }
         if (wasLeader) {
-            abandon(step);
+            endLeadership(step);
             step.resetElectionDeadline();
         }
         if (isNewTerm || state.role != Role.FOLLOWER || !state.leader.equals(leader)) {
-            step.out.leadershipReason = reason;
+            step.out.leadershipChangeReason = reason;
         }
         state.role = Role.FOLLOWER;
         state.leader = leader;
         state.votes.clear();
-        state.campaignRound = OptionalLong.empty();
+        state.transferRound = OptionalLong.empty();
     }
 
     /** Becomes a follower in the current term, without a known leader (thesis §6.2). */
@@ -49,37 +49,39 @@ final class Roles {
     static void becomeLeader(Step step, String reason) {
         MutableState state = step.state;
         boolean isBootstrap = state.configurations.latest().isEmpty();
-        Entry.Content first =
+        Entry.Content firstEntryContent =
                 isBootstrap ? new Entry.Membership(state.bootstrapConfiguration.orElseThrow()) : new Entry.NoOp();
         LeaderState leaderState = new LeaderState(state.log().lastIndex() + 1, step.now);
         state.role = Role.LEADER;
-        state.campaigns = 0;
+        state.campaignCount = 0;
         state.rejoin = Optional.empty();
         state.leader = Optional.of(step.self);
         state.leaderState = Optional.of(leaderState);
         state.votes.clear();
-        state.campaignRound = OptionalLong.empty();
-        step.out.leadershipReason = reason;
-        leaderState.nextPriorityCheckAt = step.now + Transfers.PRIORITY_CHECK_TIMEOUTS * step.raftTimeouts.election();
+        state.transferRound = OptionalLong.empty();
+        step.out.leadershipChangeReason = reason;
+        leaderState.nextPriorityCheckAt =
+                step.now + Transfers.PRIORITY_CHECK_ELECTION_TIMEOUTS * step.raftTimeouts.election();
         Replication.addPeers(step);
-        append(step, first);
+        append(step, firstEntryContent);
         Heartbeats.startRound(step);
     }
 
     /** Appends an entry that the leader itself creates. */
     static Entry append(Step step, Entry.Content content) {
         MutableState state = step.state;
-        Entry entry = new Entry(state.log().lastIndex() + 1, state.term(), state.stored.lastStampMillis(), content);
+        Entry entry =
+                new Entry(state.log().lastIndex() + 1, state.term(), state.durableState.lastStampMillis(), content);
         step.write(new Write.Splice(entry.index(), List.of(entry)));
         return entry;
     }
 
-    private static void abandon(Step step) {
-        Reads.abandon(step);
-        MembershipChanges.abandon(step);
+    private static void endLeadership(Step step) {
+        Reads.refusePendingReads(step);
+        MembershipChanges.failPendingChange(step);
         step.leaderState().peers.forEach((id, progress) -> {
             if (progress.mode == Progress.Mode.SNAPSHOT) {
-                step.out.stopSnapshot.add(id);
+                step.out.snapshotTransfersToStop.add(id);
             }
         });
         step.state.leaderState = Optional.empty();

@@ -17,14 +17,14 @@ import java.util.Optional;
 final class Rollbacks {
 
     /** How many election timeouts a started node waits for the reports of all voters, some of which may be down. */
-    static final int REPORT_WAIT_TIMEOUTS = 3;
+    static final int REPORT_WAIT_ELECTION_TIMEOUTS = 3;
 
     /**
      * For this many election timeouts after its start, a node votes only for a candidate whose log is as up to date as
      * the best log that a voter has reported. The restriction expires because the node with the best log may be unable
      * to win.
      */
-    static final int LONGEST_LOG_WAIT_TIMEOUTS = 6;
+    static final int BEST_LOG_WAIT_ELECTION_TIMEOUTS = 6;
 
     private Rollbacks() {}
 
@@ -37,7 +37,7 @@ final class Rollbacks {
                 state.leaderState.isEmpty()
                         ? List.of()
                         : state.leaderState.get().peers.values().stream()
-                                .flatMap(progress -> progress.rolledBack.stream())
+                                .flatMap(progress -> progress.rolledBackIncarnation.stream())
                                 .toList());
     }
 
@@ -49,23 +49,25 @@ final class Rollbacks {
 
     static void onReport(Step step, NodeId from, LogReport report) {
         MutableState state = step.state;
-        state.committedElsewhere = state.committedElsewhere.max(report.committed());
+        state.highestReportedCommit = state.highestReportedCommit.max(report.committed());
         if (state.rejoin.isEmpty()) {
             return;
         }
         Rejoin rejoin = state.rejoin.get();
-        if (!rejoin.reported().contains(from)) {
+        if (!rejoin.reportingNodes().contains(from)) {
             blockVoteInTerm(step, report.term(), from + " is in term " + report.term());
         }
-        boolean mayLead = state.configuration().filter(c -> c.isVoter(from)).isPresent();
-        state.rejoin = Optional.of(rejoin.withReport(from, mayLead ? report.last() : LogPosition.START));
+        boolean isVoter = state.configuration()
+                .filter(configuration -> configuration.isVoter(from))
+                .isPresent();
+        state.rejoin = Optional.of(rejoin.withReport(from, isVoter ? report.last() : LogPosition.START));
     }
 
     /**
      * Handles this node's switch to a new incarnation (storage identity). The new incarnation is not in the
      * configuration yet, so a campaign that the old incarnation started must end.
      */
-    static void onRenewed(Step step) {
+    static void onIncarnationRenewed(Step step) {
         MutableState state = step.state;
         if (state.role != Role.FOLLOWER) {
             Roles.stepDown(step, "this node has a new storage identity");
@@ -83,7 +85,7 @@ final class Rollbacks {
         if (term > state.term()) {
             Roles.becomeFollower(step, term, Optional.empty(), reason);
         }
-        if (term > 0 && term == state.term() && state.stored.votedFor().isEmpty()) {
+        if (term > 0 && term == state.term() && state.durableState.votedFor().isEmpty()) {
             step.write(new Write.HardState(term, Optional.of(step.self)));
         }
     }
@@ -100,7 +102,7 @@ final class Rollbacks {
         Rejoin rejoin = state.rejoin.get().withLeader(request.term(), request.commit());
         boolean caughtUp = state.commitIndex >= rejoin.target().index()
                 && state.log().matches(state.commitIndex, request.term())
-                && !LogPosition.endOf(state.log()).isBefore(state.committedElsewhere);
+                && !LogPosition.endOf(state.log()).isBefore(state.highestReportedCommit);
         state.rejoin = caughtUp ? Optional.empty() : Optional.of(rejoin);
     }
 
@@ -109,25 +111,26 @@ final class Rollbacks {
      * A candidate that lacks a committed entry can win only with the vote of a node that has lost that entry, so
      * refusing this candidate delays no valid election.
      */
-    static boolean mayVoteFor(Step step, LogPosition last) {
+    static boolean mayVoteFor(Step step, LogPosition lastPosition) {
         MutableState state = step.state;
-        if (last.isBefore(state.committedElsewhere)) {
+        if (lastPosition.isBefore(state.highestReportedCommit)) {
             return false;
         }
         if (state.rejoin.isEmpty() || state.configurationIndex() == 0) {
             return true;
         }
         Rejoin rejoin = state.rejoin.get();
-        long waited = step.now - rejoin.since();
-        return (waited >= REPORT_WAIT_TIMEOUTS * step.raftTimeouts.election() || hasAllReports(step, rejoin))
-                && (waited >= LONGEST_LOG_WAIT_TIMEOUTS * step.raftTimeouts.election()
-                        || !last.isBefore(rejoin.longest()));
+        long waitedNanos = step.now - rejoin.startedAt();
+        return (waitedNanos >= REPORT_WAIT_ELECTION_TIMEOUTS * step.raftTimeouts.election()
+                        || hasAllReports(step, rejoin))
+                && (waitedNanos >= BEST_LOG_WAIT_ELECTION_TIMEOUTS * step.raftTimeouts.election()
+                        || !lastPosition.isBefore(rejoin.mostAdvancedLog()));
     }
 
     private static boolean hasAllReports(Step step, Rejoin rejoin) {
         return step.state.configuration().orElseThrow().voters().stream()
                 .filter(voter -> voter.incarnation().isPresent())
                 .map(Member::id)
-                .allMatch(id -> id.equals(step.self) || rejoin.reported().contains(id));
+                .allMatch(id -> id.equals(step.self) || rejoin.reportingNodes().contains(id));
     }
 }

@@ -10,28 +10,28 @@ import java.util.OptionalLong;
  */
 final class Rounds {
 
-    private record Started(long round, long at) {}
+    private record StartedRound(long round, long startedAt) {}
 
     private long current;
     private long confirmed;
-    private OptionalLong confirmedAt = OptionalLong.empty();
-    private long leaseFloor;
-    private final Deque<Started> unconfirmed;
+    private OptionalLong confirmedRoundStartedAt = OptionalLong.empty();
+    private long lastRoundWithoutLease;
+    private final Deque<StartedRound> unconfirmedRounds;
 
     Rounds() {
         this(new ArrayDeque<>());
     }
 
-    private Rounds(Deque<Started> unconfirmed) {
-        this.unconfirmed = unconfirmed;
+    private Rounds(Deque<StartedRound> unconfirmedRounds) {
+        this.unconfirmedRounds = unconfirmedRounds;
     }
 
     Rounds copy() {
-        Rounds copy = new Rounds(new ArrayDeque<>(unconfirmed));
+        Rounds copy = new Rounds(new ArrayDeque<>(unconfirmedRounds));
         copy.current = current;
         copy.confirmed = confirmed;
-        copy.confirmedAt = confirmedAt;
-        copy.leaseFloor = leaseFloor;
+        copy.confirmedRoundStartedAt = confirmedRoundStartedAt;
+        copy.lastRoundWithoutLease = lastRoundWithoutLease;
         return copy;
     }
 
@@ -45,32 +45,32 @@ final class Rounds {
     }
 
     /** When the confirmed round began. */
-    OptionalLong confirmedAt() {
-        return confirmedAt;
+    OptionalLong confirmedRoundStartedAt() {
+        return confirmedRoundStartedAt;
     }
 
     /** When the confirmed round began; empty if that round does not count for the lease. */
-    OptionalLong leaseFrom() {
-        return confirmed > leaseFloor ? confirmedAt : OptionalLong.empty();
+    OptionalLong leaseStart() {
+        return confirmed > lastRoundWithoutLease ? confirmedRoundStartedAt : OptionalLong.empty();
     }
 
     void begin(long now) {
         current++;
-        unconfirmed.addLast(new Started(current, now));
+        unconfirmedRounds.addLast(new StartedRound(current, now));
     }
 
     /** Records that a majority has acknowledged this round or a later one. */
     void confirm(long round) {
-        while (!unconfirmed.isEmpty() && unconfirmed.getFirst().round <= round) {
-            Started started = unconfirmed.removeFirst();
-            confirmed = started.round;
-            confirmedAt = OptionalLong.of(started.at);
+        while (!unconfirmedRounds.isEmpty() && unconfirmedRounds.getFirst().round <= round) {
+            StartedRound startedRound = unconfirmedRounds.removeFirst();
+            confirmed = startedRound.round;
+            confirmedRoundStartedAt = OptionalLong.of(startedRound.startedAt);
         }
     }
 
     /** Excludes all rounds started so far from the lease. */
     void invalidateLease() {
-        leaseFloor = current;
+        lastRoundWithoutLease = current;
     }
 
     /** Makes future rounds higher than this round, and excludes all earlier rounds from the lease. */

@@ -39,7 +39,7 @@ final class Snapshots {
             step.write(new Write.Install(snapshot));
             state.commitIndex = snapshot.index();
             state.dispatchedIndex = snapshot.index();
-            step.out.restore = Optional.of(snapshot);
+            step.out.snapshotToRestore = Optional.of(snapshot);
         }
         if (!step.isLeader() && state.leader.isPresent()) {
             acknowledge(step, state.leader.get(), snapshot);
@@ -63,24 +63,26 @@ final class Snapshots {
             if (progress.mode == Progress.Mode.SNAPSHOT) {
                 // The log was compacted beyond this snapshot during the transfer, so the follower needs a newer
                 // snapshot.
-                progress.probe(progress.match + 1);
+                progress.startProbing(progress.matchIndex + 1);
             }
         }
-        Heartbeats.confirm(step);
+        Heartbeats.confirmRound(step);
         Commitment.advance(step);
     }
 
     static void onSendFailed(Step step, NodeId to) {
         Progress progress = step.isLeader() ? step.leaderState().peers.get(to) : null;
         if (progress != null && progress.mode == Progress.Mode.SNAPSHOT) {
-            progress.probe(progress.match + 1);
-            progress.probing = true;
+            progress.startProbing(progress.matchIndex + 1);
+            progress.isProbeInFlight = true;
         }
     }
 
     private static void acknowledge(Step step, NodeId to, SnapshotMeta snapshot) {
         MutableState state = step.state;
-        step.out.sendAfter(
-                to, new SnapshotAck(state.term(), snapshot.index(), 0, true, state.heardRound.roundIn(state.term())));
+        step.out.sendAfterPersist(
+                to,
+                new SnapshotAck(
+                        state.term(), snapshot.index(), 0, true, state.latestLeaderRound.roundIn(state.term())));
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class Step {
 
     /** The widest random range of the election deadline, in election timeouts. */
-    private static final int MAX_SPREAD = 4;
+    private static final int MAX_JITTER_FACTOR = 4;
 
     final RaftSettings settings;
     final RaftTimeouts raftTimeouts;
@@ -45,40 +45,40 @@ final class Step {
         return state.token + 1;
     }
 
-    void write(Write.HardState hard) {
-        store(hard);
-        state.durability.termWritten(token());
+    void write(Write.HardState hardState) {
+        store(hardState);
+        state.durability.onTermWriteQueued(token());
     }
 
     void write(Write.Splice splice) {
-        boolean truncates = splice.from() <= state.log().lastIndex();
+        boolean truncatesLog = splice.from() <= state.log().lastIndex();
         store(splice);
-        if (truncates) {
+        if (truncatesLog) {
             state.durability.truncateAfter(splice.from() - 1);
             state.configurations = state.configurations.truncate(splice.from());
         }
         state.configurations = state.configurations.with(splice.entries());
-        state.durability.logWritten(token(), state.log().lastIndex());
+        state.durability.onLogWriteQueued(token(), state.log().lastIndex());
     }
 
     void write(Write.Install install) {
-        boolean continues = state.log()
+        boolean logMatchesSnapshot = state.log()
                 .matches(install.snapshot().index(), install.snapshot().term());
         store(install);
-        state.configurations = Configurations.of(state.stored.snapshot(), state.log());
-        if (!continues) {
+        state.configurations = Configurations.of(state.durableState.snapshot(), state.log());
+        if (!logMatchesSnapshot) {
             state.durability.truncateAfter(state.commitIndex);
         }
-        state.durability.logWritten(token(), state.log().lastIndex());
+        state.durability.onLogWriteQueued(token(), state.log().lastIndex());
     }
 
     void write(Write.Compact compact) {
         store(compact);
-        state.configurations = Configurations.of(state.stored.snapshot(), state.log());
+        state.configurations = Configurations.of(state.durableState.snapshot(), state.log());
     }
 
     private void store(Write write) {
-        state.stored = state.stored.with(write);
+        state.durableState = state.durableState.with(write);
         out.write(write);
     }
 
@@ -105,13 +105,13 @@ final class Step {
     boolean isAdmitted(NodeId node, Incarnation nodeIncarnation) {
         return state.configuration()
                 .flatMap(configuration -> configuration.member(node))
-                .filter(member -> member.is(node, nodeIncarnation))
+                .filter(member -> member.hasIdentity(node, nodeIncarnation))
                 .isPresent();
     }
 
     /** Whether the member is this node in its current incarnation. */
     boolean isSelf(Member member) {
-        return member.is(self, incarnation);
+        return member.hasIdentity(self, incarnation);
     }
 
     /** Whether this node is an admitted voter in the current configuration. */
@@ -131,8 +131,8 @@ final class Step {
      * or late votes, so the range then widens to let one candidate win.
      */
     void resetElectionDeadline() {
-        state.random = Randomness.next(state.random);
-        long spread = raftTimeouts.election() * Math.min(Math.max(state.campaigns, 1), MAX_SPREAD);
-        state.electionDeadline = now + raftTimeouts.election() + Randomness.below(spread, state.random);
+        state.randomState = Randomness.nextState(state.randomState);
+        long maxJitter = raftTimeouts.election() * Math.min(Math.max(state.campaignCount, 1), MAX_JITTER_FACTOR);
+        state.electionDeadline = now + raftTimeouts.election() + Randomness.nextLongBelow(maxJitter, state.randomState);
     }
 }

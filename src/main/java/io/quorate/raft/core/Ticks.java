@@ -8,10 +8,10 @@ final class Ticks {
     static void onTick(Step step) {
         MutableState state = step.state;
         step.isTick = true;
-        if (step.now - state.tickedAt > step.raftTimeouts.election() / 2) {
+        if (step.now - state.lastTickAt > step.raftTimeouts.election() / 2) {
             onPause(step);
         }
-        state.tickedAt = step.now;
+        state.lastTickAt = step.now;
         Heartbeats.onTick(step);
         Elections.onTick(step);
         ForwardedReads.onTick(step);

@@ -18,31 +18,31 @@ final class TransferTargets {
      * The voter with the longest log, or among those the one with the highest priority. A member that is marked to be
      * avoided is returned only if there is no other. Empty if this node is not the leader.
      */
-    static Optional<NodeId> mostAdvanced(Step step) {
-        return active(step)
-                .max(Comparator.comparing((Member member) -> !step.state.avoided.contains(member.id()))
-                        .thenComparingLong(member -> progress(step, member).match)
+    static Optional<NodeId> mostAdvancedVoter(Step step) {
+        return activeVoters(step)
+                .max(Comparator.comparing((Member member) -> !step.state.avoidedMembers.contains(member.id()))
+                        .thenComparingLong(member -> progress(step, member).matchIndex)
                         .thenComparingInt(Member::priority))
                 .map(Member::id);
     }
 
     /** The caught-up voter with the highest priority, if that priority is above the leader's own. */
-    static Optional<NodeId> preferred(Step step) {
+    static Optional<NodeId> preferredVoter(Step step) {
         int ownPriority = step.state
                 .configuration()
                 .flatMap(configuration -> configuration.member(step.self))
                 .map(Member::priority)
                 .orElse(0);
-        return active(step)
-                .filter(member -> member.priority() > ownPriority && !step.state.avoided.contains(member.id()))
+        return activeVoters(step)
+                .filter(member -> member.priority() > ownPriority && !step.state.avoidedMembers.contains(member.id()))
                 .filter(member -> progress(step, member).catchUp.isCaughtUp(step.now, step.raftTimeouts.election()))
                 .max(Comparator.comparingInt(Member::priority)
-                        .thenComparingLong(member -> progress(step, member).match))
+                        .thenComparingLong(member -> progress(step, member).matchIndex))
                 .map(Member::id);
     }
 
     static boolean isEligible(Step step, NodeId id) {
-        return eligible(step).anyMatch(member -> member.id().equals(id));
+        return eligibleVoters(step).anyMatch(member -> member.id().equals(id));
     }
 
     static String ineligibleReason(Step step, NodeId id) {
@@ -55,12 +55,12 @@ final class TransferTargets {
                 : id + " is a learner, which has no vote and cannot lead; promote it first";
     }
 
-    private static Stream<Member> active(Step step) {
-        return eligible(step)
-                .filter(member -> progress(step, member).heardWithin(step.raftTimeouts.election(), step.now));
+    private static Stream<Member> activeVoters(Step step) {
+        return eligibleVoters(step)
+                .filter(member -> progress(step, member).hasRespondedWithin(step.raftTimeouts.election(), step.now));
     }
 
-    private static Stream<Member> eligible(Step step) {
+    private static Stream<Member> eligibleVoters(Step step) {
         return !step.isLeader()
                 ? Stream.empty()
                 : step.state.configuration().orElseThrow().voters().stream()

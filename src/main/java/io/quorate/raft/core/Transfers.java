@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 final class Transfers {
 
     /** How many election timeouts a leader waits before each check for a voter with a higher priority. */
-    static final int PRIORITY_CHECK_TIMEOUTS = 10;
+    static final int PRIORITY_CHECK_ELECTION_TIMEOUTS = 10;
 
     /**
      * A transfer stays valid for this many heartbeat rounds, far more than can start in one election timeout. To cancel
@@ -25,44 +25,44 @@ final class Transfers {
     /** A transfer to the current leader succeeds at once. */
     static void onTransfer(Step step, Input.Transfer request) {
         if (step.isLeader() && step.state.transfer.isEmpty() && request.to().equals(Optional.of(step.self))) {
-            step.out.transfers.add(new Output.TransferAnswer.Done(request.number(), step.self));
+            step.out.transfers.add(new Output.TransferAnswer.Done(request.requestNumber(), step.self));
             return;
         }
         Optional<NodeId> target = request.to()
-                .or(() -> TransferTargets.mostAdvanced(step))
+                .or(() -> TransferTargets.mostAdvancedVoter(step))
                 .filter(id -> TransferTargets.isEligible(step, id));
         if (!step.isLeader()) {
-            step.out.transfers.add(new Output.TransferAnswer.Failed(request.number(), step.notLeaderReason()));
+            step.out.transfers.add(new Output.TransferAnswer.Failed(request.requestNumber(), step.notLeaderReason()));
         } else if (step.state.transfer.isPresent()) {
             refuse(
                     step,
-                    request.number(),
+                    request.requestNumber(),
                     "leadership is already being transferred to "
                             + step.state.transfer.get().target());
         } else if (target.isEmpty()) {
             refuse(
                     step,
-                    request.number(),
+                    request.requestNumber(),
                     request.to()
                             .map(id -> TransferTargets.ineligibleReason(step, id))
                             .orElse("no other voter is reachable"));
         } else {
-            begin(step, Optional.of(request.number()), target.get(), false);
+            begin(step, Optional.of(request.requestNumber()), target.get(), false);
         }
     }
 
-    private static void refuse(Step step, long number, String reason) {
-        step.out.transfers.add(new Output.TransferAnswer.Refused(number, reason));
+    private static void refuse(Step step, long requestNumber, String reason) {
+        step.out.transfers.add(new Output.TransferAnswer.Refused(requestNumber, reason));
     }
 
     /** Stops this node from leading for a while. A leader transfers leadership, or steps down if there is no target. */
-    static void onAbstain(Step step, long forNanos) {
+    static void onAbstain(Step step, long durationNanos) {
         MutableState state = step.state;
-        state.abstainUntil = OptionalLong.of(step.now + forNanos);
+        state.abstainUntil = OptionalLong.of(step.now + durationNanos);
         if (!step.isLeader()) {
             return;
         }
-        Optional<NodeId> target = TransferTargets.mostAdvanced(step);
+        Optional<NodeId> target = TransferTargets.mostAdvancedVoter(step);
         if (state.transfer.isPresent()) {
             state.transfer = state.transfer.map(Transfer::withStepDown);
         } else if (target.isPresent()) {
@@ -79,10 +79,10 @@ final class Transfers {
             return;
         }
         Progress target = step.leaderState().peers.get(state.transfer.get().target());
-        if (target != null && target.match == state.log().lastIndex()) {
+        if (target != null && target.matchIndex == state.log().lastIndex()) {
             step.leaderState().rounds.invalidateLease();
             state.transfer = state.transfer.map(
-                    t -> t.withLastRound(step.leaderState().rounds.current() + RESERVED_ROUNDS));
+                    transfer -> transfer.withLastRound(step.leaderState().rounds.current() + RESERVED_ROUNDS));
             sendTimeoutNow(step);
         }
     }
@@ -104,11 +104,14 @@ final class Transfers {
     }
 
     /** Runs at the end of each step, and ends the transfer once the leader of a later term is known. */
-    static void observe(Step step) {
+    static void finishIfLeaderElected(Step step) {
         MutableState state = step.state;
-        Optional<Transfer> finished = state.transfer.filter(t -> state.term() > t.term() && state.leader.isPresent());
-        finished.flatMap(Transfer::number).ifPresent(number -> step.out.transfers.add(outcome(step, number)));
-        if (finished.isPresent()) {
+        Optional<Transfer> finishedTransfer =
+                state.transfer.filter(transfer -> state.term() > transfer.term() && state.leader.isPresent());
+        finishedTransfer
+                .flatMap(Transfer::requestNumber)
+                .ifPresent(requestNumber -> step.out.transfers.add(outcome(step, requestNumber)));
+        if (finishedTransfer.isPresent()) {
             state.transfer = Optional.empty();
         }
     }
@@ -120,7 +123,8 @@ final class Transfers {
     static boolean isTimeoutNowSent(MutableState state) {
         return state.role == Role.LEADER
                 && state.transfer
-                        .filter(t -> t.term() == state.term() && t.lastRound().isPresent())
+                        .filter(transfer -> transfer.term() == state.term()
+                                && transfer.lastValidRound().isPresent())
                         .isPresent();
     }
 
@@ -130,19 +134,19 @@ final class Transfers {
      */
     static void handOverAfterRemoval(Step step) {
         long round = step.leaderState().rounds.current();
-        TransferTargets.mostAdvanced(step)
+        TransferTargets.mostAdvancedVoter(step)
                 .ifPresent(
                         target -> step.out.sendNow(target, new TimeoutNow(step.state.term(), round + RESERVED_ROUNDS)));
     }
 
-    private static void begin(Step step, Optional<Long> number, NodeId target, boolean stepDown) {
+    private static void begin(Step step, Optional<Long> requestNumber, NodeId target, boolean stepsDownOnFailure) {
         step.state.transfer = Optional.of(new Transfer(
-                number,
+                requestNumber,
                 step.state.term(),
                 target,
                 step.now + step.raftTimeouts.election(),
                 OptionalLong.empty(),
-                stepDown));
+                stepsDownOnFailure));
         onProgress(step);
     }
 
@@ -150,7 +154,7 @@ final class Transfers {
         Transfer transfer = step.state.transfer.orElseThrow();
         step.out.sendNow(
                 transfer.target(),
-                new TimeoutNow(step.state.term(), transfer.lastRound().orElseThrow()));
+                new TimeoutNow(step.state.term(), transfer.lastValidRound().orElseThrow()));
     }
 
     private static void onDeadline(Step step, Transfer transfer) {
@@ -160,13 +164,13 @@ final class Transfers {
             return;
         }
         state.transfer = Optional.empty();
-        transfer.number()
-                .ifPresent(number ->
-                        refuse(step, number, transfer.target() + " did not take over within an election timeout"));
+        transfer.requestNumber()
+                .ifPresent(requestNumber -> refuse(
+                        step, requestNumber, transfer.target() + " did not take over within an election timeout"));
         if (!isLeader) {
             return;
         }
-        if (transfer.stepDown()) {
+        if (transfer.stepsDownOnFailure()) {
             Roles.stepDown(step, "this node is declining leadership");
         } else {
             cancel(step, transfer);
@@ -179,17 +183,18 @@ final class Transfers {
      */
     private static void cancel(Step step, Transfer transfer) {
         LeaderState leaderState = step.leaderState();
-        leaderState.nextPriorityCheckAt = step.now + 10 * PRIORITY_CHECK_TIMEOUTS * step.raftTimeouts.election();
-        transfer.lastRound().ifPresent(leaderState.rounds::skipTo);
+        leaderState.nextPriorityCheckAt =
+                step.now + 10 * PRIORITY_CHECK_ELECTION_TIMEOUTS * step.raftTimeouts.election();
+        transfer.lastValidRound().ifPresent(leaderState.rounds::skipTo);
         Heartbeats.startRound(step);
-        step.state.heardRound = HeardRound.of(step.state.term(), leaderState.rounds.current());
+        step.state.latestLeaderRound = LatestLeaderRound.of(step.state.term(), leaderState.rounds.current());
     }
 
-    private static Output.TransferAnswer outcome(Step step, long number) {
+    private static Output.TransferAnswer outcome(Step step, long requestNumber) {
         NodeId leader = step.state.leader.orElseThrow();
         return leader.equals(step.self)
-                ? new Output.TransferAnswer.Failed(number, "this node was elected again")
-                : new Output.TransferAnswer.Done(number, leader);
+                ? new Output.TransferAnswer.Failed(requestNumber, "this node was elected again")
+                : new Output.TransferAnswer.Done(requestNumber, leader);
     }
 
     /**
@@ -199,9 +204,10 @@ final class Transfers {
         if (!step.isLeader() || step.now - step.leaderState().nextPriorityCheckAt < 0) {
             return;
         }
-        step.leaderState().nextPriorityCheckAt = step.now + PRIORITY_CHECK_TIMEOUTS * step.raftTimeouts.election();
-        if (step.leaderState().change.isEmpty() && step.state.commitIndex >= step.leaderState().firstIndex) {
-            TransferTargets.preferred(step).ifPresent(id -> begin(step, Optional.empty(), id, false));
+        step.leaderState().nextPriorityCheckAt =
+                step.now + PRIORITY_CHECK_ELECTION_TIMEOUTS * step.raftTimeouts.election();
+        if (step.leaderState().pendingChange.isEmpty() && step.state.commitIndex >= step.leaderState().firstIndex) {
+            TransferTargets.preferredVoter(step).ifPresent(id -> begin(step, Optional.empty(), id, false));
         }
     }
 }

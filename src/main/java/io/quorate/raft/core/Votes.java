@@ -48,19 +48,21 @@ final class Votes {
         if (request.term() > state.term()) {
             Roles.becomeFollower(step, request.term(), Optional.empty(), from + " campaigns in term " + request.term());
         }
-        boolean canVote =
-                state.stored.votedFor().filter(voted -> !voted.equals(from)).isEmpty();
+        boolean canVote = state.durableState
+                .votedFor()
+                .filter(votedFor -> !votedFor.equals(from))
+                .isEmpty();
         boolean granted = canVote && state.leader.isEmpty() && isUpToDate(state.log(), request);
-        if (granted && state.stored.votedFor().isEmpty()) {
+        if (granted && state.durableState.votedFor().isEmpty()) {
             step.write(new Write.HardState(state.term(), Optional.of(from)));
             step.resetElectionDeadline();
         }
-        step.out.sendAfter(from, new VoteResponse(state.term(), false, granted));
+        step.out.sendAfterPersist(from, new VoteResponse(state.term(), false, granted));
     }
 
     /** The log with the later last term is more up to date; with the same last term, the longer one (§5.4.1). */
-    private static boolean isUpToDate(Log own, VoteRequest request) {
-        return request.lastTerm() > own.lastTerm()
-                || (request.lastTerm() == own.lastTerm() && request.lastIndex() >= own.lastIndex());
+    private static boolean isUpToDate(Log ownLog, VoteRequest request) {
+        return request.lastTerm() > ownLog.lastTerm()
+                || (request.lastTerm() == ownLog.lastTerm() && request.lastIndex() >= ownLog.lastIndex());
     }
 }

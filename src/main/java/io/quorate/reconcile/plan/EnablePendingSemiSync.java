@@ -40,9 +40,9 @@ record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) impleme
     }
 
     @Override
-    public OperationScope scope(Topology known) {
+    public OperationScope scope(Topology knownTopology) {
         return OperationScope.changing(namedServers())
-                .alsoProbing(known.replicasOf(key).stream()
+                .alsoProbing(knownTopology.replicasOf(key).stream()
                         .filter(Member::isLastCheckValid)
                         .map(Member::key)
                         .toList());
@@ -50,29 +50,31 @@ record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) impleme
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
-        return planContext.requireReachable(key).plan(primary -> enable(primary, planContext.topology()));
+        return planContext.requireReachable(key).plan(primary -> planEnabling(primary, planContext.topology()));
     }
 
-    private PlanningResult enable(Instance primary, Topology topology) {
-        if (!isPossible(primary, topology)) {
+    private PlanningResult planEnabling(Instance primary, Topology topology) {
+        if (!canEnable(primary, topology)) {
             return Refusal.of(
                     RefusalCode.TOPOLOGY_CHANGED,
                     key + " is no longer a writable primary with enough acknowledging replicas");
         }
-        SemiSyncSettings wanted = settings.mergedWith(primary.semiSync(), acknowledgers(primary, topology));
+        SemiSyncSettings targetSettings =
+                settings.mergedWith(primary.semiSync(), acknowledgingReplicaCount(primary, topology));
         return SingleServerPlans.ready(
                 "Enable semi-sync on " + key,
                 key,
                 List.of(
-                        new Step.Perform(key, new ServerAction.ConfigureSemiSync(wanted)),
+                        new Step.Perform(key, new ServerAction.ConfigureSemiSync(targetSettings)),
                         new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, true)),
                 List.of());
     }
 
-    static boolean isPossible(Instance primary, Topology topology) {
+    static boolean canEnable(Instance primary, Topology topology) {
         return !primary.isReadOnly()
                 && (!primary.isReplica() || topology.isAncestor(primary.key(), primary.key()))
-                && SemiSyncSettings.canCommit(primary.semiSync(), acknowledgers(primary, topology));
+                && SemiSyncSettings.canEnableWithoutBlocking(
+                        primary.semiSync(), acknowledgingReplicaCount(primary, topology));
     }
 
     /**
@@ -80,12 +82,12 @@ record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) impleme
      * Neither is reliable alone. The primary still counts a dead replica for a while, and a replica with the setting on
      * does not acknowledge until it has reconnected.
      */
-    private static long acknowledgers(Instance primary, Topology topology) {
-        long running = topology.replicasOf(primary.key()).stream()
+    private static long acknowledgingReplicaCount(Instance primary, Topology topology) {
+        long runningReplicaCount = topology.replicasOf(primary.key()).stream()
                 .filter(replica -> replica.isLastCheckValid() && replica.isReplicating())
                 .flatMap(replica -> replica.instance().stream())
                 .filter(replica -> replica.semiSync().replicaEnabled())
                 .count();
-        return Math.min(running, primary.semiSync().sourceClients());
+        return Math.min(runningReplicaCount, primary.semiSync().sourceClients());
     }
 }

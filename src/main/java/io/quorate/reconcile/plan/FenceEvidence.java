@@ -15,21 +15,21 @@ import java.util.function.Function;
 /**
  * Decides from the state of the servers whether a fenced server no longer needs its fence.
  *
- * @param servers looks up a server's current state; returns empty for a server that is unreachable
+ * @param serverLookup looks up a server's current state; returns empty for a server that is unreachable
  */
-public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<Instance>> servers) {
+public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<Instance>> serverLookup) {
 
     /** Whether the server replicates from the current primary, or from another primary that is not fenced. */
-    boolean hasRejoined(Instance server, ServerStatuses all) {
-        boolean followsOldPrimary =
+    boolean hasRejoined(Instance server, ServerStatuses statuses) {
+        boolean replicatesFromOldPrimary =
                 server.upstream().filter(status.failed()::equals).isPresent()
                         && !status.failed().equals(status.primary());
-        if (!server.isReplicating() || followsOldPrimary) {
+        if (!server.isReplicating() || replicatesFromOldPrimary) {
             return false;
         }
-        SourceChain chain = SourceChain.of(server, status.primary(), servers);
+        SourceChain chain = SourceChain.of(server, status.primary(), serverLookup);
         return chain.contains(status.primary())
-                || (chain.isComplete() && chain.sources().stream().noneMatch(all::isFenced));
+                || (chain.isComplete() && chain.sources().stream().noneMatch(statuses::isFenced));
     }
 
     /**
@@ -43,37 +43,42 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
         if (status.primary().equals(status.key())) {
             return true;
         }
-        boolean keptChannel = !isPromotionApplied || status.role() == Role.CO_PRIMARY;
-        return servers.apply(status.primary())
+        boolean successorKeepsChannel = !isPromotionApplied || status.role() == Role.CO_PRIMARY;
+        return serverLookup
+                .apply(status.primary())
                 .filter(successor ->
-                        SourceChain.of(successor, status.key(), servers).contains(status.key()))
-                .filter(successor -> !keptChannel || (successor.isReadOnly() && hasTakenOverFrom(successor)))
+                        SourceChain.of(successor, status.key(), serverLookup).contains(status.key()))
+                .filter(successor -> !successorKeepsChannel || (successor.isReadOnly() && hasTakenOverFrom(successor)))
                 .isPresent();
     }
 
     private boolean hasTakenOverFrom(Instance successor) {
-        return servers.apply(status.key())
+        return serverLookup
+                .apply(status.key())
                 .filter(server -> !server.isReplica())
                 .flatMap(server -> server.gtid().executed())
-                .flatMap(own -> successor.gtid().executed().map(own::contains))
+                .flatMap(executedGtids -> successor.gtid().executed().map(executedGtids::contains))
                 .orElse(false);
     }
 
     /** Whether the address now belongs to the primary of another cluster: it has replicas and an unrelated GTID history. */
     public boolean isAddressReused(Instance server) {
-        List<UUID> own = origins(server);
-        List<UUID> ofCluster =
-                servers.apply(status.primary()).map(FenceEvidence::origins).orElse(List.of());
+        List<UUID> serverUuids = gtidSourceUuids(server);
+        List<UUID> clusterUuids = serverLookup
+                .apply(status.primary())
+                .map(FenceEvidence::gtidSourceUuids)
+                .orElse(List.of());
         return !server.replicas().isEmpty()
-                && !own.isEmpty()
-                && !ofCluster.isEmpty()
-                && Collections.disjoint(own, ofCluster)
-                // The cluster's history must have more than one source UUID. If the old primary never wrote a replicated
+                && !serverUuids.isEmpty()
+                && !clusterUuids.isEmpty()
+                && Collections.disjoint(serverUuids, clusterUuids)
+                // The cluster's history must have more than one source UUID. If the old primary never wrote a
+                // replicated
                 // transaction, it shares no GTID with its successor even though it is the same server.
-                && ofCluster.size() > 1;
+                && clusterUuids.size() > 1;
     }
 
-    private static List<UUID> origins(Instance server) {
+    private static List<UUID> gtidSourceUuids(Instance server) {
         return server.gtid()
                 .executed()
                 .map(set -> set.<List<UUID>>fold(OracleGtidSet::sourceUuids, mariaDb -> List.of()))
@@ -81,13 +86,14 @@ public record FenceEvidence(ServerStatus status, Function<InstanceKey, Optional<
     }
 
     public boolean isPrimaryReadOnly() {
-        return servers.apply(status.primary()).filter(Instance::isReadOnly).isPresent();
+        return serverLookup.apply(status.primary()).filter(Instance::isReadOnly).isPresent();
     }
 
     /** For a recovery that ended without a successor: whether its candidate accepts writes nevertheless. */
     public boolean isCandidatePromoted() {
         return !status.primary().equals(status.key())
-                && servers.apply(status.primary())
+                && serverLookup
+                        .apply(status.primary())
                         .filter(candidate -> !candidate.isReadOnly() && !candidate.isReplica())
                         .isPresent();
     }

@@ -5,7 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.ServerStatus.Event;
-import io.quorate.model.ServerStatus.Mark;
+import io.quorate.model.ServerStatus.Flag;
 import io.quorate.model.ServerStatus.State;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +26,7 @@ public final class FenceRules {
     private FenceRules(ServerFacts facts, ServerStatus status) {
         this.facts = facts;
         this.status = status;
-        this.evidence = new FenceEvidence(status, facts::reachable);
+        this.evidence = new FenceEvidence(status, facts::reachableInstance);
     }
 
     /**
@@ -34,11 +34,11 @@ public final class FenceRules {
      * {@link RepointRules}.
      */
     public static boolean isTracked(ServerStatus status) {
-        return status.isOpen() && status.state() != State.REPOINT_PENDING;
+        return status.isUnresolved() && status.state() != State.REPOINT_PENDING;
     }
 
-    static Optional<ServerRepair> review(ServerFacts facts) {
-        return of(facts).flatMap(FenceRules::review);
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        return of(facts).flatMap(FenceRules::nextRepair);
     }
 
     static Optional<ServerRepair> releaseIfRebuilt(ServerFacts facts) {
@@ -49,53 +49,56 @@ public final class FenceRules {
         return facts.status().filter(FenceRules::isTracked).map(status -> new FenceRules(facts, status));
     }
 
-    private Optional<ServerRepair> review() {
-        Optional<Instance> server = facts.reachable(status.key());
+    private Optional<ServerRepair> nextRepair() {
+        Optional<Instance> server = facts.reachableInstance(status.key());
         if (server.isEmpty()) {
             // A fence migrated from Quorate's first release was limited to AwaitFailedPrimaryHours. If that time has
             // not passed yet, turn it into a permanent fence.
-            return status.has(Mark.MIGRATED) && status.isFenced() && isAwaitedByFirstRelease()
-                    ? change(Event.FENCE, "")
+            return status.has(Flag.MIGRATED) && status.isFenced() && isWithinLegacyFencePeriod()
+                    ? statusChange(Event.FENCE, "")
                     : releaseIfRebuilt();
         }
         if (!server.get().isReadOnly() && (status.isFenced() || status.state() == State.UNVERIFIED)) {
-            return reviewWritable(server.get());
+            return repairForWritableServer(server.get());
         }
-        return !isRecoveryRunning() && isProbedSinceStatusChange() ? reviewReturned(server.get()) : Optional.empty();
+        return !isRecoveryRunning() && isProbedSinceStatusChange()
+                ? repairForReturnedServer(server.get())
+                : Optional.empty();
     }
 
-    private Optional<ServerRepair> reviewWritable(Instance server) {
-        if (status.state() == State.UNVERIFIED || (status.has(Mark.MIGRATED) && !isAwaitedByFirstRelease())) {
-            return change(Event.RELEASED, " was writable before the upgrade and is not fenced");
+    private Optional<ServerRepair> repairForWritableServer(Instance server) {
+        if (status.state() == State.UNVERIFIED || (status.has(Flag.MIGRATED) && !isWithinLegacyFencePeriod())) {
+            return statusChange(Event.RELEASED, " was writable before the upgrade and is not fenced");
         }
-        if (facts.awaitFailedPrimary().isZero()) {
+        if (facts.failedPrimaryWaitPeriod().isZero()) {
             return Optional.empty();
         }
-        Instant started = facts.probe()
+        Instant serverStartTime = facts.latestObservation()
                 .flatMap(Observation::lastChecked)
                 .orElse(facts.now())
                 .minus(server.uptime());
-        boolean wasChangedBySql = facts.readOnlyStart()
-                .filter(before -> started.isBefore(before.plus(UPTIME_PRECISION)))
+        boolean wasChangedBySql = facts.startTimeWhenLastReadOnly()
+                .filter(previousStartTime -> serverStartTime.isBefore(previousStartTime.plus(UPTIME_PRECISION)))
                 .isPresent();
         return Optional.of(new ServerRepair.EnforceFence(status, server, wasChangedBySql));
     }
 
-    private Optional<ServerRepair> reviewReturned(Instance server) {
+    private Optional<ServerRepair> repairForReturnedServer(Instance server) {
         if (status.state() == State.REPLACING) {
-            return Optional.of(new ServerRepair.SettleReplacement(
+            return Optional.of(new ServerRepair.ResolveUnfinishedFailover(
                     status, server.replicas().isEmpty() && hasReplicas(status.primary())));
         }
         if (evidence.hasRejoined(server, facts.statuses())) {
             // Do not record the rejoin while an operation holds the server's lock: a clone, for example, may still
             // restart the server.
-            return facts.state().notes().maintenances().containsKey(status.key())
+            return facts.state().metadata().maintenances().containsKey(status.key())
                     ? Optional.empty()
                     : Optional.of(new ServerRepair.RecordRejoin(
                             status, server.channel().orElseThrow().source()));
         }
         if (status.state() == State.FENCE_PENDING || (status.state() == State.UNVERIFIED && isStandalone(server))) {
-            return change(Event.FENCED, " came back and is read-only; it stays fenced until you run rejoin or release-fence");
+            return statusChange(
+                    Event.FENCED, " came back and is read-only; it stays fenced until you run rejoin or release-fence");
         }
         return releaseIfRebuilt();
     }
@@ -109,16 +112,16 @@ public final class FenceRules {
                 : Optional.empty();
     }
 
-    private Optional<ServerRepair> change(Event event, String text) {
-        return Optional.of(new ServerRepair.ChangeStatus(status, event, text));
+    private Optional<ServerRepair> statusChange(Event event, String messageSuffix) {
+        return Optional.of(new ServerRepair.ChangeStatus(status, event, messageSuffix));
     }
 
     /**
      * Whether {@code AwaitFailedPrimaryHours} has not yet passed since the status was set. The first release of Quorate
      * fenced an old primary only for that long.
      */
-    private boolean isAwaitedByFirstRelease() {
-        return facts.now().isBefore(status.since().plus(facts.awaitFailedPrimary()));
+    private boolean isWithinLegacyFencePeriod() {
+        return facts.now().isBefore(status.since().plus(facts.failedPrimaryWaitPeriod()));
     }
 
     private boolean isRecoveryRunning() {
@@ -127,16 +130,17 @@ public final class FenceRules {
     }
 
     private boolean isProbedSinceStatusChange() {
-        return facts.probe()
+        return facts.latestObservation()
                 .flatMap(Observation::lastSeen)
-                .filter(at -> !at.isBefore(status.since()))
+                .filter(lastSeenAt -> !lastSeenAt.isBefore(status.since()))
                 .isPresent();
     }
 
     private boolean hasReplicas(InstanceKey source) {
         return facts.observations().values().stream()
-                .filter(seen -> seen.isLastCheckValid() && seen.upstream().equals(Optional.of(source)))
-                .anyMatch(seen -> facts.state().fleet().known().contains(seen.key()));
+                .filter(observation ->
+                        observation.isLastCheckValid() && observation.upstream().equals(Optional.of(source)))
+                .anyMatch(observation -> facts.state().fleet().known().contains(observation.key()));
     }
 
     private static boolean isStandalone(Instance server) {

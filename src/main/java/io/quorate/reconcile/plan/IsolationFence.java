@@ -6,26 +6,26 @@ import io.quorate.model.Instance;
  * The state of a primary that an isolated Quorate node set read-only. Stored as text in the server's
  * {@code isolation-fence} tag.
  *
- * @param logEnd where the server's binary log ended; any later write or restart makes this record obsolete
+ * @param binlogEnd where the server's binary log ended; any later write or restart makes this record obsolete
  * @param hadSemiSync whether the source side of semi-sync was enabled; fencing disables it to end waiting commits
  */
-public record IsolationFence(String logEnd, boolean hadSemiSync) {
+public record IsolationFence(String binlogEnd, boolean hadSemiSync) {
     public static final String TAG = "isolation-fence";
 
-    private static final String SEMI_SYNC = " semi-sync";
+    private static final String SEMI_SYNC_SUFFIX = " semi-sync";
 
     public static IsolationFence parse(String text) {
-        boolean hadSemiSync = text.endsWith(SEMI_SYNC);
+        boolean hadSemiSync = text.endsWith(SEMI_SYNC_SUFFIX);
         return new IsolationFence(
-                hadSemiSync ? text.substring(0, text.length() - SEMI_SYNC.length()) : text, hadSemiSync);
+                hadSemiSync ? text.substring(0, text.length() - SEMI_SYNC_SUFFIX.length()) : text, hadSemiSync);
     }
 
     public String text() {
-        return logEnd + (hadSemiSync ? SEMI_SYNC : "");
+        return binlogEnd + (hadSemiSync ? SEMI_SYNC_SUFFIX : "");
     }
 
-    public boolean stillHolds(Instance server) {
+    public boolean isStillValidFor(Instance server) {
         return server.isReadOnly()
-                && server.binaryLog().coordinates().toString().equals(logEnd);
+                && server.binaryLog().coordinates().toString().equals(binlogEnd);
     }
 }

@@ -23,13 +23,13 @@ public final class IsolationRules {
 
     private IsolationRules() {}
 
-    static Optional<ServerRepair> next(ServerFacts facts) {
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         return facts.tag(IsolationFence.TAG)
                 .map(IsolationFence::parse)
-                .flatMap(fence -> facts.topology().flatMap(cluster -> next(facts, fence, cluster)));
+                .flatMap(fence -> facts.topology().flatMap(cluster -> nextRepair(facts, fence, cluster)));
     }
 
-    private static Optional<ServerRepair> next(ServerFacts facts, IsolationFence fence, Topology cluster) {
+    private static Optional<ServerRepair> nextRepair(ServerFacts facts, IsolationFence fence, Topology cluster) {
         InstanceKey key = facts.key();
         if (facts.statuses().isFenced(key)) {
             // A failover replaced the server, so the ordinary fence applies.
@@ -37,7 +37,7 @@ public final class IsolationRules {
         }
         boolean isAvailable = !facts.isInMaintenance()
                 && cluster.member(key).filter(Member::isLastCheckValid).isPresent();
-        return isAvailable && !mayBeReplaced(facts.state(), key, cluster)
+        return isAvailable && !mayHaveBeenReplaced(facts.state(), key, cluster)
                 ? Optional.of(new ServerRepair.EndIsolationFence(key, fence, cluster))
                 : Optional.empty();
     }
@@ -46,11 +46,11 @@ public final class IsolationRules {
      * Whether a failover may have replaced the primary or may be about to. This includes a failover that was
      * abandoned and whose candidate has not been checked yet, because the primary's status is then still open.
      */
-    public static boolean mayBeReplaced(ReplicatedState state, InstanceKey primary, Topology cluster) {
+    public static boolean mayHaveBeenReplaced(ReplicatedState state, InstanceKey primary, Topology cluster) {
         return state.recoveries()
-                        .servers()
+                        .serverStatuses()
                         .of(primary)
-                        .filter(ServerStatus::isOpen)
+                        .filter(ServerStatus::isUnresolved)
                         .isPresent()
                 || ServerFacts.isRecoveryRunning(state, cluster);
     }
@@ -68,19 +68,21 @@ public final class IsolationRules {
                 .toList();
     }
 
-    /** @param others fresh probes of the {@link #otherServers} that answer */
-    public static Verdict verdict(ServerRepair.EndIsolationFence repair, Instance server, List<Instance> others) {
+    /** @param otherServers fresh probes of the {@link #otherServers} that answer */
+    public static Verdict verdict(ServerRepair.EndIsolationFence repair, Instance server, List<Instance> otherServers) {
         Topology cluster = repair.cluster();
         boolean isCoPrimary =
                 cluster.member(repair.primary()).filter(Member::isCoPrimary).isPresent();
-        if (!repair.fence().stillHolds(server)
+        if (!repair.fence().isStillValidFor(server)
                 || (server.isReplica() && !isCoPrimary)
-                || others.stream().anyMatch(other -> isOtherWritablePrimary(other, server))) {
+                || otherServers.stream().anyMatch(other -> isOtherWritablePrimary(other, server))) {
             return Verdict.OBSOLETE;
         }
-        boolean hasRemoteReplica = others.stream()
+        boolean hasRemoteReplica = otherServers.stream()
                 .anyMatch(other -> other.upstream().flatMap(cluster::member).isPresent()
-                        && !other.place().dataCenter().equals(server.place().dataCenter()));
+                        && !other.location()
+                                .dataCenter()
+                                .equals(server.location().dataCenter()));
         return hasRemoteReplica ? Verdict.MAKE_WRITABLE : Verdict.WAIT;
     }
 

@@ -21,19 +21,19 @@ final class PendingSemiSyncRules {
 
     private PendingSemiSyncRules() {}
 
-    static Optional<ServerRepair> dropTag(ServerFacts facts) {
+    static Optional<ServerRepair> removeTagIfObsolete(ServerFacts facts) {
         return taggedServer(facts)
                 .filter(server ->
                         isTagObsolete(facts, server) && facts.topology().isPresent())
                 .map(server -> new ServerRepair.RemoveTag(facts.key(), PENDING_TAG));
     }
 
-    static Optional<ServerRepair> enable(ServerFacts facts) {
+    static Optional<ServerRepair> enableIfPossible(ServerFacts facts) {
         return taggedServer(facts)
                 .filter(server -> !isTagObsolete(facts, server))
                 .flatMap(server -> facts.topology()
                         .filter(cluster ->
-                                isAllowed(facts, cluster) && EnablePendingSemiSync.isPossible(server, cluster)))
+                                isAllowed(facts, cluster) && EnablePendingSemiSync.canEnable(server, cluster)))
                 .flatMap(cluster -> facts.tag(PENDING_TAG))
                 .flatMap(SemiSyncSettings::parse)
                 .map(settings -> repair(facts.key(), settings));
@@ -42,7 +42,7 @@ final class PendingSemiSyncRules {
     private static Optional<Instance> taggedServer(ServerFacts facts) {
         return facts.tag(PENDING_TAG)
                 .filter(tag -> !facts.statuses().isFenced(facts.key()))
-                .flatMap(tag -> facts.reachable(facts.key()));
+                .flatMap(tag -> facts.reachableInstance(facts.key()));
     }
 
     private static boolean isTagObsolete(ServerFacts facts, Instance server) {
@@ -50,9 +50,9 @@ final class PendingSemiSyncRules {
         // replica.
         boolean isDemoted = server.isReplica()
                 && server.isReadOnly()
-                && facts.probe()
+                && facts.latestObservation()
                         .flatMap(Observation::lastSeen)
-                        .filter(facts.tagSince(PENDING_TAG)::isBefore)
+                        .filter(facts.tagFirstSeenAt(PENDING_TAG)::isBefore)
                         .isPresent();
         return server.semiSync().sourceEnabled() || isDemoted;
     }

@@ -11,23 +11,23 @@ import java.util.regex.Pattern;
  * A forced reconnect (restart of the I/O thread) in progress. Stored as a tag of the replica, so that the next leader
  * can restart the thread and restore the timeout if this node crashes.
  *
- * @param netTimeout the replica's original {@code replica_net_timeout} in seconds
+ * @param netTimeoutSeconds the replica's original {@code replica_net_timeout} in seconds
  */
-public record ReconnectIntent(InstanceKey source, long netTimeout) {
+public record ReconnectIntent(InstanceKey source, long netTimeoutSeconds) {
     public static final String TAG = ForcedReconnect.TAG;
 
-    private static final Pattern VALUE = Pattern.compile("(\\S+) (\\d{1,9})");
+    private static final Pattern TAG_VALUE_PATTERN = Pattern.compile("(\\S+) (\\d{1,9})");
 
     public static Optional<ReconnectIntent> of(ReplicatedState state, InstanceKey replica) {
         return ServerFacts.tag(state, replica, TAG)
-                .map(VALUE::matcher)
+                .map(TAG_VALUE_PATTERN::matcher)
                 .filter(Matcher::matches)
-                .flatMap(value -> InstanceKey.parse(value.group(1))
-                        .map(source -> new ReconnectIntent(source, Long.parseLong(value.group(2)))));
+                .flatMap(matcher -> InstanceKey.parse(matcher.group(1))
+                        .map(source -> new ReconnectIntent(source, Long.parseLong(matcher.group(2)))));
     }
 
     /** The value of the tag. */
     public String text() {
-        return source + " " + netTimeout;
+        return source + " " + netTimeoutSeconds;
     }
 }

@@ -8,7 +8,7 @@ import io.quorate.model.Observation;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
-import io.quorate.recovery.plan.RecoveryPolicy.OnReturn;
+import io.quorate.recovery.plan.RecoveryPolicy.RejoinMode;
 import io.quorate.statemachine.RecoveryHistory;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,76 +23,78 @@ final class RejoinRules {
 
     private RejoinRules() {}
 
-    static Optional<ServerRepair> next(ServerFacts facts) {
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         return facts.status()
-                .flatMap(status -> awaitingRecovery(
-                                status, facts.state().recoveries(), facts.awaitFailedPrimary(), facts.now())
-                        .flatMap(recovery -> facts.probe().flatMap(seen -> next(facts, status, recovery, seen))));
+                .flatMap(status -> recoveryAwaitingRejoin(
+                                status, facts.state().recoveries(), facts.failedPrimaryWaitPeriod(), facts.now())
+                        .flatMap(recovery -> facts.latestObservation()
+                                .flatMap(observation -> nextRepair(facts, status, recovery, observation))));
     }
 
     /**
      * The recovery that left the server behind, while automatic rejoin may still act on the server.
      *
-     * @param limit how long after its recovery a server may rejoin automatically; zero for never
+     * @param rejoinPeriod how long after its recovery a server may rejoin automatically; zero for never
      */
-    static Optional<RecoveryRecord> awaitingRecovery(
-            ServerStatus status, RecoveryHistory history, Duration limit, Instant now) {
-        if (limit.isZero() || !status.isLeftBehind() || status.has(ServerStatus.Mark.REJOIN_REFUSED)) {
+    static Optional<RecoveryRecord> recoveryAwaitingRejoin(
+            ServerStatus status, RecoveryHistory history, Duration rejoinPeriod, Instant now) {
+        if (rejoinPeriod.isZero() || !status.isLeftBehind() || status.has(ServerStatus.Flag.REJOIN_REFUSED)) {
             return Optional.empty();
         }
         return history.recovery(status.recoveryUid())
                 .filter(recovery -> recovery.kind().replacesPrimary()
                         && recovery.successor().isPresent())
                 .filter(recovery -> recovery.ended()
-                        .filter(end -> now.isBefore(end.plus(limit)))
+                        .filter(endedAt -> now.isBefore(endedAt.plus(rejoinPeriod)))
                         .isPresent());
     }
 
-    private static Optional<ServerRepair> next(
-            ServerFacts facts, ServerStatus status, RecoveryRecord recovery, Observation seen) {
-        Instant ended = recovery.ended().orElseThrow();
-        OnReturn onReturn = facts.policy(status).lostServers().onReturn();
+    private static Optional<ServerRepair> nextRepair(
+            ServerFacts facts, ServerStatus status, RecoveryRecord recovery, Observation observation) {
+        Instant recoveryEndedAt = recovery.ended().orElseThrow();
+        RejoinMode rejoinMode = facts.policy(status).lostServers().rejoinMode();
         if (facts.areRecoveriesDisabled()
-                || onReturn == OnReturn.NEVER
-                || seen.lastChecked().filter(ended::isBefore).isEmpty()) {
+                || rejoinMode == RejoinMode.NEVER
+                || observation.lastChecked().filter(recoveryEndedAt::isBefore).isEmpty()) {
             return Optional.empty();
         }
-        Instance server = seen.instance().orElseThrow();
-        InstanceKey failed = recovery.failure().key();
+        Instance server = observation.instance().orElseThrow();
+        InstanceKey failedPrimary = recovery.failure().key();
         Optional<InstanceKey> source =
                 server.channel().filter(ReplicationChannel::isReplicating).map(ReplicationChannel::source);
-        boolean followsFailedPrimary = source.filter(failed::equals).isPresent();
-        if (source.isPresent() && !followsFailedPrimary) {
+        boolean replicatesFromFailedPrimary =
+                source.filter(failedPrimary::equals).isPresent();
+        if (source.isPresent() && !replicatesFromFailedPrimary) {
             // The server already replicates from another source. FenceRules records the rejoin.
             return Optional.empty();
         }
         Optional<Member> primary =
                 facts.clusters().topologyOf(status.primary()).flatMap(cluster -> cluster.member(status.primary()));
-        if (!isAsLeft(status, failed, server)
+        if (!isUnchangedSinceRecovery(status, failedPrimary, server)
                 || isDowntimedByOperator(facts)
                 || primary.filter(member -> acceptsReplicas(member, facts.now()))
                         .isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                new ServerRepair.RejoinServer(status, followsFailedPrimary, ended.plus(facts.awaitFailedPrimary())));
+        return Optional.of(new ServerRepair.RejoinServer(
+                status, replicatesFromFailedPrimary, recoveryEndedAt.plus(facts.failedPrimaryWaitPeriod())));
     }
 
     /**
      * Whether the server is still as the recovery left it: an old primary is read-only, and a lost replica still has
      * the failed primary as its source.
      */
-    private static boolean isAsLeft(ServerStatus status, InstanceKey failed, Instance server) {
+    private static boolean isUnchangedSinceRecovery(ServerStatus status, InstanceKey failedPrimary, Instance server) {
         return status.failed().equals(status.key())
                 ? server.isReadOnly()
                 : server.channel()
                         .map(channel -> channel.source().reattached())
-                        .filter(failed::equals)
+                        .filter(failedPrimary::equals)
                         .isPresent();
     }
 
     private static boolean isDowntimedByOperator(ServerFacts facts) {
-        Downtime downtime = facts.state().notes().downtimes().get(facts.key());
+        Downtime downtime = facts.state().metadata().downtimes().get(facts.key());
         return downtime != null && downtime.isActiveAt(facts.now()) && !downtime.isLostInRecovery();
     }
 

@@ -9,14 +9,14 @@ import java.util.Optional;
  * The background repairs, in order of precedence.
  *
  * <p>To add a repair, write a function from {@link ServerFacts} to a {@link ServerRepair} and list it in {@link Rule} and
- * {@link #next}. Most
+ * {@link #nextRepair}. Most
  * repairs are a {@link ServerRepair.RunOperation} and need no other code. A rule with {@link Trigger#PROBE} runs for every
  * probe in the fleet, so it must test the observation, status or tag before it looks up a topology or a policy.
  */
 public final class RepairRules {
 
     /** The tags that stand for unfinished work. */
-    public static final List<String> TAGS =
+    public static final List<String> UNFINISHED_WORK_TAGS =
             List.of(ReconnectIntent.TAG, LoweredTimeout.TAG, IsolationFence.TAG, SemiSyncSettings.PENDING_TAG);
 
     /** What makes a rule due. */
@@ -25,7 +25,7 @@ public final class RepairRules {
         PROBE,
         /** An observation of the primary that the server's status names. */
         PRIMARY_PROBE,
-        /** Once a second, for a server with one of the {@link #TAGS} or a pending repoint. */
+        /** Once a second, for a server with one of the {@link #UNFINISHED_WORK_TAGS} or a pending repoint. */
         TIMER
     }
 
@@ -69,19 +69,19 @@ public final class RepairRules {
     private RepairRules() {}
 
     /** The repair that the rule asks for; empty if the server is as intended, or must be left alone for now. */
-    public static Optional<ServerRepair> next(Rule rule, ServerFacts facts) {
+    public static Optional<ServerRepair> nextRepair(Rule rule, ServerFacts facts) {
         return switch (rule) {
-            case FENCE -> FenceRules.review(facts);
+            case FENCE -> FenceRules.nextRepair(facts);
             case RELEASE_REBUILT_PRIMARY -> FenceRules.releaseIfRebuilt(facts);
-            case FINISH_RECONNECT -> ReconnectRules.finishInherited(facts);
+            case FINISH_RECONNECT -> ReconnectRules.finishOrphanedReconnect(facts);
             case RESTORE_NET_TIMEOUT -> ReconnectRules.restoreNetTimeout(facts);
-            case END_ISOLATION_FENCE -> IsolationRules.next(facts);
-            case REPOINT -> RepointRules.next(facts);
-            case REJOIN -> RejoinRules.next(facts);
-            case WRITABLE_REPLICA -> WritableReplicaRule.next(facts);
-            case SEMI_SYNC_REPLICA -> SemiSyncReplicaRule.next(facts);
-            case DROP_PENDING_SEMI_SYNC -> PendingSemiSyncRules.dropTag(facts);
-            case ENABLE_PENDING_SEMI_SYNC -> PendingSemiSyncRules.enable(facts);
+            case END_ISOLATION_FENCE -> IsolationRules.nextRepair(facts);
+            case REPOINT -> RepointRules.nextRepair(facts);
+            case REJOIN -> RejoinRules.nextRepair(facts);
+            case WRITABLE_REPLICA -> WritableReplicaRule.nextRepair(facts);
+            case SEMI_SYNC_REPLICA -> SemiSyncReplicaRule.nextRepair(facts);
+            case DROP_PENDING_SEMI_SYNC -> PendingSemiSyncRules.removeTagIfObsolete(facts);
+            case ENABLE_PENDING_SEMI_SYNC -> PendingSemiSyncRules.enableIfPossible(facts);
         };
     }
 }

@@ -17,15 +17,15 @@ public final class RepointRules {
         return status.state() == ServerStatus.State.REPOINT_PENDING;
     }
 
-    static Optional<ServerRepair> next(ServerFacts facts) {
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
         return facts.status()
                 .filter(RepointRules::isPending)
                 .flatMap(status -> facts.state()
                         .recoveries()
                         .recovery(status.recoveryUid())
                         .map(recovery -> new ServerRepair.Repoint(status, recovery)))
-                .filter(repair -> objection(
-                                repair, facts.state(), facts.activity().isMoving(facts.key()), facts.now())
+                .filter(repair -> reasonNotToRepoint(
+                                repair, facts.state(), facts.activity().isBeingMoved(facts.key()), facts.now())
                         .isEmpty())
                 .map(repair -> repair);
     }
@@ -33,21 +33,21 @@ public final class RepointRules {
     /** The replica's new source; empty if the recovery chose none. */
     public static Optional<InstanceKey> target(ServerRepair.Repoint repair) {
         ServerStatus status = repair.status();
-        boolean isKnown =
+        boolean hasNewPrimary =
                 repair.recovery().kind().replacesPrimary() && !status.primary().equals(status.failed());
-        return isKnown ? Optional.of(status.primary()) : repair.recovery().successor();
+        return hasNewPrimary ? Optional.of(status.primary()) : repair.recovery().successor();
     }
 
     /**
      * Why the replica must not be changed now. Checked again before each step.
      *
-     * @param isMoving whether a recovery is still running steps on the replica
+     * @param isBeingMoved whether a recovery is still running steps on the replica
      */
-    public static Optional<String> objection(
-            ServerRepair.Repoint repair, ReplicatedState state, boolean isMoving, Instant now) {
+    public static Optional<String> reasonNotToRepoint(
+            ServerRepair.Repoint repair, ReplicatedState state, boolean isBeingMoved, Instant now) {
         InstanceKey key = repair.status().key();
         Optional<InstanceKey> target = target(repair);
-        ServerStatuses statuses = state.recoveries().servers();
+        ServerStatuses statuses = state.recoveries().serverStatuses();
         if (!statuses.of(key).equals(Optional.of(repair.status()))) {
             return Optional.of("its status has changed");
         }
@@ -57,11 +57,11 @@ public final class RepointRules {
         if (target.filter(statuses::isFenced).isPresent()) {
             return Optional.of("its new source is fenced");
         }
-        boolean isContested = repair.recovery().isRunning()
+        boolean isInvolvedInRecovery = repair.recovery().isRunning()
                 || state.recoveries().running().stream()
                         .map(RecoveryRecord::failure)
                         .anyMatch(failure ->
                                 failure.replicas().contains(key) || target.equals(Optional.of(failure.key())));
-        return isContested || isMoving ? Optional.of("a recovery is running") : Optional.empty();
+        return isInvolvedInRecovery || isBeingMoved ? Optional.of("a recovery is running") : Optional.empty();
     }
 }

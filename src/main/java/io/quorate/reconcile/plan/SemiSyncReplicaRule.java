@@ -28,18 +28,19 @@ final class SemiSyncReplicaRule {
 
     private SemiSyncReplicaRule() {}
 
-    static Optional<ServerRepair> next(ServerFacts facts) {
-        return facts.probe()
-                .filter(SemiSyncReplicaRule::isBlocked)
-                .flatMap(seen -> facts.topology())
-                .filter(cluster -> isAllowed(facts, cluster) && hasNoUseForSemiSync(facts.key(), cluster))
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        return facts.latestObservation()
+                .filter(SemiSyncReplicaRule::isApplierBlocked)
+                .flatMap(observation -> facts.topology())
+                .filter(cluster -> isAllowed(facts, cluster) && isSourceSemiSyncUnneeded(facts.key(), cluster))
                 .map(cluster -> repair(facts.key()));
     }
 
     private static boolean isAllowed(ServerFacts facts, Topology cluster) {
         RecoveryPolicy.Scope scope = facts.policy(cluster).scope();
         return !scope.isObserveOnly()
-                && scope.primaries().covers(cluster.name(), facts.clusters().aliasOf(facts.key()))
+                && scope.primaryFilter()
+                        .matches(cluster.name(), facts.clusters().aliasOf(facts.key()))
                 && !facts.areRecoveriesDisabled()
                 // Skip a fenced server. Client commits may still be waiting there, and disabling semi-sync would report
                 // them as successful.
@@ -65,7 +66,7 @@ final class SemiSyncReplicaRule {
      * Whether the server is not a co-primary and has no semi-sync replica of its own. A semi-sync replica counts even
      * while it is disconnected.
      */
-    private static boolean hasNoUseForSemiSync(InstanceKey key, Topology topology) {
+    private static boolean isSourceSemiSyncUnneeded(InstanceKey key, Topology topology) {
         return !topology.isAncestor(key, key)
                 && topology.replicasOf(key).stream()
                         .flatMap(replica -> replica.instance().stream())
@@ -76,9 +77,10 @@ final class SemiSyncReplicaRule {
      * Whether the server is a read-only replica whose applier waits for acknowledgements. A writable server is
      * excluded, because there semi-sync also protects the commits of clients.
      */
-    private static boolean isBlocked(Observation seen) {
-        return seen.isLastCheckValid()
-                && seen.instance()
+    private static boolean isApplierBlocked(Observation observation) {
+        return observation.isLastCheckValid()
+                && observation
+                        .instance()
                         .filter(SemiSyncWait::blocksApplier)
                         .filter(server ->
                                 server.isReadOnly() && server.semiSync().sourceClients() == 0)
@@ -87,18 +89,18 @@ final class SemiSyncReplicaRule {
 
     private record Repair(InstanceKey key) implements Operation {
 
-        private SwitchSemiSync change() {
+        private SwitchSemiSync disableOperation() {
             return new SwitchSemiSync(key, Step.SetSemiSync.Side.SOURCE, false);
         }
 
         @Override
         public String name() {
-            return change().name();
+            return disableOperation().name();
         }
 
         @Override
         public String describe() {
-            return change().describe();
+            return disableOperation().describe();
         }
 
         @Override
@@ -107,19 +109,21 @@ final class SemiSyncReplicaRule {
         }
 
         @Override
-        public OperationScope scope(Topology known) {
+        public OperationScope scope(Topology knownTopology) {
             return OperationScope.changing(namedServers())
-                    .alsoProbing(known.replicasOf(key).stream().map(Member::key).toList());
+                    .alsoProbing(knownTopology.replicasOf(key).stream()
+                            .map(Member::key)
+                            .toList());
         }
 
         @Override
         public PlanningResult plan(PlanContext planContext) {
             boolean isStillBlocked = planContext
                     .member(key)
-                    .filter(member -> isBlocked(member.observation()))
+                    .filter(member -> isApplierBlocked(member.observation()))
                     .isPresent();
-            return isStillBlocked && hasNoUseForSemiSync(key, planContext.topology())
-                    ? change().plan(planContext)
+            return isStillBlocked && isSourceSemiSyncUnneeded(key, planContext.topology())
+                    ? disableOperation().plan(planContext)
                     : Refusal.of(
                             RefusalCode.TOPOLOGY_CHANGED,
                             key + " is no longer a read-only replica whose applier is blocked by semi-sync");

@@ -20,11 +20,11 @@ import java.util.Optional;
  *
  * @param statuses the server statuses of {@code state}; passed separately because they can be expensive to derive
  * @param observations the latest observation of each server
- * @param awaitFailedPrimary {@code AwaitFailedPrimaryHours}; with zero, no rule sets a fenced server read-only or
+ * @param failedPrimaryWaitPeriod {@code AwaitFailedPrimaryHours}; with zero, no rule sets a fenced server read-only or
  *     rejoins a server
- * @param readOnlyStart for a former primary or lost replica, the start time of mysqld at the last probe
+ * @param startTimeWhenLastReadOnly for a former primary or lost replica, the start time of mysqld at the last probe
  *     that showed the server read-only; used to detect a restart since that probe
- * @param tagsSince when this leader first saw each of the {@link RepairRules#TAGS} on the server
+ * @param tagFirstSeenTimes when this leader first saw each of the {@link RepairRules#UNFINISHED_WORK_TAGS} on the server
  */
 public record ServerFacts(
         InstanceKey key,
@@ -33,10 +33,10 @@ public record ServerFacts(
         Map<InstanceKey, Observation> observations,
         ClusterLookup clusters,
         Policies policies,
-        Duration awaitFailedPrimary,
+        Duration failedPrimaryWaitPeriod,
         Activity activity,
-        Optional<Instant> readOnlyStart,
-        Map<String, Instant> tagsSince,
+        Optional<Instant> startTimeWhenLastReadOnly,
+        Map<String, Instant> tagFirstSeenTimes,
         Instant now) {
 
     /** What else this node is doing to replicas right now. */
@@ -45,20 +45,20 @@ public record ServerFacts(
         boolean isReconnecting(InstanceKey replica);
 
         /** Whether a recovery is running steps on the replica. */
-        boolean isMoving(InstanceKey replica);
+        boolean isBeingMoved(InstanceKey replica);
     }
 
     /** The server's latest observation, if that probe succeeded. */
-    Optional<Observation> probe() {
-        return probeOf(key);
+    Optional<Observation> latestObservation() {
+        return latestObservationOf(key);
     }
 
     /** The server's state at its latest probe; empty if that probe failed, or the server was not probed yet. */
-    Optional<Instance> reachable(InstanceKey server) {
-        return probeOf(server).flatMap(Observation::instance);
+    Optional<Instance> reachableInstance(InstanceKey server) {
+        return latestObservationOf(server).flatMap(Observation::instance);
     }
 
-    private Optional<Observation> probeOf(InstanceKey server) {
+    private Optional<Observation> latestObservationOf(InstanceKey server) {
         return Optional.ofNullable(observations.get(server)).filter(Observation::isLastCheckValid);
     }
 
@@ -71,11 +71,11 @@ public record ServerFacts(
     }
 
     public static Optional<String> tag(ReplicatedState state, InstanceKey server, String name) {
-        return Optional.ofNullable(state.notes().tags().get(server)).map(tags -> tags.get(name));
+        return Optional.ofNullable(state.metadata().tags().get(server)).map(tags -> tags.get(name));
     }
 
-    Instant tagSince(String name) {
-        return tagsSince.getOrDefault(name, now);
+    Instant tagFirstSeenAt(String name) {
+        return tagFirstSeenTimes.getOrDefault(name, now);
     }
 
     Optional<Topology> topology() {
@@ -92,7 +92,7 @@ public record ServerFacts(
     }
 
     boolean areRecoveriesDisabled() {
-        return state.recoveries().areDisabled();
+        return state.recoveries().areRecoveriesDisabled();
     }
 
     /** Whether the server is a member of the cluster, and neither downtimed nor in maintenance. */
@@ -108,7 +108,7 @@ public record ServerFacts(
     }
 
     static boolean isInMaintenance(ReplicatedState state, InstanceKey server, Instant now) {
-        Maintenance maintenance = state.notes().maintenances().get(server);
+        Maintenance maintenance = state.metadata().maintenances().get(server);
         return maintenance != null && maintenance.isActiveAt(now);
     }
 

@@ -32,11 +32,11 @@ public sealed interface ServerRepair {
      */
     record EnforceFence(ServerStatus status, Instance server, boolean wasChangedBySql) implements FenceRepair {}
 
-    /** @param text appended to the server's name to form the timeline entry; empty for no entry */
-    record ChangeStatus(ServerStatus status, ServerStatus.Event event, String text) implements FenceRepair {}
+    /** @param messageSuffix appended to the server's name to form the timeline entry; empty for no entry */
+    record ChangeStatus(ServerStatus status, ServerStatus.Event event, String messageSuffix) implements FenceRepair {}
 
     /** Decides the status of a primary whose recovery ended without a successor. */
-    record SettleReplacement(ServerStatus status, boolean hasCandidateReplicas) implements FenceRepair {}
+    record ResolveUnfinishedFailover(ServerStatus status, boolean candidateHasReplicas) implements FenceRepair {}
 
     /** Records that the server replicates again, and disables {@code offline_mode} if Quorate enabled it. */
     record RecordRejoin(ServerStatus status, InstanceKey source) implements FenceRepair {}
@@ -58,23 +58,24 @@ public sealed interface ServerRepair {
     /**
      * Attaches a returned server to the current primary.
      *
-     * @param followsFailedPrimary whether it is a lost replica that has reconnected to the failed primary
+     * @param replicatesFromFailedPrimary whether it is a lost replica that has reconnected to the failed primary
      * @param deadline no clone starts after this time
      */
-    record RejoinServer(ServerStatus status, boolean followsFailedPrimary, Instant deadline) implements ServerRepair {}
+    record RejoinServer(ServerStatus status, boolean replicatesFromFailedPrimary, Instant deadline)
+            implements ServerRepair {}
 
     record RemoveTag(InstanceKey server, String tag) implements ServerRepair {}
 
     /**
      * Runs an operation, which locks the server, probes it again and gives way to recoveries.
      *
-     * @param owner the owner of the lock
+     * @param lockOwner the owner of the lock
      * @param retryDelay the minimum time until the rule's next repair of this server
      * @param onSuccess runs after the operation has succeeded
      */
     record RunOperation(
             Operation operation,
-            String owner,
+            String lockOwner,
             Duration retryDelay,
             LogMessages messages,
             Optional<ServerRepair> onSuccess)
@@ -83,8 +84,9 @@ public sealed interface ServerRepair {
     /**
      * What to log for each outcome of an operation.
      *
-     * @param isSuccessAWarning whether to log a success as a warning, because an operator should still check the server
-     * @param refused the message for a refusal; the reason is appended
+     * @param logsSuccessAsWarning whether to log a success as a warning, because an operator should still check the server
+     * @param refusalMessage the message for a refusal; the reason is appended
      */
-    record LogMessages(String done, boolean isSuccessAWarning, String refused, String failed) {}
+    record LogMessages(
+            String successMessage, boolean logsSuccessAsWarning, String refusalMessage, String failureMessage) {}
 }

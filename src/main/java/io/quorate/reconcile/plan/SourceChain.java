@@ -20,21 +20,23 @@ record SourceChain(List<InstanceKey> sources, boolean isComplete) {
      * Follows channels whose I/O thread is running or connecting.
      *
      * @param target the walk stops here, without looking this server up
-     * @param servers empty for a server that is unreachable
+     * @param serverLookup empty for a server that is unreachable
      */
-    static SourceChain of(Instance start, InstanceKey target, Function<InstanceKey, Optional<Instance>> servers) {
+    static SourceChain of(Instance start, InstanceKey target, Function<InstanceKey, Optional<Instance>> serverLookup) {
         List<InstanceKey> sources = new ArrayList<>();
-        Optional<Instance> at = Optional.of(start);
-        while (at.isPresent()) {
-            Optional<InstanceKey> source = at.get()
+        Optional<Instance> currentServer = Optional.of(start);
+        while (currentServer.isPresent()) {
+            Optional<InstanceKey> source = currentServer
+                    .get()
                     .channel()
                     .filter(channel -> channel.ioThread() != ThreadState.STOPPED)
                     .map(ReplicationChannel::source);
             if (source.isEmpty() || sources.contains(source.get())) {
-                return new SourceChain(sources, source.isPresent() || !at.get().isReplica());
+                return new SourceChain(
+                        sources, source.isPresent() || !currentServer.get().isReplica());
             }
             sources.add(source.get());
-            at = source.filter(key -> !key.equals(target)).flatMap(servers);
+            currentServer = source.filter(key -> !key.equals(target)).flatMap(serverLookup);
         }
         return new SourceChain(sources, false);
     }

@@ -22,10 +22,10 @@ final class WritableReplicaRule {
 
     private WritableReplicaRule() {}
 
-    static Optional<ServerRepair> next(ServerFacts facts) {
-        return facts.probe()
+    static Optional<ServerRepair> nextRepair(ServerFacts facts) {
+        return facts.latestObservation()
                 .filter(WritableReplicaRule::isWritableReplica)
-                .flatMap(seen -> facts.topology())
+                .flatMap(observation -> facts.topology())
                 .filter(cluster -> isAllowed(facts, cluster) && needsRepair(facts.key(), cluster))
                 .map(cluster -> repair(facts.key()));
     }
@@ -35,7 +35,7 @@ final class WritableReplicaRule {
                 && !facts.areRecoveriesDisabled()
                 // Skip a server that is recorded as the primary of a cluster, because clients are still being sent to
                 // it.
-                && facts.state().clusters().named(facts.key().toString()).isEmpty()
+                && facts.state().clusters().findByName(facts.key().toString()).isEmpty()
                 && facts.isInService(cluster);
     }
 
@@ -69,9 +69,10 @@ final class WritableReplicaRule {
                         .isPresent();
     }
 
-    private static boolean isWritableReplica(Observation seen) {
-        return seen.isLastCheckValid()
-                && seen.instance()
+    private static boolean isWritableReplica(Observation observation) {
+        return observation.isLastCheckValid()
+                && observation
+                        .instance()
                         .filter(server -> !server.isReadOnly()
                                 && server.isReplicating()
                                 && server.group().isEmpty()
@@ -96,9 +97,9 @@ final class WritableReplicaRule {
         }
 
         @Override
-        public OperationScope scope(Topology known) {
+        public OperationScope scope(Topology knownTopology) {
             return OperationScope.changing(namedServers())
-                    .alsoProbing(known.roots().stream().map(Member::key).toList());
+                    .alsoProbing(knownTopology.roots().stream().map(Member::key).toList());
         }
 
         @Override

@@ -15,40 +15,40 @@ import java.util.function.Function;
  * @param plan runs first; its results form a {@link Measurement}
  * @param blockingPlan as {@code plan}, but waits for each I/O thread to stop, which takes a minute if the thread is
  *     connecting to a hung host
- * @param undo restarts the replicas if no server is promoted
+ * @param undoPlan restarts the replicas if no server is promoted
  */
-public record Freeze(Plan plan, Plan blockingPlan, Plan undo) implements Preparation {
+public record Freeze(Plan plan, Plan blockingPlan, Plan undoPlan) implements Preparation {
 
     public static final Freeze NONE = new Freeze(Plan.EMPTY, Plan.EMPTY, Plan.EMPTY);
 
     /** The replicas that were replicating, or trying to, before the freeze. */
     public List<InstanceKey> stoppedReplicas() {
-        return undo.stages().stream()
+        return undoPlan.stages().stream()
                 .flatMap(stage -> stage.stepsPerServer().stream())
                 .map(ServerSteps::key)
                 .toList();
     }
 
     /** The plan without the given servers. Used to read the positions of the remaining servers again. */
-    public Plan planWithout(Set<InstanceKey> excluded) {
-        return plan.restrictTo(key -> !excluded.contains(key));
+    public Plan planWithout(Set<InstanceKey> excludedServers) {
+        return plan.restrictTo(key -> !excludedServers.contains(key));
     }
 
     /** A copy that does not wait for the given replicas to apply their relay logs. */
-    public Freeze withoutDraining(Set<InstanceKey> blocked) {
+    public Freeze withoutRelayLogWait(Set<InstanceKey> blockedReplicas) {
         List<Stage> stages = plan.stages().stream()
                 .map(stage -> new Stage(
                         stage.purpose(),
                         stage.stepsPerServer().stream()
-                                .map(serverSteps -> blocked.contains(serverSteps.key())
-                                        ? withoutDraining(serverSteps)
+                                .map(serverSteps -> blockedReplicas.contains(serverSteps.key())
+                                        ? withoutRelayLogWait(serverSteps)
                                         : serverSteps)
                                 .toList()))
                 .toList();
-        return new Freeze(new Plan(stages), blockingPlan, undo);
+        return new Freeze(new Plan(stages), blockingPlan, undoPlan);
     }
 
-    private static ServerSteps withoutDraining(ServerSteps serverSteps) {
+    private static ServerSteps withoutRelayLogWait(ServerSteps serverSteps) {
         List<Step> steps = serverSteps.steps().stream()
                 .filter(step -> !(step instanceof Step.AwaitRelayLogsApplied))
                 .toList();
@@ -64,8 +64,8 @@ public record Freeze(Plan plan, Plan blockingPlan, Plan undo) implements Prepara
     }
 
     /** A copy that waits for each I/O thread to stop. */
-    public Freeze blocking() {
-        return new Freeze(blockingPlan, blockingPlan, undo);
+    public Freeze asBlocking() {
+        return new Freeze(blockingPlan, blockingPlan, undoPlan);
     }
 
     @Override

@@ -30,18 +30,18 @@ public final class IncompleteData {
     private IncompleteData() {}
 
     /** Why the tables or the binary log of the replica may lack rows of the source; empty when no reason is known. */
-    public static Optional<String> of(Member replica, Member source, Topology topology) {
+    public static Optional<String> describeMissingRows(Member replica, Member source, Topology topology) {
         return ReplicationGaps.of(replica, topology)
-                .filter(gap -> gap.isPermanent() && !sharesGaps(source, topology))
+                .filter(gap -> gap.isPermanent() && !isIntermediateWithPermanentGap(source, topology))
                 .map(ReplicationGap::describe)
-                .or(() -> apartFromGaps(replica, source, topology));
+                .or(() -> describeFilteredRows(replica, source, topology));
     }
 
     /**
      * Whether the source is an intermediate source that permanently lacks transactions. A gap then does not
      * count against its replicas, which may only have inherited it.
      */
-    public static boolean sharesGaps(Member source, Topology topology) {
+    public static boolean isIntermediateWithPermanentGap(Member source, Topology topology) {
         return isIntermediate(source)
                 && ReplicationGaps.of(source, topology)
                         .filter(ReplicationGap::isPermanent)
@@ -52,15 +52,15 @@ public final class IncompleteData {
      * Why the replica may lack rows because of a current or earlier filter, ignoring skipped transactions. These are
      * the reasons that {@code AllowFilteredPromotion} tolerates.
      */
-    public static Optional<String> apartFromGaps(Member replica, Member source, Topology topology) {
+    public static Optional<String> describeFilteredRows(Member replica, Member source, Topology topology) {
         // The tag means that the replica lacks rows of the primary. Ignore it if the source is an intermediate source
         // with the same tag, which may lack the same rows.
         Optional<String> tag = Optional.ofNullable(replica.annotations().tags().get(TAG))
-                .filter(value -> ReplicationGap.tagged(replica.annotations()).isEmpty())
+                .filter(value -> ReplicationGap.fromTag(replica.annotations()).isEmpty())
                 .filter(value ->
                         !isIntermediate(source) || !source.annotations().tags().containsKey(TAG));
-        return filterBetween(replica, source, topology)
-                .or(() -> binlogFilter(replica, source))
+        return describeFilterBetween(replica, source, topology)
+                .or(() -> describeBinlogFilter(replica, source))
                 .or(() -> tag.map(IncompleteData::describeTag));
     }
 
@@ -76,22 +76,24 @@ public final class IncompleteData {
     }
 
     /** Describes a filter that currently keeps the source's rows from reaching the replica. */
-    public static Optional<String> filterBetween(Member replica, Member source, Topology topology) {
+    public static Optional<String> describeFilterBetween(Member replica, Member source, Topology topology) {
         Set<InstanceKey> visited = new HashSet<>(Set.of(source.key()));
-        Optional<Member> next = Optional.of(replica);
-        while (next.isPresent() && visited.add(next.get().key())) {
-            Member server = next.get();
-            Optional<String> filter = replicationFilter(server)
-                    .or(() -> server.key().equals(replica.key()) ? Optional.empty() : binlogFilter(server, source));
+        Optional<Member> nextServer = Optional.of(replica);
+        while (nextServer.isPresent() && visited.add(nextServer.get().key())) {
+            Member server = nextServer.get();
+            Optional<String> filter = describeReplicationFilter(server)
+                    .or(() -> server.key().equals(replica.key())
+                            ? Optional.empty()
+                            : describeBinlogFilter(server, source));
             if (filter.isPresent()) {
                 return filter;
             }
-            next = topology.sourceOf(server.key());
+            nextServer = topology.sourceOf(server.key());
         }
         return Optional.empty();
     }
 
-    private static Optional<String> replicationFilter(Member server) {
+    private static Optional<String> describeReplicationFilter(Member server) {
         return server.instance()
                 .flatMap(Instance::channel)
                 .filter(ReplicationChannel::isFiltered)
@@ -102,7 +104,7 @@ public final class IncompleteData {
      * Describes the server's binlog filter. A filter equal to the source's is ignored, because it drops no further
      * rows.
      */
-    private static Optional<String> binlogFilter(Member server, Member source) {
+    private static Optional<String> describeBinlogFilter(Member server, Member source) {
         String sourceFilter =
                 source.instance().map(instance -> instance.binaryLog().filter()).orElse("");
         return server.instance()

@@ -5,17 +5,17 @@ package io.quorate.recovery.plan;
  *
  * @param isPrevented {@code PreventLastResortPromotion}: replicas with errant GTIDs, a minority version or a minority
  *     binlog format are promoted only when an operator names them
- * @param allowsFiltered {@code AllowFilteredPromotion}: the operator declares that filters exclude no needed data
+ * @param allowsFilteredReplicas {@code AllowFilteredPromotion}: the operator declares that filters exclude no needed data
  */
-public record LastResort(boolean isPrevented, boolean allowsFiltered) {
+public record LastResort(boolean isPrevented, boolean allowsFilteredReplicas) {
 
     public static final LastResort DEFAULT = new LastResort(false, false);
 
-    public LastResort preventing(boolean isEnabled) {
-        return new LastResort(isEnabled, allowsFiltered);
+    public LastResort withPrevented(boolean isEnabled) {
+        return new LastResort(isEnabled, allowsFilteredReplicas);
     }
 
-    public LastResort allowingFiltered(boolean isEnabled) {
+    public LastResort withFilteredAllowed(boolean isEnabled) {
         return new LastResort(isPrevented, isEnabled);
     }
 }

@@ -14,34 +14,34 @@ import java.util.TreeSet;
  *
  * @param positions the positions of the replicas that could be read
  * @param failures why each other replica could not be read
- * @param ruledOut candidates whose promotion failed, with the reason; they may still be repointed
- * @param connecting replicas that were read although their I/O thread could not be stopped, usually because it is
+ * @param excludedCandidates candidates whose promotion failed, with the reason; they may still be repointed
+ * @param connectingReplicas replicas that were read although their I/O thread could not be stopped, usually because it is
  *     connecting to the failed primary
- * @param stalled candidates whose catch-up made no progress, with the state of their threads
+ * @param stalledCandidates candidates whose catch-up made no progress, with the state of their threads
  */
 public record Measurement(
         Map<InstanceKey, ReplicaPosition> positions,
         Map<InstanceKey, String> failures,
-        Map<InstanceKey, String> ruledOut,
-        Set<InstanceKey> connecting,
-        Map<InstanceKey, String> stalled) {
+        Map<InstanceKey, String> excludedCandidates,
+        Set<InstanceKey> connectingReplicas,
+        Map<InstanceKey, String> stalledCandidates) {
 
     public Measurement {
         // Sorted, so that steps and messages have the same order in every run.
         positions = Collections.unmodifiableMap(new TreeMap<>(positions));
         failures = Collections.unmodifiableMap(new TreeMap<>(failures));
-        ruledOut = Collections.unmodifiableMap(new TreeMap<>(ruledOut));
-        connecting = Collections.unmodifiableSet(new TreeSet<>(connecting));
-        stalled = Collections.unmodifiableMap(new TreeMap<>(stalled));
+        excludedCandidates = Collections.unmodifiableMap(new TreeMap<>(excludedCandidates));
+        connectingReplicas = Collections.unmodifiableSet(new TreeSet<>(connectingReplicas));
+        stalledCandidates = Collections.unmodifiableMap(new TreeMap<>(stalledCandidates));
     }
 
     /** Creates a measurement without stalled candidates. */
     public Measurement(
             Map<InstanceKey, ReplicaPosition> positions,
             Map<InstanceKey, String> failures,
-            Map<InstanceKey, String> ruledOut,
-            Set<InstanceKey> connecting) {
-        this(positions, failures, ruledOut, connecting, Map.of());
+            Map<InstanceKey, String> excludedCandidates,
+            Set<InstanceKey> connectingReplicas) {
+        this(positions, failures, excludedCandidates, connectingReplicas, Map.of());
     }
 
     public static Measurement of(Map<InstanceKey, ReplicaPosition> positions) {
@@ -52,60 +52,66 @@ public record Measurement(
      * A copy with the positions of a newer measurement. Replicas that could not be read earlier, or were ruled out,
      * keep that status.
      */
-    public Measurement refreshedWith(Measurement fresh) {
-        Map<InstanceKey, ReplicaPosition> current = new TreeMap<>(fresh.positions);
-        current.keySet().removeAll(failures.keySet());
+    public Measurement refreshedWith(Measurement newerMeasurement) {
+        Map<InstanceKey, ReplicaPosition> currentPositions = new TreeMap<>(newerMeasurement.positions);
+        currentPositions.keySet().removeAll(failures.keySet());
         Map<InstanceKey, String> allFailures = new TreeMap<>(failures);
-        allFailures.putAll(fresh.failures);
-        return new Measurement(current, allFailures, ruledOut, fresh.connecting, stalled);
+        allFailures.putAll(newerMeasurement.failures);
+        return new Measurement(
+                currentPositions,
+                allFailures,
+                excludedCandidates,
+                newerMeasurement.connectingReplicas,
+                stalledCandidates);
     }
 
     /** Replaces the position of one replica. */
-    public Measurement with(ReplicaPosition newer) {
-        Map<InstanceKey, ReplicaPosition> changed = new TreeMap<>(positions);
-        changed.put(newer.key(), newer);
-        return new Measurement(changed, failures, ruledOut, connecting, stalled);
+    public Measurement withPosition(ReplicaPosition newPosition) {
+        Map<InstanceKey, ReplicaPosition> updatedPositions = new TreeMap<>(positions);
+        updatedPositions.put(newPosition.key(), newPosition);
+        return new Measurement(updatedPositions, failures, excludedCandidates, connectingReplicas, stalledCandidates);
     }
 
     /** Records what blocks each replica. A replica whose I/O thread did not stop also counts as blocked. */
     public Measurement withBlockages(Map<InstanceKey, Blockage> blockages) {
-        Map<InstanceKey, ReplicaPosition> marked = new TreeMap<>(positions);
-        connecting.forEach(key ->
-                marked.computeIfPresent(key, (k, replicaPosition) -> replicaPosition.blockedBy(Blockage.STOP_PENDING)));
-        blockages.forEach(
-                (key, cause) -> marked.computeIfPresent(key, (k, replicaPosition) -> replicaPosition.blockedBy(cause)));
-        return new Measurement(marked, failures, ruledOut, connecting, stalled);
+        Map<InstanceKey, ReplicaPosition> updatedPositions = new TreeMap<>(positions);
+        connectingReplicas.forEach(key -> updatedPositions.computeIfPresent(
+                key, (k, replicaPosition) -> replicaPosition.withBlockage(Blockage.STOP_PENDING)));
+        blockages.forEach((key, cause) ->
+                updatedPositions.computeIfPresent(key, (k, replicaPosition) -> replicaPosition.withBlockage(cause)));
+        return new Measurement(updatedPositions, failures, excludedCandidates, connectingReplicas, stalledCandidates);
     }
 
     /** Treats the replica as unblocked, with its I/O thread stopped. */
     public Measurement withoutBlockage(InstanceKey key) {
-        Map<InstanceKey, ReplicaPosition> changed = new TreeMap<>(positions);
-        changed.computeIfPresent(
+        Map<InstanceKey, ReplicaPosition> updatedPositions = new TreeMap<>(positions);
+        updatedPositions.computeIfPresent(
                 key,
                 (k, replicaPosition) -> new ReplicaPosition(k, replicaPosition.channels(), replicaPosition.executed()));
-        Set<InstanceKey> others = new HashSet<>(connecting);
-        others.remove(key);
-        return new Measurement(changed, failures, ruledOut, others, stalled);
+        Set<InstanceKey> stillConnecting = new HashSet<>(connectingReplicas);
+        stillConnecting.remove(key);
+        return new Measurement(updatedPositions, failures, excludedCandidates, stillConnecting, stalledCandidates);
     }
 
     /** Excludes a reachable replica from promotion. */
-    public Measurement withRuledOut(InstanceKey key, String reason) {
-        Map<InstanceKey, String> updated = new TreeMap<>(ruledOut);
-        updated.put(key, reason);
-        return new Measurement(positions, failures, updated, connecting, stalled);
+    public Measurement withExcludedCandidate(InstanceKey key, String reason) {
+        Map<InstanceKey, String> updatedReasons = new TreeMap<>(excludedCandidates);
+        updatedReasons.put(key, reason);
+        return new Measurement(positions, failures, updatedReasons, connectingReplicas, stalledCandidates);
     }
 
     /** Replaces the set of stalled candidates. */
-    public Measurement withStalled(Map<InstanceKey, String> states) {
-        return new Measurement(positions, failures, ruledOut, connecting, states);
+    public Measurement withStalled(Map<InstanceKey, String> threadStates) {
+        return new Measurement(positions, failures, excludedCandidates, connectingReplicas, threadStates);
     }
 
     /** Records that the replica can no longer be read. */
     public Measurement withFailure(InstanceKey key, String reason) {
-        Map<InstanceKey, ReplicaPosition> remaining = new TreeMap<>(positions);
-        remaining.remove(key);
-        Map<InstanceKey, String> updated = new TreeMap<>(failures);
-        updated.put(key, reason);
-        return new Measurement(remaining, updated, ruledOut, connecting, stalled);
+        Map<InstanceKey, ReplicaPosition> remainingPositions = new TreeMap<>(positions);
+        remainingPositions.remove(key);
+        Map<InstanceKey, String> updatedReasons = new TreeMap<>(failures);
+        updatedReasons.put(key, reason);
+        return new Measurement(
+                remainingPositions, updatedReasons, excludedCandidates, connectingReplicas, stalledCandidates);
     }
 }

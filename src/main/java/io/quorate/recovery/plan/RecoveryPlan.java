@@ -22,9 +22,9 @@ import java.util.function.Function;
  * @param repointing points the other replicas at the successor
  * @param fencing fences the failed primary, best effort: before {@code makeWritable} if that server is reachable,
  *     otherwise in the background
- * @param lost replicas that cannot be repointed, each with the reason
- * @param lossNotes one sentence for each known loss of transactions
- * @param holders reachable replicas with transactions that the successor does not get
+ * @param lostReplicas replicas that cannot be repointed, each with the reason
+ * @param lossDescriptions one sentence for each known loss of transactions
+ * @param replicasAhead reachable replicas with transactions that the successor does not get
  * @param loss the transactions that only the failed primary has; empty if none are known
  * @param method orchestrator's name for the way replicas were compared and repointed, such as
  *     {@code MasterRecoveryGTID}
@@ -36,39 +36,39 @@ public record RecoveryPlan(
         Plan makeWritable,
         Plan repointing,
         Plan fencing,
-        SortedMap<InstanceKey, String> lost,
-        List<String> lossNotes,
-        List<InstanceKey> holders,
+        SortedMap<InstanceKey, String> lostReplicas,
+        List<String> lossDescriptions,
+        List<InstanceKey> replicasAhead,
         Optional<Loss> loss,
         List<CandidateVerdict> verdicts,
         String method)
         implements PlanResult {
 
     public RecoveryPlan {
-        lost = Collections.unmodifiableSortedMap(new TreeMap<>(lost));
-        lossNotes = List.copyOf(lossNotes);
-        holders = List.copyOf(holders);
+        lostReplicas = Collections.unmodifiableSortedMap(new TreeMap<>(lostReplicas));
+        lossDescriptions = List.copyOf(lossDescriptions);
+        replicasAhead = List.copyOf(replicasAhead);
         verdicts = List.copyOf(verdicts);
     }
 
     /** All steps until the successor takes writes. */
-    public Plan untilWritable() {
+    public Plan stepsUntilWritable() {
         return catchUp.then(promotion).then(makeWritable);
     }
 
     /** Whether a reachable replica has transactions that the successor will not get. */
     public boolean leavesTransactionsBehind() {
-        return !holders.isEmpty();
+        return !replicasAhead.isEmpty();
     }
 
     /** Whether the successor has replication filters, which the policy tolerates as a last resort. */
-    public boolean promotesFiltered() {
+    public boolean promotesFilteredReplica() {
         return verdicts.stream()
                 .anyMatch(verdict -> verdict.isChosen() && verdict.drawbacks().contains(Drawback.FILTERED));
     }
 
     /** The first catch-up step that waits; empty if the successor already has all transactions. */
-    public Optional<Step> firstWait() {
+    public Optional<Step> firstWaitStep() {
         return catchUp.stages().stream()
                 .flatMap(stage -> stage.stepsPerServer().stream())
                 .flatMap(serverSteps -> serverSteps.steps().stream())
@@ -88,10 +88,10 @@ public record RecoveryPlan(
     public String toString() {
         StringBuilder text = new StringBuilder();
         verdicts.forEach(v -> text.append(v.describe()).append('\n'));
-        text.append(untilWritable().then(repointing));
-        lost.forEach((key, reason) ->
+        text.append(stepsUntilWritable().then(repointing));
+        lostReplicas.forEach((key, reason) ->
                 text.append("lost: ").append(key).append(": ").append(reason).append('\n'));
-        lossNotes.forEach(note -> text.append(note).append('\n'));
+        lossDescriptions.forEach(description -> text.append(description).append('\n'));
         return text.toString();
     }
 }

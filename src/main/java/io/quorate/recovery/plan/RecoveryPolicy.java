@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param lostServers what is done to the failed primary and to replicas that cannot be repointed
  * @param compatibility which servers can replicate from which
  * @param otherFailures what is done about failures other than a dead primary
- * @param failsWithHooks whether a failed post-failover hook fails the recovery
+ * @param failsOnHookFailure whether a failed post-failover hook fails the recovery
  *     ({@code FailRecoveryOnFailedPostFailoverProcesses})
  */
 public record RecoveryPolicy(
@@ -35,7 +35,7 @@ public record RecoveryPolicy(
         LostServers lostServers,
         ReplicationCompatibility compatibility,
         OtherFailures otherFailures,
-        boolean failsWithHooks) {
+        boolean failsOnHookFailure) {
 
     public static final RecoveryPolicy DEFAULT = new RecoveryPolicy(
             Scope.DEFAULT,
@@ -58,7 +58,7 @@ public record RecoveryPolicy(
                 constraints(values),
                 promotion(values),
                 lostServers(values, owner),
-                otherFailures.moves().compatibility(),
+                otherFailures.operationPolicy().compatibility(),
                 otherFailures,
                 values.get(RecoveryKeys.FAIL_RECOVERY_ON_FAILED_POST_FAILOVER_PROCESSES));
     }
@@ -77,7 +77,7 @@ public record RecoveryPolicy(
                 values.get(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER),
                 values.get(RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER),
                 values.optionalDuration(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES),
-                relayLogs(values),
+                relayLogPolicy(values),
                 values.patterns(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS),
                 values.get(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS),
                 new LastResort(
@@ -86,13 +86,13 @@ public record RecoveryPolicy(
                 values.overrides());
     }
 
-    private static RelayLogs relayLogs(Values values) {
+    private static RelayLogPolicy relayLogPolicy(Values values) {
         if (values.get(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)) {
-            return RelayLogs.REFUSE;
+            return RelayLogPolicy.REFUSE;
         }
         return values.get(RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)
-                ? RelayLogs.WAIT_LONG
-                : RelayLogs.WAIT;
+                ? RelayLogPolicy.WAIT_LONG
+                : RelayLogPolicy.WAIT;
     }
 
     private static Promotion promotion(Values values) {
@@ -110,7 +110,7 @@ public record RecoveryPolicy(
                 owner,
                 values.duration(TopologyKeys.INSTANCE_BULK_OPERATIONS_WAIT_TIMEOUT_SECONDS),
                 values.optionalDuration(RecoveryKeys.POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES),
-                OnReturn.of(values.get(RecoveryKeys.AUTOMATIC_REJOIN)));
+                RejoinMode.of(values.get(RecoveryKeys.AUTOMATIC_REJOIN)));
     }
 
     private static OtherFailures otherFailures(Values values) {
@@ -127,74 +127,75 @@ public record RecoveryPolicy(
      * the repoint timeout.
      */
     public Duration catchUpTimeout() {
-        Duration forRelayLogs = constraints.relayLogs().timeout();
-        return forRelayLogs.isZero() ? lostServers.repointTimeout() : forRelayLogs;
+        Duration relayLogTimeout = constraints.relayLogPolicy().timeout();
+        return relayLogTimeout.isZero() ? lostServers.repointTimeout() : relayLogTimeout;
     }
 
     public RecoveryPolicy with(Scope newScope) {
         return new RecoveryPolicy(
-                newScope, constraints, promotion, lostServers, compatibility, otherFailures, failsWithHooks);
+                newScope, constraints, promotion, lostServers, compatibility, otherFailures, failsOnHookFailure);
     }
 
     public RecoveryPolicy with(Constraints newConstraints) {
         return new RecoveryPolicy(
-                scope, newConstraints, promotion, lostServers, compatibility, otherFailures, failsWithHooks);
+                scope, newConstraints, promotion, lostServers, compatibility, otherFailures, failsOnHookFailure);
     }
 
     public RecoveryPolicy with(Promotion newPromotion) {
         return new RecoveryPolicy(
-                scope, constraints, newPromotion, lostServers, compatibility, otherFailures, failsWithHooks);
+                scope, constraints, newPromotion, lostServers, compatibility, otherFailures, failsOnHookFailure);
     }
 
     public RecoveryPolicy with(LostServers newLostServers) {
         return new RecoveryPolicy(
-                scope, constraints, promotion, newLostServers, compatibility, otherFailures, failsWithHooks);
+                scope, constraints, promotion, newLostServers, compatibility, otherFailures, failsOnHookFailure);
     }
 
     public RecoveryPolicy with(OtherFailures newOtherFailures) {
         return new RecoveryPolicy(
-                scope, constraints, promotion, lostServers, compatibility, newOtherFailures, failsWithHooks);
+                scope, constraints, promotion, lostServers, compatibility, newOtherFailures, failsOnHookFailure);
     }
 
-    public RecoveryPolicy failingWithHooks(boolean isEnabled) {
+    public RecoveryPolicy withFailOnHookFailure(boolean isEnabled) {
         return new RecoveryPolicy(scope, constraints, promotion, lostServers, compatibility, otherFailures, isEnabled);
     }
 
     /**
      * Which clusters are recovered automatically, and how often.
      *
-     * @param primaries {@code RecoverMasterClusterFilters}
-     * @param intermediateSources {@code RecoverIntermediateMasterClusterFilters}
-     * @param recoveryBlock {@code RecoveryPeriodBlockSeconds}: how long a recovery blocks further automatic recoveries
-     * @param detectionBlock {@code FailureDetectionPeriodBlockMinutes}: how long the same failure is not reported again
+     * @param primaryFilter {@code RecoverMasterClusterFilters}
+     * @param intermediateSourceFilter {@code RecoverIntermediateMasterClusterFilters}
+     * @param recoveryBlockPeriod {@code RecoveryPeriodBlockSeconds}: how long a recovery blocks further automatic recoveries
+     * @param detectionBlockPeriod {@code FailureDetectionPeriodBlockMinutes}: how long the same failure is not reported again
      */
     public record Scope(
-            ClusterFilter primaries,
-            ClusterFilter intermediateSources,
-            Duration recoveryBlock,
-            Duration detectionBlock,
+            ClusterFilter primaryFilter,
+            ClusterFilter intermediateSourceFilter,
+            Duration recoveryBlockPeriod,
+            Duration detectionBlockPeriod,
             boolean isObserveOnly) {
 
         public static final Scope DEFAULT =
                 new Scope(ClusterFilter.NONE, ClusterFilter.NONE, Duration.ofHours(1), Duration.ofHours(1), false);
 
         public Scope withPrimaries(ClusterFilter filters) {
-            return new Scope(filters, intermediateSources, recoveryBlock, detectionBlock, isObserveOnly);
+            return new Scope(
+                    filters, intermediateSourceFilter, recoveryBlockPeriod, detectionBlockPeriod, isObserveOnly);
         }
 
         public Scope withIntermediateSources(ClusterFilter filters) {
-            return new Scope(primaries, filters, recoveryBlock, detectionBlock, isObserveOnly);
+            return new Scope(primaryFilter, filters, recoveryBlockPeriod, detectionBlockPeriod, isObserveOnly);
         }
     }
 
     /**
      * Which replicas may be promoted.
      *
-     * @param sameDataCenter {@code PreventCrossDataCenterMasterFailover}
-     * @param sameRegion {@code PreventCrossRegionMasterFailover}
+     * @param requiresSameDataCenter {@code PreventCrossDataCenterMasterFailover}
+     * @param requiresSameRegion {@code PreventCrossRegionMasterFailover}
      * @param lagLimit {@code FailMasterPromotionOnLagMinutes}; a candidate with this lag or more, or with unknown lag,
      *     is not promoted; empty for no limit
-     * @param relayLogs what to do about unapplied relay logs
+     * @param relayLogPolicy what to do about unapplied relay logs
      * @param ignoredHosts {@code PromotionIgnoreHostnameFilters}, searched for in {@code host:port}
      * @param refusesKnownLoss whether to refuse a failover that would leave a transaction on a server from which it
      *     cannot be copied (no binary log, delayed, or a later version)
@@ -203,17 +204,17 @@ public record RecoveryPolicy(
      *     setting
      */
     public record Constraints(
-            boolean sameDataCenter,
-            boolean sameRegion,
+            boolean requiresSameDataCenter,
+            boolean requiresSameRegion,
             Optional<Duration> lagLimit,
-            RelayLogs relayLogs,
+            RelayLogPolicy relayLogPolicy,
             List<UserPattern> ignoredHosts,
             boolean refusesKnownLoss,
             LastResort lastResort,
             Map<String, String> overrides) {
 
         public static final Constraints NONE = new Constraints(
-                false, false, Optional.empty(), RelayLogs.WAIT, List.of(), false, LastResort.DEFAULT, Map.of());
+                false, false, Optional.empty(), RelayLogPolicy.WAIT, List.of(), false, LastResort.DEFAULT, Map.of());
 
         public Constraints {
             ignoredHosts = List.copyOf(ignoredHosts);
@@ -222,15 +223,22 @@ public record RecoveryPolicy(
 
         public Constraints withSameDataCenter(boolean isEnabled) {
             return new Constraints(
-                    isEnabled, sameRegion, lagLimit, relayLogs, ignoredHosts, refusesKnownLoss, lastResort, overrides);
+                    isEnabled,
+                    requiresSameRegion,
+                    lagLimit,
+                    relayLogPolicy,
+                    ignoredHosts,
+                    refusesKnownLoss,
+                    lastResort,
+                    overrides);
         }
 
         public Constraints withSameRegion(boolean isEnabled) {
             return new Constraints(
-                    sameDataCenter,
+                    requiresSameDataCenter,
                     isEnabled,
                     lagLimit,
-                    relayLogs,
+                    relayLogPolicy,
                     ignoredHosts,
                     refusesKnownLoss,
                     lastResort,
@@ -239,40 +247,61 @@ public record RecoveryPolicy(
 
         public Constraints withLagLimit(Optional<Duration> limit) {
             return new Constraints(
-                    sameDataCenter,
-                    sameRegion,
+                    requiresSameDataCenter,
+                    requiresSameRegion,
                     limit,
-                    relayLogs,
+                    relayLogPolicy,
                     ignoredHosts,
                     refusesKnownLoss,
                     lastResort,
                     overrides);
         }
 
-        public Constraints withRelayLogs(RelayLogs rule) {
+        public Constraints withRelayLogs(RelayLogPolicy rule) {
             return new Constraints(
-                    sameDataCenter, sameRegion, lagLimit, rule, ignoredHosts, refusesKnownLoss, lastResort, overrides);
+                    requiresSameDataCenter,
+                    requiresSameRegion,
+                    lagLimit,
+                    rule,
+                    ignoredHosts,
+                    refusesKnownLoss,
+                    lastResort,
+                    overrides);
         }
 
         public Constraints withIgnoredHosts(List<UserPattern> patterns) {
             return new Constraints(
-                    sameDataCenter, sameRegion, lagLimit, relayLogs, patterns, refusesKnownLoss, lastResort, overrides);
+                    requiresSameDataCenter,
+                    requiresSameRegion,
+                    lagLimit,
+                    relayLogPolicy,
+                    patterns,
+                    refusesKnownLoss,
+                    lastResort,
+                    overrides);
         }
 
         public Constraints withRefusalOfKnownLoss(boolean isEnabled) {
             return new Constraints(
-                    sameDataCenter, sameRegion, lagLimit, relayLogs, ignoredHosts, isEnabled, lastResort, overrides);
+                    requiresSameDataCenter,
+                    requiresSameRegion,
+                    lagLimit,
+                    relayLogPolicy,
+                    ignoredHosts,
+                    isEnabled,
+                    lastResort,
+                    overrides);
         }
 
-        public Constraints with(LastResort allowed) {
+        public Constraints with(LastResort newLastResort) {
             return new Constraints(
-                    sameDataCenter,
-                    sameRegion,
+                    requiresSameDataCenter,
+                    requiresSameRegion,
                     lagLimit,
-                    relayLogs,
+                    relayLogPolicy,
                     ignoredHosts,
                     refusesKnownLoss,
-                    allowed,
+                    newLastResort,
                     overrides);
         }
 
@@ -294,7 +323,7 @@ public record RecoveryPolicy(
      * What to do if the best candidate has unapplied relay logs. They are never discarded: if the wait times out, the
      * candidate is not promoted.
      */
-    public enum RelayLogs {
+    public enum RelayLogPolicy {
         /** Wait for up to ten minutes. The default. */
         WAIT(Duration.ofMinutes(10)),
         /** Promote no replica with unapplied relay logs ({@code FailMasterPromotionIfSQLThreadNotUpToDate}). */
@@ -304,7 +333,7 @@ public record RecoveryPolicy(
 
         private final Duration timeout;
 
-        RelayLogs(Duration timeout) {
+        RelayLogPolicy(Duration timeout) {
             this.timeout = timeout;
         }
 
@@ -318,55 +347,56 @@ public record RecoveryPolicy(
      *
      * @param isApplied {@code ApplyMySQLPromotionAfterMasterFailover}: run {@code RESET REPLICA ALL} and make the
      *     server writable
-     * @param isDetachedOtherwise {@code MasterFailoverDetachReplicaMasterHost}: if {@code isApplied} is false, detach
+     * @param detachesIfNotApplied {@code MasterFailoverDetachReplicaMasterHost}: if {@code isApplied} is false, detach
      *     the server from its old source
-     * @param movesEvents {@code MoveScheduledEvents}: run scheduled events on the new primary instead of the old one
+     * @param movesScheduledEvents {@code MoveScheduledEvents}: run scheduled events on the new primary instead of the old one
      */
-    public record Promotion(boolean isApplied, boolean isDetachedOtherwise, boolean movesEvents) {
+    public record Promotion(boolean isApplied, boolean detachesIfNotApplied, boolean movesScheduledEvents) {
 
         public static final Promotion DEFAULT = new Promotion(true, false);
 
-        public Promotion(boolean isApplied, boolean isDetachedOtherwise) {
-            this(isApplied, isDetachedOtherwise, true);
+        public Promotion(boolean isApplied, boolean detachesIfNotApplied) {
+            this(isApplied, detachesIfNotApplied, true);
         }
     }
 
     /**
      * What is done to the failed primary and to replicas that cannot be repointed.
      *
-     * @param areDetached {@code DetachLostReplicasAfterMasterFailover}
+     * @param detachesLostReplicas {@code DetachLostReplicasAfterMasterFailover}
      * @param downtime {@code MasterFailoverLostInstancesDowntimeMinutes}: for the failed primary and lost replicas;
      *     zero for none
      * @param owner the owner of that downtime
      * @param repointTimeout how long a replica may take to stop, and separately how long it may take to start
      *     replicating from the new primary ({@code InstanceBulkOperationsWaitTimeoutSeconds})
-     * @param postponeAbove replicas with more lag or configured delay are repointed last
+     * @param postponeLagThreshold replicas with more lag or configured delay are repointed last
      *     ({@code PostponeReplicaRecoveryOnLagMinutes}); empty to postpone none
-     * @param onReturn what happens automatically when a lost server returns ({@code AutomaticRejoin})
+     * @param rejoinMode what happens automatically when a lost server returns ({@code AutomaticRejoin})
      */
     public record LostServers(
-            boolean areDetached,
+            boolean detachesLostReplicas,
             Duration downtime,
             String owner,
             Duration repointTimeout,
-            Optional<Duration> postponeAbove,
-            OnReturn onReturn) {
+            Optional<Duration> postponeLagThreshold,
+            RejoinMode rejoinMode) {
 
         /** Creates settings without automatic rejoin. */
         public LostServers(
-                boolean areDetached,
+                boolean detachesLostReplicas,
                 Duration downtime,
                 String owner,
                 Duration repointTimeout,
-                Optional<Duration> postponeAbove) {
-            this(areDetached, downtime, owner, repointTimeout, postponeAbove, OnReturn.NEVER);
+                Optional<Duration> postponeLagThreshold) {
+            this(detachesLostReplicas, downtime, owner, repointTimeout, postponeLagThreshold, RejoinMode.NEVER);
         }
 
         public static final LostServers DEFAULT =
                 new LostServers(true, Duration.ofDays(365), "quorate", Duration.ofSeconds(10), Optional.empty());
 
-        public LostServers with(OnReturn newOnReturn) {
-            return new LostServers(areDetached, downtime, owner, repointTimeout, postponeAbove, newOnReturn);
+        public LostServers with(RejoinMode newRejoinMode) {
+            return new LostServers(
+                    detachesLostReplicas, downtime, owner, repointTimeout, postponeLagThreshold, newRejoinMode);
         }
 
         /**
@@ -376,14 +406,14 @@ public record RecoveryPolicy(
         public boolean isPostponed(Member replica) {
             Duration delay = replica.instance().map(Instance::configuredDelay).orElse(Duration.ZERO);
             Duration effectiveLag = replica.lag().fold(lag -> lag.compareTo(delay) > 0 ? lag : delay, () -> delay);
-            return postponeAbove
+            return postponeLagThreshold
                     .filter(limit -> effectiveLag.compareTo(limit) > 0)
                     .isPresent();
         }
     }
 
     /** What happens automatically when a server that a recovery left behind returns. */
-    public enum OnReturn {
+    public enum RejoinMode {
         /** The server waits for an operator. */
         NEVER,
         /** The server becomes a replica of the current primary, if it has no errant transactions. */
@@ -396,7 +426,7 @@ public record RecoveryPolicy(
          *
          * @throws IllegalArgumentException if the value names no constant
          */
-        public static OnReturn of(String value) {
+        public static RejoinMode of(String value) {
             return valueOf(value.toUpperCase(Locale.ROOT));
         }
     }
@@ -404,30 +434,36 @@ public record RecoveryPolicy(
     /**
      * What is done about failures other than a dead primary.
      *
-     * @param onlyOtherCoPrimary {@code CoMasterRecoveryMustPromoteOtherCoMaster}: only the other co-primary may replace
+     * @param mustPromoteOtherCoPrimary {@code CoMasterRecoveryMustPromoteOtherCoMaster}: only the other co-primary may replace
      *     a dead co-primary
      * @param makesPrimaryWritable {@code RecoverNonWriteableMaster}: a read-only primary is made writable
-     * @param reconnectsStuck {@code ReconnectStuckReplicas}: a replica that has not noticed that its connection is dead
+     * @param reconnectsStuckReplicas {@code ReconnectStuckReplicas}: a replica that has not noticed that its connection is dead
      *     is made to reconnect
      * @param recoversWritableReplicas {@code RecoverWritableReplicas}: a writable replica is set read-only
-     * @param moves how replicas are moved and semi-sync is balanced; the same as for an operator's command
+     * @param operationPolicy how replicas are moved and semi-sync is balanced; the same as for an operator's command
      */
     public record OtherFailures(
-            boolean onlyOtherCoPrimary,
+            boolean mustPromoteOtherCoPrimary,
             boolean makesPrimaryWritable,
-            boolean reconnectsStuck,
+            boolean reconnectsStuckReplicas,
             boolean recoversWritableReplicas,
-            OperationPolicy moves) {
+            OperationPolicy operationPolicy) {
 
         /** Creates settings under which stuck and writable replicas are reported but not recovered. */
-        public OtherFailures(boolean onlyOtherCoPrimary, boolean makesPrimaryWritable, OperationPolicy moves) {
-            this(onlyOtherCoPrimary, makesPrimaryWritable, false, false, moves);
+        public OtherFailures(
+                boolean mustPromoteOtherCoPrimary, boolean makesPrimaryWritable, OperationPolicy operationPolicy) {
+            this(mustPromoteOtherCoPrimary, makesPrimaryWritable, false, false, operationPolicy);
         }
 
         public static final OtherFailures DEFAULT = new OtherFailures(true, false, OperationPolicy.DEFAULTS);
 
-        public OtherFailures recoveringWritableReplicas(boolean isEnabled) {
-            return new OtherFailures(onlyOtherCoPrimary, makesPrimaryWritable, reconnectsStuck, isEnabled, moves);
+        public OtherFailures withWritableReplicaRecovery(boolean isEnabled) {
+            return new OtherFailures(
+                    mustPromoteOtherCoPrimary,
+                    makesPrimaryWritable,
+                    reconnectsStuckReplicas,
+                    isEnabled,
+                    operationPolicy);
         }
     }
 }

@@ -26,7 +26,7 @@ public record ReplicaPosition(
         this(key, channels, executed, Optional.empty());
     }
 
-    public ReplicaPosition blockedBy(Blockage cause) {
+    public ReplicaPosition withBlockage(Blockage cause) {
         return new ReplicaPosition(key, channels, executed, Optional.of(cause));
     }
 
@@ -47,6 +47,6 @@ public record ReplicaPosition(
                 instance.key(),
                 instance.channels(),
                 instance.gtid().executed(),
-                instance.hindrances().blockage());
+                instance.impairments().blockage());
     }
 }

@@ -27,9 +27,9 @@ public final class Blockages {
     /** Also records each finding in the timeline. */
     public static Map<InstanceKey, Blockage> findAndRecord(
             Collection<ReplicaPosition> replicas, RecoveryContext context) {
-        Map<InstanceKey, Blockage> found = find(replicas, context);
-        found.forEach((key, cause) -> context.record(key + " is blocked: " + cause.describe()));
-        return found;
+        Map<InstanceKey, Blockage> blockages = find(replicas, context);
+        blockages.forEach((key, blockage) -> context.record(key + " is blocked: " + blockage.describe()));
+        return blockages;
     }
 
     public static Optional<Blockage> find(ReplicaPosition replica, RecoveryContext context) {
@@ -45,18 +45,18 @@ public final class Blockages {
             ServerGateway server = context.connections().to(replica.key());
             queries.put(replica.key(), tasks.fork(() -> query(server, replica)));
         }
-        Map<InstanceKey, Blockage> found = new TreeMap<>();
-        queries.forEach((key, query) -> tasks.await(query, deadline.left())
+        Map<InstanceKey, Blockage> blockages = new TreeMap<>();
+        queries.forEach((key, query) -> tasks.await(query, deadline.remaining())
                 .ifPresentOrElse(
-                        answer -> answer.ifPresent(cause -> found.put(key, cause)),
+                        answer -> answer.ifPresent(blockage -> blockages.put(key, blockage)),
                         () -> context.connections().to(key).close()));
-        return found;
+        return blockages;
     }
 
     private static Optional<Blockage> query(ServerGateway server, ReplicaPosition replica) {
         boolean hasBacklog = !replica.channels().stream().allMatch(ReplicationChannel::isSqlThreadUpToDate);
         try {
-            return server.clients().blockage(hasBacklog);
+            return server.clients().findBlockage(hasBacklog);
         } catch (ServerException unreachable) {
             // Treat the replica as not blocked. The next step on this replica will fail too, and report the error.
             return Optional.empty();

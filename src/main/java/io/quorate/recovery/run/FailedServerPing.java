@@ -34,7 +34,7 @@ public final class FailedServerPing implements AutoCloseable {
      * True until the thread that sends the ping has started. That delay is not the server's fault, so it does not count
      * towards the timeout.
      */
-    private volatile boolean isUnsent;
+    private volatile boolean isPingUnsent;
 
     /** @param server a connection that is used only by this object, and is closed with it */
     FailedServerPing(ServerGateway server, Tasks tasks) {
@@ -47,17 +47,17 @@ public final class FailedServerPing implements AutoCloseable {
      * because a login to a distant server can take seconds.
      */
     public boolean isReachable() {
-        CompletableFuture<Boolean> current = currentPing();
+        CompletableFuture<Boolean> pendingPing = currentPing();
         Duration wait = remainingNearbyTimeout();
         do {
             if (wait.toMillis() > 0) {
-                tasks.waitFor(current, wait);
+                tasks.waitFor(pendingPing, wait);
             }
-            wait = isUnsent
+            wait = isPingUnsent
                     ? NEARBY_TIMEOUT
                     : server.replyWaitTime().map(REPLY_TIMEOUT::minus).orElseGet(this::remainingNearbyTimeout);
-        } while (!current.isDone() && wait.toMillis() > 0);
-        return current.getNow(false);
+        } while (!pendingPing.isDone() && wait.toMillis() > 0);
+        return pendingPing.getNow(false);
     }
 
     /**
@@ -71,7 +71,7 @@ public final class FailedServerPing implements AutoCloseable {
     private synchronized CompletableFuture<Boolean> currentPing() {
         if (ping.isDone()) {
             sentNanos = tasks.nanoTime();
-            isUnsent = true;
+            isPingUnsent = true;
             try {
                 ping = tasks.fork(this::sendPing);
             } catch (RejectedExecutionException shuttingDown) {
@@ -83,7 +83,7 @@ public final class FailedServerPing implements AutoCloseable {
 
     private boolean sendPing() {
         sentNanos = tasks.nanoTime();
-        isUnsent = false;
+        isPingUnsent = false;
         try {
             server.ping(PING_TIMEOUT);
             return true;

@@ -35,7 +35,7 @@ public final class FenceAttempt {
         this.services = services;
         this.plan = plan;
         this.server = plan.servers().iterator().next();
-        this.guard = hasOpenStatus() ? lease.and(this::objectionOnceReleased) : lease;
+        this.guard = hasOpenStatus() ? lease.and(this::objectionIfReleased) : lease;
         this.timeline = timeline;
         this.deadline = services.tasks().instant().plus(GIVE_UP_AFTER);
     }
@@ -43,7 +43,7 @@ public final class FenceAttempt {
     /** Runs the plan once, and returns false if it should be run again. Blocks. */
     public boolean run() {
         PlanReport report;
-        try (FenceAttempts.Turn turn = services.activity().fences().awaitTurn(server, services.tasks());
+        try (FenceAttempts.FenceLock fenceLock = services.activity().fences().acquireLock(server, services.tasks());
                 ServerConnections connections = new ServerConnections(services.gateways())) {
             report = new PlanExecutor(connections, services.tasks()).run(plan, guard, this::recordSuccess);
         }
@@ -54,11 +54,13 @@ public final class FenceAttempt {
         }
         // Retry only while the server is not yet read-only. A failure of a later step does not justify running the
         // whole plan again.
-        boolean isReadOnly = report.servers().stream().anyMatch(steps -> steps.hasDone(Step.SetReadOnly.class));
+        boolean isReadOnly = report.servers().stream().anyMatch(steps -> steps.hasCompleted(Step.SetReadOnly.class));
         if (!isReadOnly && !services.tasks().instant().isAfter(deadline)) {
             return false;
         }
-        timeline.accept((isReadOnly ? "the server is read-only, but not fully fenced: " : "failed to set the server read-only: ")
+        timeline.accept((isReadOnly
+                        ? "the server is read-only, but not fully fenced: "
+                        : "failed to set the server read-only: ")
                 + report.failures().get(0).describeState());
         return true;
     }
@@ -73,7 +75,7 @@ public final class FenceAttempt {
      * Returns a reason to stop fencing once the server has rejoined, was released by an operator or is being promoted
      * again.
      */
-    private Optional<String> objectionOnceReleased() {
+    private Optional<String> objectionIfReleased() {
         return hasOpenStatus() ? Optional.empty() : Optional.of(server + " is no longer fenced");
     }
 
@@ -81,9 +83,9 @@ public final class FenceAttempt {
         return services.log()
                 .state()
                 .recoveries()
-                .servers()
+                .serverStatuses()
                 .of(server)
-                .filter(ServerStatus::isOpen)
+                .filter(ServerStatus::isUnresolved)
                 .isPresent();
     }
 }

@@ -24,31 +24,31 @@ public final class FenceAttempts {
      * responsive server takes. A slower task is probably stuck on a dead connection, and the server must not stay
      * writable because of that.
      */
-    private static final Duration TURN_LIMIT = Duration.ofMillis(500);
+    private static final Duration LOCK_TIMEOUT = Duration.ofMillis(500);
 
     /** The exclusive right to fence a server. Closing the lock lets the next task proceed. */
-    public interface Turn extends AutoCloseable {
+    public interface FenceLock extends AutoCloseable {
         @Override
         void close();
     }
 
-    private final Map<InstanceKey, CompletableFuture<Boolean>> lastTurns = new ConcurrentHashMap<>();
-    private volatile Consumer<FenceAttempt> retries = attempt -> {};
+    private final Map<InstanceKey, CompletableFuture<Boolean>> latestLockReleases = new ConcurrentHashMap<>();
+    private volatile Consumer<FenceAttempt> retryHandler = attempt -> {};
 
     /** The timeline message that explains why {@link #fenceCandidate} is called. */
-    public static String candidateStep(InstanceKey candidate) {
+    public static String candidateFenceMessage(InstanceKey candidate) {
         return candidate + " became unreachable during promotion and may be writable; fencing it";
     }
 
     /** Sets the callback that receives failed attempts and retries them. The callback must not block. */
-    public void retryWith(Consumer<FenceAttempt> reconciler) {
-        retries = reconciler;
+    public void setRetryHandler(Consumer<FenceAttempt> reconciler) {
+        retryHandler = reconciler;
     }
 
     /** Runs the plan in the background, so that a hung server cannot delay the recovery. */
-    public void fence(RecoveryContext context, Plan fencing) {
-        if (!fencing.isEmpty()) {
-            start(new FenceAttempt(context.services(), fencing, context.lease(), context::record), context.tasks());
+    public void fence(RecoveryContext context, Plan fencingPlan) {
+        if (!fencingPlan.isEmpty()) {
+            start(new FenceAttempt(context.services(), fencingPlan, context.lease(), context::record), context.tasks());
         }
     }
 
@@ -57,7 +57,7 @@ public final class FenceAttempts {
         try {
             tasks.execute(() -> {
                 if (!attempt.run()) {
-                    retries.accept(attempt);
+                    retryHandler.accept(attempt);
                 }
             });
         } catch (RejectedExecutionException nodeIsStopping) {
@@ -70,28 +70,28 @@ public final class FenceAttempts {
      * to the Raft log, where it precedes the promotion of any other candidate, and is then applied to the server in the
      * background.
      */
-    public void fenceCandidate(RecoveryContext context, InstanceKey candidate, Plan fencing) {
+    public void fenceCandidate(RecoveryContext context, InstanceKey candidate, Plan fencingPlan) {
         var unused = new StatusWriter(context.services().log(), context.tasks())
-                .commit(context.request().uid(), candidate, ServerStatus.Event.FENCE, candidateStep(candidate))
+                .commit(context.request().uid(), candidate, ServerStatus.Event.FENCE, candidateFenceMessage(candidate))
                 .whenComplete((outcome, failure) -> {
                     if (failure != null) {
                         context.record("Failed to store the fence of " + candidate
                                 + "; check that it is read-only when it returns: " + failure.getMessage());
                     }
-                    fence(context, fencing);
+                    fence(context, fencingPlan);
                 });
     }
 
     /** Waits briefly until no other task of this node is fencing the server. */
-    public Turn awaitTurn(InstanceKey server, Tasks tasks) {
-        CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        CompletableFuture<Boolean> previous = lastTurns.put(server, ended);
-        if (previous != null) {
-            tasks.waitFor(previous, TURN_LIMIT);
+    public FenceLock acquireLock(InstanceKey server, Tasks tasks) {
+        CompletableFuture<Boolean> lockReleased = new CompletableFuture<>();
+        CompletableFuture<Boolean> previousRelease = latestLockReleases.put(server, lockReleased);
+        if (previousRelease != null) {
+            tasks.waitFor(previousRelease, LOCK_TIMEOUT);
         }
         return () -> {
-            lastTurns.remove(server, ended);
-            ended.complete(true);
+            latestLockReleases.remove(server, lockReleased);
+            lockReleased.complete(true);
         };
     }
 }

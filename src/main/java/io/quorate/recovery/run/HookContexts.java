@@ -18,7 +18,7 @@ public final class HookContexts {
 
     private HookContexts() {}
 
-    public static HookContext before(RecoveryRequest request, RecoveryPolicy policy, String node, Instant now) {
+    public static HookContext beforeRecovery(RecoveryRequest request, RecoveryPolicy policy, String node, Instant now) {
         boolean isDowntimed = request.topology()
                 .member(request.failure().key())
                 .map(m -> m.isDowntimedAt(now))
@@ -41,7 +41,7 @@ public final class HookContexts {
             String uid,
             RecoveryPolicy policy,
             String node) {
-        HookContext.Failure found = new HookContext.Failure(
+        HookContext.Failure hookFailure = new HookContext.Failure(
                 failure.analysis(),
                 failure.description(),
                 failure.key(),
@@ -55,9 +55,9 @@ public final class HookContexts {
                 failure.clusterName(),
                 failure.clusterAlias(),
                 failure.clusterDomain(),
-                policy.scope().primaries().covers(failure.clusterName(), failure.clusterAlias()),
-                policy.scope().intermediateSources().covers(failure.clusterName(), failure.clusterAlias()));
-        return HookContext.of(found, cluster, node, uid).withCommand(failure.commandHint());
+                policy.scope().primaryFilter().matches(failure.clusterName(), failure.clusterAlias()),
+                policy.scope().intermediateSourceFilter().matches(failure.clusterName(), failure.clusterAlias()));
+        return HookContext.of(hookFailure, cluster, node, uid).withCommand(failure.commandHint());
     }
 
     private static HookContext.Role role(FailureSummary failure, Optional<RecoveryKind> kind) {
@@ -70,8 +70,8 @@ public final class HookContexts {
         return failure.isPrimary() ? HookContext.Role.PRIMARY : HookContext.Role.INTERMEDIATE_SOURCE;
     }
 
-    public static HookContext after(HookContext before, RecoveryRecord.Result result) {
-        HookContext context = before.withLostReplicas(result.lostReplicas());
+    public static HookContext afterRecovery(HookContext initialContext, RecoveryRecord.Result result) {
+        HookContext context = initialContext.withLostReplicas(result.lostReplicas());
         if (result.successor().isEmpty()) {
             return context;
         }

@@ -16,19 +16,19 @@ import java.util.concurrent.CompletionStage;
 public final class IntentWriter {
 
     private final RecoveryContext context;
-    private CompletionStage<Optional<String>> latest = CompletableFuture.completedFuture(Optional.empty());
+    private CompletionStage<Optional<String>> latestCommit = CompletableFuture.completedFuture(Optional.empty());
 
     public IntentWriter(RecoveryContext context) {
         this.context = context;
     }
 
     /** Proposes the intent to stop these replicas. Returns the same stage as {@link #committed}. */
-    public CompletionStage<Optional<String>> stop(List<InstanceKey> replicas) {
+    public CompletionStage<Optional<String>> proposeStop(List<InstanceKey> replicas) {
         return propose(new RecoveryIntent(replicas, Optional.empty()));
     }
 
     /** Proposes the intent to reset the successor's replication. */
-    public void promote(List<InstanceKey> stoppedReplicas, InstanceKey successor) {
+    public void proposePromotion(List<InstanceKey> stoppedReplicas, InstanceKey successor) {
         propose(new RecoveryIntent(stoppedReplicas, Optional.of(successor)));
     }
 
@@ -36,8 +36,8 @@ public final class IntentWriter {
      * Copies the intent of an interrupted recovery to the recovery that resumes it. Background retries need the intent,
      * and so does the next leader if this recovery is interrupted too.
      */
-    public void resume(RecoveryIntent inherited) {
-        propose(inherited);
+    public void proposeInherited(RecoveryIntent inheritedIntent) {
+        propose(inheritedIntent);
     }
 
     /**
@@ -45,17 +45,17 @@ public final class IntentWriter {
      * completes exceptionally.
      */
     public CompletionStage<Optional<String>> committed() {
-        return latest;
+        return latestCommit;
     }
 
     private CompletionStage<Optional<String>> propose(RecoveryIntent intent) {
-        latest = context.services()
+        latestCommit = context.services()
                 .log()
                 .propose(new RecordIntent(
                         context.request().uid(), context.lease().epoch(), intent))
                 .handle((outcome, error) -> error == null
                         ? outcome.fold(id -> Optional.<String>empty(), Optional::of)
                         : Optional.of("failed to store the next recovery phase: " + error.getMessage()));
-        return latest;
+        return latestCommit;
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  */
 public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepStateStore {
 
-    private static final Duration COMMIT_LIMIT = Duration.ofSeconds(2);
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(2);
 
     /** Whether Quorate lowers {@code replica_net_timeout} to this value. */
     public static boolean isLoweredValue(long seconds) {
@@ -36,12 +36,12 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
      * in time, because the call's result matters more than restoring the timeout. After a failed call the tag stays, so
      * that the reconciler restores the timeout.
      */
-    public <T> T during(ServerGateway server, LoweringCall<T> call) throws ServerException {
-        long original = server.netTimeout();
-        boolean isKept = !isLoweredValue(original) && storeNetTimeout(server.key(), original);
+    public <T> T runWithSavedTimeout(ServerGateway server, LoweringCall<T> call) throws ServerException {
+        long originalSeconds = server.netTimeout();
+        boolean isStored = !isLoweredValue(originalSeconds) && storeNetTimeout(server.key(), originalSeconds);
         T result = call.run();
-        if (isKept) {
-            netTimeoutRestored(server.key());
+        if (isStored) {
+            markNetTimeoutRestored(server.key());
         }
         return result;
     }
@@ -51,11 +51,11 @@ public record LoweredTimeouts(ReplicatedLog log, Tasks tasks) implements StepSta
         CompletionStage<Boolean> isCommitted = log.propose(
                         new MetadataChange.PutTag(replica, LoweredTimeout.TAG, Long.toString(seconds)))
                 .handle((outcome, failure) -> failure == null && outcome.isDone());
-        return tasks.await(isCommitted, COMMIT_LIMIT).orElse(false);
+        return tasks.await(isCommitted, COMMIT_TIMEOUT).orElse(false);
     }
 
     @Override
-    public void netTimeoutRestored(InstanceKey replica) {
+    public void markNetTimeoutRestored(InstanceKey replica) {
         var unused = log.propose(new MetadataChange.DeleteTag(replica, LoweredTimeout.TAG));
     }
 }

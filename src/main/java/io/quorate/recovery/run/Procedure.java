@@ -31,7 +31,7 @@ public interface Procedure {
     }
 
     /** Blocks until the work has ended. */
-    Finished run();
+    ProcedureResult run();
 
     /**
      * Fails the recovery for an external reason, such as a hook's veto. Records the reason and returns the failed
@@ -40,5 +40,5 @@ public interface Procedure {
     RecoveryRecord.Result failed(String reason);
 
     /** @param interruption why the procedure had to stop: leadership was lost, or the recovery was cancelled */
-    record Finished(RecoveryRecord.Result result, Optional<String> interruption) {}
+    record ProcedureResult(RecoveryRecord.Result result, Optional<String> interruption) {}
 }

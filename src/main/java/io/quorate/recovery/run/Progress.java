@@ -19,35 +19,35 @@ public final class Progress {
 
     private final List<String> errors = new ArrayList<>();
     private final Set<InstanceKey> participants = new TreeSet<>();
-    private final Map<InstanceKey, String> lost = new TreeMap<>();
+    private final Map<InstanceKey, String> lostReplicas = new TreeMap<>();
     private Optional<RecoveryRecord.Loss> loss = Optional.empty();
 
-    public void error(String sentence) {
+    public void addError(String sentence) {
         errors.add(sentence);
     }
 
     /** Records a replica that could not be repointed to the successor. */
     public void addLostReplica(InstanceKey key, String reason) {
-        lost.put(key, reason);
+        lostReplicas.put(key, reason);
     }
 
-    public Map<InstanceKey, String> lost() {
-        return lost;
+    public Map<InstanceKey, String> lostReplicas() {
+        return lostReplicas;
     }
 
     /** Records the transactions that only the failed primary had. */
-    public void setLoss(Optional<RecoveryRecord.Loss> known) {
-        loss = known;
+    public void setLoss(Optional<RecoveryRecord.Loss> knownLoss) {
+        loss = knownLoss;
     }
 
     /** Counts the servers that a plan changed as participants. */
     public void add(PlanReport report) {
-        participants.addAll(changed(report));
+        participants.addAll(changedServers(report));
     }
 
     /** Also counts the servers that only the plan's final steps changed. */
     public void addWithFinalSteps(PlanReport report) {
-        add(new PlanReport(report.all(), report.readings()));
+        add(new PlanReport(report.all(), report.statuses()));
     }
 
     /** Counts as a participant a server that an interrupted recovery may have changed. */
@@ -60,7 +60,7 @@ public final class Progress {
         participants.clear();
     }
 
-    public RecoveryRecord.Result failed() {
+    public RecoveryRecord.Result failureResult() {
         return result(false, Optional.empty(), "", "", BinlogCoordinates.NONE);
     }
 
@@ -68,13 +68,13 @@ public final class Progress {
      * @param successor the server that replaced the failed server, or that server itself if the recovery only changed
      *     settings
      */
-    public RecoveryRecord.Result succeeded(
+    public RecoveryRecord.Result successResult(
             InstanceKey successor, String alias, String method, BinlogCoordinates coordinates) {
         return result(true, Optional.of(successor), alias, method, coordinates);
     }
 
     /** The result of a takeover whose successor is writable. It is successful only if there were no errors. */
-    public RecoveryRecord.Result promoted(
+    public RecoveryRecord.Result takeoverResult(
             InstanceKey successor, String alias, String method, BinlogCoordinates coordinates) {
         return result(errors.isEmpty(), Optional.of(successor), alias, method, coordinates);
     }
@@ -92,13 +92,13 @@ public final class Progress {
                 method,
                 coordinates,
                 List.copyOf(participants),
-                List.copyOf(lost.keySet()),
+                List.copyOf(lostReplicas.keySet()),
                 errors,
                 loss);
     }
 
     /** The servers that a plan changed, or may have changed. */
-    public static List<InstanceKey> changed(PlanReport report) {
+    public static List<InstanceKey> changedServers(PlanReport report) {
         return report.servers().stream()
                 .filter(server -> server.steps().stream()
                         .anyMatch(step -> step.step().changesServer()
@@ -109,6 +109,6 @@ public final class Progress {
 
     /** Whether a replica whose steps failed was at least pointed at the successor and started. */
     public static boolean isRepointedAndStarted(ServerStepsReport replica) {
-        return replica.hasDone(Step.ChangeSource.class) && replica.hasDone(Step.StartReplication.class);
+        return replica.hasCompleted(Step.ChangeSource.class) && replica.hasCompleted(Step.StartReplication.class);
     }
 }

@@ -8,7 +8,7 @@ import io.quorate.model.Member;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.statemachine.Change;
-import io.quorate.statemachine.ClusterChange.Follow;
+import io.quorate.statemachine.ClusterChange.RenameCluster;
 import io.quorate.statemachine.ClusterRegistry;
 import io.quorate.statemachine.FormerAliasKeys;
 import io.quorate.statemachine.MetadataChange;
@@ -58,15 +58,15 @@ public final class PromotionChanges {
         changes.add(publication(services, successor));
         ClusterRegistry clusters = services.log().state().clusters();
         String name = request.failure().clusterName();
-        String recorded = name.equals(request.topology().name()) ? clusters.recordedName(request.topology()) : name;
-        changes.add(new Follow(recorded, successor.toString(), alias(successor)));
+        String recordedName = name.equals(request.topology().name()) ? clusters.recordedName(request.topology()) : name;
+        changes.add(new RenameCluster(recordedName, successor.toString(), aliasToStore(successor)));
         changes.add(new EndDowntime(successor));
-        InstanceKey former = request.failure().key();
-        Map<String, String> tags = services.log().state().notes().tags().get(former);
+        InstanceKey formerPrimary = request.failure().key();
+        Map<String, String> tags = services.log().state().metadata().tags().get(formerPrimary);
         String pendingSemiSync = tags == null ? null : tags.get(SemiSyncSettings.PENDING_TAG);
         if (pendingSemiSync != null) {
             changes.add(new MetadataChange.PutTag(successor, SemiSyncSettings.PENDING_TAG, pendingSemiSync));
-            changes.add(new MetadataChange.DeleteTag(former, SemiSyncSettings.PENDING_TAG));
+            changes.add(new MetadataChange.DeleteTag(formerPrimary, SemiSyncSettings.PENDING_TAG));
         }
         String domain = request.failure().clusterDomain();
         if (!domain.isEmpty()) {
@@ -80,14 +80,14 @@ public final class PromotionChanges {
     }
 
     /** Downtimes for the failed primary or for lost replicas, so that these servers cause no further recoveries. */
-    public List<Change> downtimes(Collection<InstanceKey> lost, Instant now) {
+    public List<Change> downtimes(Collection<InstanceKey> lostServers, Instant now) {
         if (policy.lostServers().downtime().isZero()) {
             return List.of();
         }
-        Instant ends = now.plus(policy.lostServers().downtime());
-        return lost.stream()
+        Instant endsAt = now.plus(policy.lostServers().downtime());
+        return lostServers.stream()
                 .<Change>map(key -> new BeginDowntime(
-                        new Downtime(key, policy.lostServers().owner(), Downtime.LOST_IN_RECOVERY, now, ends)))
+                        new Downtime(key, policy.lostServers().owner(), Downtime.LOST_IN_RECOVERY, now, endsAt)))
                 .toList();
     }
 
@@ -95,17 +95,17 @@ public final class PromotionChanges {
      * The alias to store explicitly for the renamed cluster. Empty if that is not needed, because the cluster has no
      * alias or the successor's own probe reports the same alias.
      */
-    private String alias(InstanceKey successor) {
+    private String aliasToStore(InstanceKey successor) {
         FailureSummary failure = request.failure();
         String successorAlias = request.topology()
                 .member(successor)
                 .flatMap(Member::instance)
                 .map(Instance::clusterAlias)
                 .orElse("");
-        boolean followsAutomatically = failure.clusterAlias().isEmpty()
+        boolean isAliasImplicit = failure.clusterAlias().isEmpty()
                 || failure.clusterAlias().equals(failure.clusterName())
                 || failure.clusterAlias().equals(successorAlias);
-        return followsAutomatically ? "" : failure.clusterAlias();
+        return isAliasImplicit ? "" : failure.clusterAlias();
     }
 
     /**
@@ -118,17 +118,17 @@ public final class PromotionChanges {
         FailureSummary failure = request.failure();
         String alias = failure.clusterAlias().isEmpty() ? failure.clusterName() : failure.clusterAlias();
         String prefix = services.keyValuePrefix().replaceAll("/+$", "") + "/";
-        List<String> bases = new ArrayList<>(FormerAliasKeys.keys(
+        List<String> baseKeys = new ArrayList<>(FormerAliasKeys.find(
                 services.log().state(), prefix, failure.key().toString(), alias));
-        bases.add(prefix + alias);
-        SortedMap<String, String> pairs = new TreeMap<>();
+        baseKeys.add(prefix + alias);
+        SortedMap<String, String> entries = new TreeMap<>();
         SortedSet<String> addressKeys = new TreeSet<>();
-        for (String base : bases) {
-            pairs.put(base, successor.toString());
-            pairs.put(base + "/hostname", successor.host());
-            pairs.put(base + "/port", Integer.toString(successor.port()));
-            addressKeys.addAll(List.of(base + "/ipv4", base + "/ipv6"));
+        for (String baseKey : baseKeys) {
+            entries.put(baseKey, successor.toString());
+            entries.put(baseKey + "/hostname", successor.host());
+            entries.put(baseKey + "/port", Integer.toString(successor.port()));
+            addressKeys.addAll(List.of(baseKey + "/ipv4", baseKey + "/ipv6"));
         }
-        return new PublishSuccessor(request.uid(), pairs, addressKeys);
+        return new PublishSuccessor(request.uid(), entries, addressKeys);
     }
 }

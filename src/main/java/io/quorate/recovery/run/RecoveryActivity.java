@@ -14,26 +14,26 @@ import java.util.function.BiConsumer;
  */
 public final class RecoveryActivity {
 
-    private final Set<InstanceKey> moving = ConcurrentHashMap.newKeySet();
-    private final Map<String, PromotionPoint> points = new ConcurrentHashMap<>();
+    private final Set<InstanceKey> movingReplicas = ConcurrentHashMap.newKeySet();
+    private final Map<String, PromotionPoint> promotionPoints = new ConcurrentHashMap<>();
     private final FenceAttempts fences = new FenceAttempts();
-    private final BiConsumer<String, Duration> phaseTimes;
+    private final BiConsumer<String, Duration> phaseDurationListener;
 
     public RecoveryActivity() {
-        this((phase, took) -> {});
+        this((phase, duration) -> {});
     }
 
-    /** @param phaseTimes receives the duration of each phase of a failover; must not block */
-    public RecoveryActivity(BiConsumer<String, Duration> phaseTimes) {
-        this.phaseTimes = phaseTimes;
+    /** @param phaseDurationListener receives the duration of each phase of a failover; must not block */
+    public RecoveryActivity(BiConsumer<String, Duration> phaseDurationListener) {
+        this.phaseDurationListener = phaseDurationListener;
     }
 
     public FenceAttempts fences() {
         return fences;
     }
 
-    public void phaseEnded(String phase, Duration took) {
-        phaseTimes.accept(phase, took);
+    public void phaseEnded(String phase, Duration duration) {
+        phaseDurationListener.accept(phase, duration);
     }
 
     /**
@@ -41,15 +41,15 @@ public final class RecoveryActivity {
      * time.
      */
     void beginMove(InstanceKey replica) {
-        moving.add(replica);
+        movingReplicas.add(replica);
     }
 
     void endMove(InstanceKey replica) {
-        moving.remove(replica);
+        movingReplicas.remove(replica);
     }
 
     public boolean isMoving(InstanceKey replica) {
-        return moving.contains(replica);
+        return movingReplicas.contains(replica);
     }
 
     /**
@@ -57,6 +57,6 @@ public final class RecoveryActivity {
      * recovery UID. Callers may modify the map.
      */
     public Map<String, PromotionPoint> promotionPoints() {
-        return points;
+        return promotionPoints;
     }
 }

@@ -42,10 +42,10 @@ import java.util.function.Consumer;
 public final class RecoveryContext implements AutoCloseable {
 
     /** The timeout for reading the end of a binary log; long enough for a busy server. */
-    private static final Duration BINLOG_END_LIMIT = Duration.ofSeconds(2);
+    private static final Duration BINLOG_END_TIMEOUT = Duration.ofSeconds(2);
 
     /** How long the connections stay open for a step that is still running when the recovery ends. */
-    private static final Duration LAST_STEP_LIMIT = Duration.ofSeconds(5);
+    private static final Duration LAST_STEP_GRACE_PERIOD = Duration.ofSeconds(5);
 
     private final RecoveryRequest request;
     private final RecoveryServices services;
@@ -53,11 +53,11 @@ public final class RecoveryContext implements AutoCloseable {
     private final ClusterPolicy policy;
     private final LeaderLease lease;
     private final StepGuard guard;
-    private final Instant begun;
+    private final Instant startedAt;
     private final StepJournal journal;
     private final ServerGateways gateways;
     private final ServerConnections connections;
-    private final FailedServerPing failedServer;
+    private final FailedServerPing failedServerPing;
     private final PlanExecutor executor;
     private final List<CompletableFuture<Outcome>> proposals = new CopyOnWriteArrayList<>();
     private final AtomicInteger observedRuns = new AtomicInteger();
@@ -71,11 +71,11 @@ public final class RecoveryContext implements AutoCloseable {
         this.policy = services.policies().of(request.failure().clusterName());
         this.lease = lease;
         this.guard = lease.and(cancellation);
-        this.begun = tasks.instant();
+        this.startedAt = tasks.instant();
         this.journal = new StepJournal(request.uid(), services.log(), tasks);
         this.gateways = ScopedGateways.of(services.gateways(), request.topology());
         this.connections = new ServerConnections(gateways);
-        this.failedServer = new FailedServerPing(
+        this.failedServerPing = new FailedServerPing(
                 services.gateways().forProbing(request.failure().key()), tasks);
         this.executor = new PlanExecutor(connections, tasks, new LoweredTimeouts(services.log(), tasks));
     }
@@ -112,11 +112,11 @@ public final class RecoveryContext implements AutoCloseable {
 
     /** Whether the recovery was cancelled, or this node has certainly lost its leadership. */
     public boolean mustStop() {
-        return guard.objection().isPresent() && !guard.isInDoubt();
+        return guard.rejectionReason().isPresent() && !guard.isRejectionTemporary();
     }
 
-    public Instant begun() {
-        return begun;
+    public Instant startedAt() {
+        return startedAt;
     }
 
     // Reading servers
@@ -140,8 +140,8 @@ public final class RecoveryContext implements AutoCloseable {
     }
 
     /** Pings the failed server. */
-    public FailedServerPing failedServer() {
-        return failedServer;
+    public FailedServerPing failedServerPing() {
+        return failedServerPing;
     }
 
     /**
@@ -149,8 +149,8 @@ public final class RecoveryContext implements AutoCloseable {
      *
      * @return empty, with the reason in the timeline, if the server does not answer within the timeout
      */
-    public Optional<Instance> probe(InstanceKey key, Duration limit) {
-        try (ServerGateway server = gateways.withTimeout(key, limit)) {
+    public Optional<Instance> probe(InstanceKey key, Duration timeout) {
+        try (ServerGateway server = gateways.withTimeout(key, timeout)) {
             return Optional.of(server.probe());
         } catch (ServerException e) {
             record(key + " is unreachable: " + e.getMessage());
@@ -159,19 +159,19 @@ public final class RecoveryContext implements AutoCloseable {
     }
 
     /** Runs {@link #probe} in parallel, and returns the servers that answered, in the given order. */
-    public Map<InstanceKey, Instance> probeAll(List<InstanceKey> keys, Duration limit) {
-        List<Optional<Instance>> answers = tasks.inParallel(keys, key -> probe(key, limit));
-        Map<InstanceKey, Instance> found = new LinkedHashMap<>();
+    public Map<InstanceKey, Instance> probeAll(List<InstanceKey> keys, Duration timeout) {
+        List<Optional<Instance>> answers = tasks.inParallel(keys, key -> probe(key, timeout));
+        Map<InstanceKey, Instance> instances = new LinkedHashMap<>();
         for (int i = 0; i < keys.size(); i++) {
             InstanceKey key = keys.get(i);
-            answers.get(i).ifPresent(server -> found.put(key, server));
+            answers.get(i).ifPresent(server -> instances.put(key, server));
         }
-        return found;
+        return instances;
     }
 
     /** Returns the topology with new observations of these servers, probed in parallel on the recovery's connections. */
-    public Topology refresh(Topology known, Collection<InstanceKey> keys, Duration limit) {
-        return new TopologyProbe(connections, tasks, limit).refresh(known, keys);
+    public Topology refresh(Topology knownTopology, Collection<InstanceKey> keys, Duration timeout) {
+        return new TopologyProbe(connections, tasks, timeout).refresh(knownTopology, keys);
     }
 
     /**
@@ -180,7 +180,7 @@ public final class RecoveryContext implements AutoCloseable {
      */
     public CompletionStage<BinlogCoordinates> readBinlogEnd(InstanceKey successor) {
         return tasks.fork(() -> {
-            try (ServerGateway server = services.gateways().withTimeout(successor, BINLOG_END_LIMIT)) {
+            try (ServerGateway server = services.gateways().withTimeout(successor, BINLOG_END_TIMEOUT)) {
                 return server.readBinlogEnd().orElse(BinlogCoordinates.NONE);
             } catch (ServerException e) {
                 record("the binary log position of " + successor + " is not known: " + e.getMessage());
@@ -190,8 +190,8 @@ public final class RecoveryContext implements AutoCloseable {
     }
 
     /** The end of the server's binary log, if a step of this recovery has read it. */
-    public Optional<BinlogCoordinates> logEndRead(InstanceKey server) {
-        return executor.logEndRead(server);
+    public Optional<BinlogCoordinates> lastReadBinlogEnd(InstanceKey server) {
+        return executor.lastReadLogEnd(server);
     }
 
     // Running plans
@@ -205,13 +205,13 @@ public final class RecoveryContext implements AutoCloseable {
      * Runs the plan with the given guard instead of the recovery's own guard. Used, for example, for a rollback that
      * must run even after this node has lost its leadership.
      */
-    public PlanReport run(Plan plan, StepGuard replacement) {
-        return executor.run(plan, replacement, step -> journal.record(step.describe()));
+    public PlanReport run(Plan plan, StepGuard replacementGuard) {
+        return executor.run(plan, replacementGuard, step -> journal.record(step.describe()));
     }
 
     /** Runs the plan with the given guard in addition to the recovery's own guard. */
-    public PlanReport runGuarded(Plan plan, StepGuard additional) {
-        return run(plan, guard.and(additional));
+    public PlanReport runGuarded(Plan plan, StepGuard additionalGuard) {
+        return run(plan, guard.and(additionalGuard));
     }
 
     /**
@@ -220,9 +220,9 @@ public final class RecoveryContext implements AutoCloseable {
      */
     PlanReport runObserved(Plan plan, Consumer<StepReport> listener) {
         observedRuns.incrementAndGet();
-        StepGuard whileOpen = () -> isClosed ? Optional.of("the recovery has ended") : Optional.empty();
+        StepGuard closedGuard = () -> isClosed ? Optional.of("the recovery has ended") : Optional.empty();
         try {
-            return executor.run(plan, guard.and(whileOpen), step -> {
+            return executor.run(plan, guard.and(closedGuard), step -> {
                 if (!isClosed) {
                     journal.record(step.describe());
                 }
@@ -256,9 +256,9 @@ public final class RecoveryContext implements AutoCloseable {
      * Adds a message to the timeline, followed by the time since this node decided to recover. That time includes the
      * registration and the hooks.
      */
-    public void recordSinceBegun(String message) {
-        Duration since = Duration.between(begun, tasks.instant());
-        journal.record(message + ", " + since.toMillis() + " ms after the decision");
+    public void recordWithElapsedTime(String message) {
+        Duration elapsed = Duration.between(startedAt, tasks.instant());
+        journal.record(message + ", " + elapsed.toMillis() + " ms after the decision");
     }
 
     /** Completes when the steps recorded so far have been written or lost. */
@@ -269,8 +269,8 @@ public final class RecoveryContext implements AutoCloseable {
     /** Proposes the changes and returns at once. The recovery waits for them only at its end, in {@link #allCommitted}. */
     public void propose(List<Change> changes) {
         for (Change change : changes) {
-            CompletionStage<Outcome> outcome = change instanceof PublishSuccessor keys
-                    ? SuccessorPublication.propose(keys, services.log(), this::record)
+            CompletionStage<Outcome> outcome = change instanceof PublishSuccessor publication
+                    ? SuccessorPublication.propose(publication, services.log(), this::record)
                     : services.log().propose(change);
             proposals.add(outcome.toCompletableFuture());
         }
@@ -279,7 +279,7 @@ public final class RecoveryContext implements AutoCloseable {
     /** Completes, never exceptionally, when the changes and timeline messages so far have been committed or lost. */
     public CompletionStage<Void> allCommitted() {
         return CompletableFuture.allOf(proposals.toArray(CompletableFuture[]::new))
-                .exceptionally(lost -> null)
+                .exceptionally(error -> null)
                 .thenCompose(done -> journal.flushed());
     }
 
@@ -290,8 +290,8 @@ public final class RecoveryContext implements AutoCloseable {
             connections.close();
         } else {
             // Close later: a step that is starting a replica still needs its connection to restore replica_net_timeout.
-            tasks.schedule(LAST_STEP_LIMIT, connections::close);
+            tasks.schedule(LAST_STEP_GRACE_PERIOD, connections::close);
         }
-        failedServer.close();
+        failedServerPing.close();
     }
 }

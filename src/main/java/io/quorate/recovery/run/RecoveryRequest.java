@@ -49,17 +49,20 @@ public record RecoveryRequest(
      * A request that resumes an interrupted recovery. If the interrupted recovery had already chosen a successor, the
      * request is forced, so that no switch or filter can leave the failover half done.
      */
-    public static RecoveryRequest resuming(String uid, RecoveryRecord interrupted, Topology topology) {
-        boolean isForced = interrupted.undertaking().flatMap(u -> u.successor()).isPresent();
+    public static RecoveryRequest resuming(String uid, RecoveryRecord interruptedRecovery, Topology topology) {
+        boolean isForced = interruptedRecovery
+                .intent()
+                .flatMap(intent -> intent.successor())
+                .isPresent();
         return new RecoveryRequest(
                 uid,
-                interrupted.failure(),
-                Optional.of(interrupted.kind()),
+                interruptedRecovery.failure(),
+                Optional.of(interruptedRecovery.kind()),
                 topology,
                 isForced,
                 Optional.empty(),
                 false,
-                Optional.of(interrupted));
+                Optional.of(interruptedRecovery));
     }
 
     public boolean isTakeover() {
@@ -92,7 +95,7 @@ public record RecoveryRequest(
     }
 
     /** The intent of the interrupted recovery; empty if it had not begun to change servers. */
-    public Optional<RecoveryRecord.RecoveryIntent> inherited() {
-        return predecessor.flatMap(RecoveryRecord::undertaking);
+    public Optional<RecoveryRecord.RecoveryIntent> inheritedIntent() {
+        return predecessor.flatMap(RecoveryRecord::intent);
     }
 }

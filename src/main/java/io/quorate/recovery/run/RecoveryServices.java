@@ -21,8 +21,8 @@ import java.util.function.Function;
  * @param node this node's name
  * @param policies the policy of each cluster; a recovery keeps the policy that applied at its start
  * @param keyValuePrefix {@code KVClusterMasterPrefix}, under which a new primary is published
- * @param hookIo a bounded pool for hooks that no running recovery waits for
- * @param refutation describes the votes of the Quorate nodes if they show that the failed server is reachable after
+ * @param hookExecutor a bounded pool for hooks that no running recovery waits for
+ * @param failureRefutation describes the votes of the Quorate nodes if they show that the failed server is reachable after
  *     all; empty otherwise
  */
 public record RecoveryServices(
@@ -33,9 +33,9 @@ public record RecoveryServices(
         Policies policies,
         String keyValuePrefix,
         Tasks tasks,
-        Executor hookIo,
+        Executor hookExecutor,
         RecoveryActivity activity,
-        Function<FailureSummary, Optional<String>> refutation) {
+        Function<FailureSummary, Optional<String>> failureRefutation) {
 
     /** Creates services in which no vote of other nodes ever refutes a failure. */
     public RecoveryServices(
@@ -46,7 +46,7 @@ public record RecoveryServices(
             Policies policies,
             String keyValuePrefix,
             Tasks tasks,
-            Executor hookIo,
+            Executor hookExecutor,
             RecoveryActivity activity) {
         this(
                 node,
@@ -56,7 +56,7 @@ public record RecoveryServices(
                 policies,
                 keyValuePrefix,
                 tasks,
-                hookIo,
+                hookExecutor,
                 activity,
                 failure -> Optional.empty());
     }

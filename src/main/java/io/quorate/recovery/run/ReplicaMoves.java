@@ -34,10 +34,10 @@ import java.util.function.Consumer;
  */
 public final class ReplicaMoves {
 
-    private static final Duration GRACE = Duration.ofSeconds(3);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
 
     /** Which of a replica's steps must end within the grace period. A replica that takes longer counts as stuck. */
-    public enum Limit {
+    public enum GraceScope {
         ALL_STEPS,
         /**
          * Only stopping replication must end in time; the later steps are awaited however long they take. For callers
@@ -52,29 +52,29 @@ public final class ReplicaMoves {
      * @param report covers the replicas whose steps have ended
      * @param deferred the other replicas, each with the reason
      */
-    public record Moved(PlanReport report, Map<InstanceKey, String> deferred) {
+    public record MoveOutcome(PlanReport report, Map<InstanceKey, String> deferred) {
 
-        private static final Moved NOTHING = new Moved(new PlanReport(List.of(), Map.of()), Map.of());
+        private static final MoveOutcome EMPTY = new MoveOutcome(new PlanReport(List.of(), Map.of()), Map.of());
 
-        private static Moved deferring(InstanceKey key, String reason) {
-            return new Moved(NOTHING.report, Map.of(key, reason));
+        private static MoveOutcome deferring(InstanceKey key, String reason) {
+            return new MoveOutcome(EMPTY.report, Map.of(key, reason));
         }
 
-        private Moved and(Moved other) {
-            Map<InstanceKey, String> all = new TreeMap<>(deferred);
-            all.putAll(other.deferred);
-            return new Moved(report.then(other.report), all);
+        private MoveOutcome mergedWith(MoveOutcome other) {
+            Map<InstanceKey, String> allDeferred = new TreeMap<>(deferred);
+            allDeferred.putAll(other.deferred);
+            return new MoveOutcome(report.then(other.report), allDeferred);
         }
     }
 
     private final RecoveryContext context;
     private final Tasks tasks;
-    private final Limit limit;
+    private final GraceScope graceScope;
 
-    public ReplicaMoves(RecoveryContext context, Limit limit) {
+    public ReplicaMoves(RecoveryContext context, GraceScope graceScope) {
         this.context = context;
         this.tasks = context.tasks();
-        this.limit = limit;
+        this.graceScope = graceScope;
     }
 
     /**
@@ -83,18 +83,18 @@ public final class ReplicaMoves {
      * @param positions the replicas' last known positions; a replica that was blocked then is checked again before its
      *     steps run
      */
-    public Moved run(Plan plan, Map<InstanceKey, ReplicaPosition> positions) {
-        Moved all = Moved.NOTHING;
+    public MoveOutcome run(Plan plan, Map<InstanceKey, ReplicaPosition> positions) {
+        MoveOutcome combinedOutcome = MoveOutcome.EMPTY;
         for (Stage stage : plan.stages()) {
-            for (Moved replica : tasks.inParallel(
+            for (MoveOutcome replicaOutcome : tasks.inParallel(
                     stage.stepsPerServer(), stage.maxConcurrency(), steps -> moveUnlessBlocked(steps, positions))) {
-                all = all.and(replica);
+                combinedOutcome = combinedOutcome.mergedWith(replicaOutcome);
             }
         }
-        return all;
+        return combinedOutcome;
     }
 
-    private Moved moveUnlessBlocked(ServerSteps steps, Map<InstanceKey, ReplicaPosition> positions) {
+    private MoveOutcome moveUnlessBlocked(ServerSteps steps, Map<InstanceKey, ReplicaPosition> positions) {
         ReplicaPosition position = positions.get(steps.key());
         if (position == null || position.blockage().isEmpty()) {
             return move(steps);
@@ -105,17 +105,18 @@ public final class ReplicaMoves {
         }
         return RepointSteps.avoidingBlockage(blockage.get(), steps, position.channels())
                 .map(this::move)
-                .orElseGet(() -> Moved.deferring(steps.key(), blockage.get().describe()));
+                .orElseGet(
+                        () -> MoveOutcome.deferring(steps.key(), blockage.get().describe()));
     }
 
-    private Moved move(ServerSteps steps) {
+    private MoveOutcome move(ServerSteps steps) {
         RecoveryActivity activity = context.services().activity();
-        CompletableFuture<Boolean> notStuck = new CompletableFuture<>();
+        CompletableFuture<Boolean> requiredStepsEnded = new CompletableFuture<>();
         Consumer<StepReport> listener = step -> {
-            if (limit == Limit.UNTIL_STOPPED
+            if (graceScope == GraceScope.UNTIL_STOPPED
                     && step.step() instanceof Step.StopReplication
                     && !step.outcome().isEffectUnknown()) {
-                notStuck.complete(true);
+                requiredStepsEnded.complete(true);
             }
         };
         activity.beginMove(steps.key());
@@ -124,21 +125,22 @@ public final class ReplicaMoves {
                 return context.runObserved(Plan.of(Stage.of("Move " + steps.key(), steps)), listener);
             } finally {
                 activity.endMove(steps.key());
-                notStuck.complete(true);
+                requiredStepsEnded.complete(true);
             }
         });
-        return tasks.waitFor(notStuck, GRACE)
-                ? new Moved(tasks.await(report), Map.of())
-                : Moved.deferring(steps.key(), "its steps did not finish within " + GRACE.toSeconds() + " s");
+        return tasks.waitFor(requiredStepsEnded, GRACE_PERIOD)
+                ? new MoveOutcome(tasks.await(report), Map.of())
+                : MoveOutcome.deferring(
+                        steps.key(), "its steps did not finish within " + GRACE_PERIOD.toSeconds() + " s");
     }
 
     /** Whether the replica answered, but could not stop or could not finish applying. */
     public static boolean isStuck(ServerStepsReport replica) {
         return replica.failure()
-                .filter(failed -> failed.step() instanceof Step.StopReplication
-                        || failed.step() instanceof Step.AwaitRelayLogsApplied)
-                .filter(failed ->
-                        !failed.outcome().isEffectUnknown() && !failed.outcome().isFenced())
+                .filter(failedStep -> failedStep.step() instanceof Step.StopReplication
+                        || failedStep.step() instanceof Step.AwaitRelayLogsApplied)
+                .filter(failedStep -> !failedStep.outcome().isEffectUnknown()
+                        && !failedStep.outcome().isFenced())
                 .isPresent();
     }
 
@@ -155,9 +157,10 @@ public final class ReplicaMoves {
      * each mark is committed or its failure is recorded in the timeline, and never completes exceptionally.
      */
     public CompletionStage<Void> retryLater(Map<InstanceKey, String> reasons) {
-        StatusWriter statuses = new StatusWriter(context.services().log(), tasks);
+        StatusWriter statusWriter = new StatusWriter(context.services().log(), tasks);
         List<CompletableFuture<?>> commits = new ArrayList<>();
-        reasons.forEach((key, reason) -> commits.add(statuses.commit(
+        reasons.forEach((key, reason) -> commits.add(statusWriter
+                .commit(
                         context.request().uid(),
                         key,
                         ServerStatus.Event.REPOINT_PENDING,

@@ -26,7 +26,7 @@ public final class StepJournal {
     private final String uid;
     private final ReplicatedLog log;
     private final InstantSource clock;
-    private final List<RecordSteps.Step> buffered = new ArrayList<>();
+    private final List<RecordSteps.Step> bufferedSteps = new ArrayList<>();
     private boolean isOpen;
     private boolean isWriting;
     private CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
@@ -43,7 +43,7 @@ public final class StepJournal {
 
     void recordAll(List<String> messages) {
         synchronized (this) {
-            messages.forEach(message -> buffered.add(new RecordSteps.Step(clock.instant(), message)));
+            messages.forEach(message -> bufferedSteps.add(new RecordSteps.Step(clock.instant(), message)));
         }
         write();
     }
@@ -64,7 +64,7 @@ public final class StepJournal {
     private void write() {
         List<RecordSteps.Step> batch;
         synchronized (this) {
-            if (!isOpen || buffered.isEmpty()) {
+            if (!isOpen || bufferedSteps.isEmpty()) {
                 return;
             }
             if (flushed.isDone()) {
@@ -74,31 +74,31 @@ public final class StepJournal {
                 return;
             }
             isWriting = true;
-            batch = List.copyOf(buffered);
-            buffered.clear();
+            batch = List.copyOf(bufferedSteps);
+            bufferedSteps.clear();
         }
         String id = shortId(uid, log);
         try (MDC.MDCCloseable context = MDC.putCloseable("recoveryUid", uid)) {
             batch.forEach(step -> LOG.info("Recovery {}: {}", id, step.message()));
         }
-        log.propose(new RecordSteps(uid, batch)).whenComplete(this::written);
+        log.propose(new RecordSteps(uid, batch)).whenComplete(this::onBatchWritten);
     }
 
-    private void written(@Nullable Outcome outcome, @Nullable Throwable error) {
+    private void onBatchWritten(@Nullable Outcome outcome, @Nullable Throwable error) {
         if (error != null) {
             try (MDC.MDCCloseable context = MDC.putCloseable("recoveryUid", uid)) {
                 LOG.warn("Failed to record steps of recovery {}: {}", shortId(uid, log), error.getMessage());
             }
         }
-        CompletableFuture<Void> waiters;
+        CompletableFuture<Void> flushFuture;
         boolean isDrained;
         synchronized (this) {
             isWriting = false;
-            waiters = flushed;
-            isDrained = buffered.isEmpty();
+            flushFuture = flushed;
+            isDrained = bufferedSteps.isEmpty();
         }
         if (isDrained) {
-            waiters.complete(null);
+            flushFuture.complete(null);
         } else {
             write();
         }

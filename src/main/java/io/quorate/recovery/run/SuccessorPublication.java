@@ -24,27 +24,29 @@ final class SuccessorPublication {
      * Proposes the key-value entries. A long cluster alias can make a key too long; such a key is reported and left
      * out, so that the other keys are still updated.
      */
-    static CompletionStage<Outcome> propose(PublishSuccessor wanted, ReplicatedLog log, Consumer<String> timeline) {
-        Consumer<String> report = reason -> {
+    static CompletionStage<Outcome> propose(
+            PublishSuccessor publication, ReplicatedLog log, Consumer<String> timeline) {
+        Consumer<String> reportFailure = reason -> {
             String message = "Publishing the new primary failed: " + reason
                     + ". Correct the cause, then run submit-masters-to-kv-stores";
-            LOG.warn("Recovery {}: {}", StepJournal.shortId(wanted.uid(), log), message);
+            LOG.warn("Recovery {}: {}", StepJournal.shortId(publication.uid(), log), message);
             timeline.accept(message);
         };
-        wanted.puts().keySet().stream()
-                .flatMap(key -> KeyValues.problemWithKey(key).stream())
+        publication.puts().keySet().stream()
+                .flatMap(key -> KeyValues.findKeyError(key).stream())
                 .distinct()
-                .forEach(problem -> report.accept(problem + ", so the cluster needs a shorter alias"));
-        SortedMap<String, String> puts = new TreeMap<>(wanted.puts());
-        SortedSet<String> deletes = new TreeSet<>(wanted.deletes());
-        puts.keySet().removeIf(key -> KeyValues.problemWithKey(key).isPresent());
-        deletes.removeIf(key -> KeyValues.problemWithKey(key).isPresent());
-        return log.propose(new PublishSuccessor(wanted.uid(), puts, deletes)).whenComplete((outcome, failure) -> {
-            if (failure != null) {
-                report.accept(String.valueOf(failure.getMessage()));
-            } else if (outcome instanceof Outcome.Refused refused && !puts.isEmpty()) {
-                report.accept(refused.reason());
-            }
-        });
+                .forEach(problem -> reportFailure.accept(problem + ", so the cluster needs a shorter alias"));
+        SortedMap<String, String> puts = new TreeMap<>(publication.puts());
+        SortedSet<String> deletes = new TreeSet<>(publication.deletes());
+        puts.keySet().removeIf(key -> KeyValues.findKeyError(key).isPresent());
+        deletes.removeIf(key -> KeyValues.findKeyError(key).isPresent());
+        return log.propose(new PublishSuccessor(publication.uid(), puts, deletes))
+                .whenComplete((outcome, failure) -> {
+                    if (failure != null) {
+                        reportFailure.accept(String.valueOf(failure.getMessage()));
+                    } else if (outcome instanceof Outcome.Refused refused && !puts.isEmpty()) {
+                        reportFailure.accept(refused.reason());
+                    }
+                });
     }
 }

@@ -29,33 +29,37 @@ import java.util.zip.ZipException;
 public record Backup(Instant takenAt, ReplicatedState state) {
 
     private static final byte[] MAGIC = "quorate-backup-1".getBytes(StandardCharsets.US_ASCII);
-    private static final int BUFFER = 64 * 1024;
+    private static final int BUFFER_BYTES = 64 * 1024;
 
     /** The bytes are not a backup that this process can load. */
-    public static final class Unreadable extends IOException {
+    public static final class UnreadableException extends IOException {
         private static final long serialVersionUID = 1;
 
-        Unreadable(String message) {
+        UnreadableException(String message) {
             super(message);
         }
     }
 
     /** Leaves out the access tokens, so that a backup does not grant access. */
-    public static Backup of(ReplicatedState s, Instant now) {
-        Registrations all = s.registrations();
+    public static Backup of(ReplicatedState fullState, Instant now) {
+        Registrations registrations = fullState.registrations();
         return new Backup(
                 now,
                 new ReplicatedState(
-                        s.fleet(),
-                        s.notes(),
-                        s.recoveries(),
-                        s.keyValues(),
-                        new Registrations(all.pools(), all.hostAttributes(), all.injectedMarkers(), new TreeMap<>()),
-                        s.audits(),
-                        s.topologies(),
-                        s.operations(),
-                        s.clusters(),
-                        s.activatedFormat()));
+                        fullState.fleet(),
+                        fullState.metadata(),
+                        fullState.recoveries(),
+                        fullState.keyValues(),
+                        new Registrations(
+                                registrations.pools(),
+                                registrations.hostAttributes(),
+                                registrations.pseudoGtidInjections(),
+                                new TreeMap<>()),
+                        fullState.audits(),
+                        fullState.topologies(),
+                        fullState.operations(),
+                        fullState.clusters(),
+                        fullState.activatedFormat()));
     }
 
     /** Writes the backup and closes the stream. Returns the size in bytes before compression. */
@@ -80,10 +84,10 @@ public record Backup(Instant takenAt, ReplicatedState state) {
             int format = in.readInt();
             Instant takenAt = Instant.ofEpochMilli(in.readLong());
             long keyBytes = in.readLong();
-            Unreadable problem;
+            UnreadableException problem;
             if (format > Formats.CURRENT) {
-                problem = new Unreadable("the backup has log format " + format + " and this version supports up to "
-                        + Formats.CURRENT + "; upgrade Quorate");
+                problem = new UnreadableException("the backup has log format " + format
+                        + " and this version supports up to " + Formats.CURRENT + "; upgrade Quorate");
             } else if (keyBytes > maxBytes) {
                 problem = tooLarge(maxBytes);
             } else {
@@ -91,7 +95,7 @@ public record Backup(Instant takenAt, ReplicatedState state) {
                     return new Backup(takenAt, Objects.requireNonNull(StateCodec.decodeState(in)));
                 } catch (RuntimeException e) {
                     // Omit the decoder's message, because it may quote stored values.
-                    problem = new Unreadable("the state in the backup cannot be decoded; use another backup");
+                    problem = new UnreadableException("the state in the backup cannot be decoded; use another backup");
                 }
             }
             // A damaged file is the more likely cause, and gzip detects damage only at the end of the stream. Read to
@@ -106,35 +110,35 @@ public record Backup(Instant takenAt, ReplicatedState state) {
         int unused = unpack(source, Long.MAX_VALUE, DataInputStream::readInt);
     }
 
-    private interface Content<T> {
+    private interface ContentReader<T> {
         T read(DataInputStream in) throws IOException;
     }
 
-    private static <T> T unpack(InputStream source, long maxBytes, Content<T> content) throws IOException {
-        try (GZIPInputStream gzip = new GZIPInputStream(new Limited(source, maxBytes), BUFFER)) {
-            DataInputStream in = new DataInputStream(new Limited(gzip, maxBytes));
+    private static <T> T unpack(InputStream source, long maxBytes, ContentReader<T> reader) throws IOException {
+        try (GZIPInputStream gzip = new GZIPInputStream(new LimitedInputStream(source, maxBytes), BUFFER_BYTES)) {
+            DataInputStream in = new DataInputStream(new LimitedInputStream(gzip, maxBytes));
             if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
                 throw new ZipException("unknown header");
             }
-            T result = content.read(in);
+            T result = reader.read(in);
             in.transferTo(OutputStream.nullOutputStream());
             return result;
         } catch (EOFException e) {
-            throw new Unreadable("the backup is truncated; copy it again or use another backup");
+            throw new UnreadableException("the backup is truncated; copy it again or use another backup");
         } catch (ZipException e) {
-            throw new Unreadable(
+            throw new UnreadableException(
                     "the backup is damaged or was not written by Quorate (" + e.getMessage() + "); use another backup");
         }
     }
 
-    private static Unreadable tooLarge(long maxBytes) {
-        return new Unreadable("the backup needs more than " + maxBytes / (1024 * 1024)
+    private static UnreadableException tooLarge(long maxBytes) {
+        return new UnreadableException("the backup needs more than " + maxBytes / (1024 * 1024)
                 + " MiB, a quarter of the heap; raise -Xmx in QUORATE_JAVA_OPTS");
     }
 
     private static final class FastGzip extends GZIPOutputStream {
         FastGzip(OutputStream out) throws IOException {
-            super(out, BUFFER);
+            super(out, BUFFER_BYTES);
             def.setLevel(Deflater.BEST_SPEED);
         }
     }
@@ -143,11 +147,11 @@ public record Backup(Instant takenAt, ReplicatedState state) {
      * A stream that fails once more than {@code maxBytes} have been read in bulk reads, and that ignores
      * {@code close()}, so that a decoder cannot close the underlying stream.
      */
-    private static final class Limited extends FilterInputStream {
+    private static final class LimitedInputStream extends FilterInputStream {
         private final long maxBytes;
         private long count;
 
-        Limited(InputStream in, long maxBytes) {
+        LimitedInputStream(InputStream in, long maxBytes) {
             super(in);
             this.maxBytes = maxBytes;
         }

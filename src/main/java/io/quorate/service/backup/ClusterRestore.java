@@ -22,33 +22,37 @@ final class ClusterRestore {
 
     private final RestorePlan plan;
     private final LiveServers servers;
-    private final ClusterRegistry current;
-    private final Map<InstanceKey, String> clusterOf = new HashMap<>();
+    private final ClusterRegistry currentClusters;
+    private final Map<InstanceKey, String> clusterNameByServer = new HashMap<>();
     private final Set<String> restoredNames = new HashSet<>();
 
     ClusterRestore(RestorePlan plan, LiveServers servers) {
         this.plan = plan;
         this.servers = servers;
-        this.current = plan.current.clusters();
-        current.byName().forEach((name, entry) -> entry.members().forEach(key -> clusterOf.put(key, name)));
+        this.currentClusters = plan.currentState.clusters();
+        currentClusters
+                .byName()
+                .forEach((name, entry) -> entry.members().forEach(key -> clusterNameByServer.put(key, name)));
     }
 
     void addClusters() {
-        Map<String, ClusterRegistry.Entry> saved = plan.saved.clusters().byName();
+        Map<String, ClusterRegistry.Entry> savedClusters =
+                plan.savedState.clusters().byName();
         servers.prefetch(
                 RestorePlan.filterEntries(
-                                saved, (name, entry) -> recordedName(entry).isEmpty())
+                                savedClusters,
+                                (name, entry) -> findCurrentName(entry).isEmpty())
                         .keySet()
                         .stream()
                         .flatMap(name -> InstanceKey.parse(name).stream()));
-        saved.forEach((name, entry) -> add(
+        savedClusters.forEach((name, entry) -> addCluster(
                 name,
                 entry,
-                recordedName(entry).or(() -> livePrimary(name, entry)).orElse(name)));
+                findCurrentName(entry).or(() -> findLivePrimary(name, entry)).orElse(name)));
         // Also restore the aliases of clusters that have no registry entry: a cluster can get an alias before it gets
         // an ID.
-        for (String name : plan.saved.notes().aliasOverrides().keySet()) {
-            if (!saved.containsKey(name) && restoredNames.add(name)) {
+        for (String name : plan.savedState.metadata().aliasOverrides().keySet()) {
+            if (!savedClusters.containsKey(name) && restoredNames.add(name)) {
                 addAlias(name, name);
             }
         }
@@ -59,14 +63,16 @@ final class ClusterRestore {
      * that shares servers with the saved cluster. Among several, a cluster with a live primary is preferred, and then
      * the cluster with the most shared servers.
      */
-    private Optional<String> recordedName(ClusterRegistry.Entry saved) {
-        return current.nameOf(saved.id())
-                .or(() -> saved.members().stream()
-                        .flatMap(key -> Stream.ofNullable(clusterOf.get(key)))
+    private Optional<String> findCurrentName(ClusterRegistry.Entry savedCluster) {
+        return currentClusters
+                .nameOf(savedCluster.id())
+                .or(() -> savedCluster.members().stream()
+                        .flatMap(key -> Stream.ofNullable(clusterNameByServer.get(key)))
                         .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()))
                         .entrySet()
                         .stream()
-                        .max(Comparator.comparing((Map.Entry<String, Long> share) -> isPrimary(share.getKey()))
+                        .max(Comparator.comparing((Map.Entry<String, Long> sharedServerCount) ->
+                                        isPrimary(sharedServerCount.getKey()))
                                 .thenComparing(Map.Entry::getValue))
                         .map(Map.Entry::getKey));
     }
@@ -80,12 +86,12 @@ final class ClusterRestore {
      * may have been replaced since and be writable again, and restoring the alias there would send clients to the wrong
      * server.
      */
-    private Optional<String> livePrimary(String name, ClusterRegistry.Entry saved) {
+    private Optional<String> findLivePrimary(String name, ClusterRegistry.Entry savedCluster) {
         if (isPrimary(name)) {
             return Optional.of(name);
         }
-        servers.prefetch(saved.members().stream());
-        return saved.members().stream()
+        servers.prefetch(savedCluster.members().stream());
+        return savedCluster.members().stream()
                 .flatMap(key -> Stream.concat(Stream.of(key), servers.get(key).flatMap(Instance::upstream).stream()))
                 .filter(servers::isPrimary)
                 .max(Comparator.comparingInt(
@@ -93,35 +99,38 @@ final class ClusterRestore {
                 .map(InstanceKey::toString);
     }
 
-    private void add(String savedName, ClusterRegistry.Entry saved, String name) {
+    private void addCluster(String savedName, ClusterRegistry.Entry savedCluster, String name) {
         if (!restoredNames.add(name)) {
             plan.warn("The cluster " + savedName + " is now part of " + name
                     + "; its alias, policy and downtime are not restored");
             return;
         }
-        Optional<ClusterRegistry.Entry> present = current.named(name);
-        String id = present.orElse(saved).id();
-        if (present.isEmpty()) {
-            plan.add(new ClusterChange.Identify(
-                    name, id, saved.alias().equals(savedName) ? name : saved.alias(), saved.members()));
-            plan.count("clusters", 1);
+        Optional<ClusterRegistry.Entry> existingCluster = currentClusters.findByName(name);
+        String id = existingCluster.orElse(savedCluster).id();
+        if (existingCluster.isEmpty()) {
+            plan.add(new ClusterChange.RegisterCluster(
+                    name,
+                    id,
+                    savedCluster.alias().equals(savedName) ? name : savedCluster.alias(),
+                    savedCluster.members()));
+            plan.countRestored("clusters", 1);
         }
         addAlias(savedName, name);
         plan.reconcile(
                 "policySettings",
-                saved.settings(),
-                present.map(ClusterRegistry.Entry::settings).orElseGet(TreeMap::new),
+                savedCluster.settings(),
+                existingCluster.map(ClusterRegistry.Entry::settings).orElseGet(TreeMap::new),
                 (setting, value) -> new ClusterChange.SetPolicy(id, false, new TreeMap<>(Map.of(setting, value))),
                 setting -> new ClusterChange.SetPolicy(id, false, new TreeMap<>(Map.of(setting, ""))));
         plan.reconcile(
                 "clusterDowntimes",
-                asMap(id, downtime(saved)),
-                asMap(id, present.flatMap(this::downtime)),
+                asMap(id, activeDowntime(savedCluster)),
+                asMap(id, existingCluster.flatMap(this::activeDowntime)),
                 (cluster, downtime) -> new ClusterChange.SetDowntime(cluster, Optional.of(downtime)),
                 cluster -> new ClusterChange.SetDowntime(cluster, Optional.empty()));
     }
 
-    private Optional<ClusterDowntime> downtime(ClusterRegistry.Entry cluster) {
+    private Optional<ClusterDowntime> activeDowntime(ClusterRegistry.Entry cluster) {
         return cluster.downtime().filter(downtime -> downtime.isActiveAt(plan.now));
     }
 
@@ -130,24 +139,25 @@ final class ClusterRestore {
      * it to find their primary.
      */
     private void addAlias(String savedName, String name) {
-        String alias = plan.saved.notes().aliasOverrides().get(savedName);
+        String alias = plan.savedState.metadata().aliasOverrides().get(savedName);
         if (alias == null) {
             return;
         }
-        Map<String, String> overrides = plan.current.notes().aliasOverrides();
-        boolean isTaken = current.byName().entrySet().stream()
+        Map<String, String> overrides = plan.currentState.metadata().aliasOverrides();
+        boolean isTaken = currentClusters.byName().entrySet().stream()
                 .anyMatch(other -> !other.getKey().equals(name)
                         && overrides
                                 .getOrDefault(other.getKey(), other.getValue().alias())
                                 .equals(alias));
         if (isTaken) {
             plan.warn("The alias " + alias + " of " + name + " is not restored, because another cluster has it now");
-        } else if (!plan.toWrite("aliases", Map.of(name, alias), overrides).isEmpty()) {
+        } else if (!plan.entriesToWrite("aliases", Map.of(name, alias), overrides)
+                .isEmpty()) {
             plan.add(new MetadataChange.SetAliasOverride(name, alias));
         }
     }
 
     private static <V> Map<String, V> asMap(String key, Optional<V> value) {
-        return value.map(present -> Map.of(key, present)).orElse(Map.of());
+        return value.map(presentValue -> Map.of(key, presentValue)).orElse(Map.of());
     }
 }

@@ -31,23 +31,23 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
 
     private static final String NOT_RESUMED = "running when the backup was taken; not resumed after the restore";
 
-    private record Numbered(long id, Record value) {}
+    private record NumberedRecord(long id, Record value) {}
 
     /**
      * Restores the downtimes of servers that were lost in a recovery. A server that is back in service is skipped,
      * because a downtime would block its failover.
      */
     void addLostServerDowntimes() {
-        List<Downtime> lost = plan.saved.notes().downtimes().values().stream()
+        List<Downtime> lostServerDowntimes = plan.savedState.metadata().downtimes().values().stream()
                 .filter(downtime -> downtime.isLostInRecovery() && downtime.isActiveAt(plan.now))
-                .filter(downtime -> !plan.current.notes().downtimes().containsKey(downtime.key())
+                .filter(downtime -> !plan.currentState.metadata().downtimes().containsKey(downtime.key())
                         && !hasNewerStatus(downtime.key()))
                 .toList();
-        servers.prefetch(lost.stream().map(Downtime::key));
-        for (Downtime downtime : lost) {
+        servers.prefetch(lostServerDowntimes.stream().map(Downtime::key));
+        for (Downtime downtime : lostServerDowntimes) {
             if (!servers.isInService(downtime.key())) {
                 plan.add(new MetadataChange.BeginDowntime(downtime));
-                plan.count("downtimes", 1);
+                plan.countRestored("downtimes", 1);
             }
         }
     }
@@ -57,31 +57,31 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
      * contains the recovery that set the status in the backup.
      */
     private boolean hasNewerStatus(InstanceKey key) {
-        RecoveryHistory current = plan.current.recoveries();
-        return current.servers().of(key).isPresent()
-                || plan.saved
+        RecoveryHistory currentHistory = plan.currentState.recoveries();
+        return currentHistory.serverStatuses().of(key).isPresent()
+                || plan.savedState
                         .recoveries()
-                        .servers()
+                        .serverStatuses()
                         .of(key)
-                        .flatMap(status -> current.recovery(status.recoveryUid()))
+                        .flatMap(status -> currentHistory.recovery(status.recoveryUid()))
                         .isPresent();
     }
 
     void addFences() {
-        List<ServerStatus> saved = plan.saved.recoveries().servers().all().stream()
+        List<ServerStatus> savedFences = plan.savedState.recoveries().serverStatuses().all().stream()
                 .filter(status -> status.isFenced() && !hasNewerStatus(status.key()))
                 .toList();
-        servers.prefetch(saved.stream().flatMap(status -> Stream.of(status.key(), status.primary())));
-        List<ServerStatus> valid = new ArrayList<>();
-        for (ServerStatus fence : saved) {
+        servers.prefetch(savedFences.stream().flatMap(status -> Stream.of(status.key(), status.primary())));
+        List<ServerStatus> validFences = new ArrayList<>();
+        for (ServerStatus fence : savedFences) {
             skipReason(fence)
                     .ifPresentOrElse(
                             reason -> plan.warn("The fence of " + fence.key() + " is not restored, because " + reason
                                     + "; check that its cluster has exactly one writable server"),
-                            () -> valid.add(restored(fence)));
+                            () -> validFences.add(toRestoredStatus(fence)));
         }
-        plan.addBatches(valid, fences -> new RestoreRecoveries(List.of(), List.of(), List.of(), fences));
-        plan.count("fences", valid.size());
+        plan.addBatches(validFences, fences -> new RestoreRecoveries(List.of(), List.of(), List.of(), fences));
+        plan.countRestored("fences", validFences.size());
     }
 
     private Optional<String> skipReason(ServerStatus fence) {
@@ -102,30 +102,40 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
      * Returns the status to restore. Its recovery ID is 0, so that any later recovery can overwrite it. Automatic
      * rejoin is disabled, so that the operator decides on the rejoin.
      */
-    private static ServerStatus restored(ServerStatus s) {
+    private static ServerStatus toRestoredStatus(ServerStatus status) {
         return new ServerStatus(
-                        s.key(), 0, s.recoveryUid(), s.failed(), s.primary(), s.role(), s.state(), s.since(), s.marks())
-                .with(ServerStatus.Mark.MIGRATED, false)
-                .with(ServerStatus.Mark.REJOIN_REFUSED, true);
+                        status.key(),
+                        0,
+                        status.recoveryUid(),
+                        status.failed(),
+                        status.primary(),
+                        status.role(),
+                        status.state(),
+                        status.since(),
+                        status.flags())
+                .with(ServerStatus.Flag.MIGRATED, false)
+                .with(ServerStatus.Flag.REJOIN_REFUSED, true);
     }
 
     void addRecoveries() {
-        RecoveryHistory saved = plan.saved.recoveries();
-        RestoreRecoveries missing = new RestoreRecoveries(
+        RecoveryHistory savedHistory = plan.savedState.recoveries();
+        RestoreRecoveries missingRecords = new RestoreRecoveries(
                         // End all detections, because an active detection would suppress the hooks of a new failure.
-                        saved.detections().stream()
+                        savedHistory.detections().stream()
                                 .map(detection -> detection.endedAt(plan.now))
                                 .toList(),
-                        saved.recoveries().stream().map(this::ended).toList(),
-                        saved.steps(),
+                        savedHistory.recoveries().stream()
+                                .map(this::endIfRunning)
+                                .toList(),
+                        savedHistory.steps(),
                         List.of())
-                .missingFrom(plan.current.recoveries());
+                .missingFrom(plan.currentState.recoveries());
         // Sort by ID, so that an empty store assigns the same IDs again.
-        List<Numbered> records = new ArrayList<>();
-        missing.detections().forEach(detection -> records.add(new Numbered(detection.id(), detection)));
-        missing.recoveries().forEach(recovery -> records.add(new Numbered(recovery.id(), recovery)));
-        missing.steps().forEach(step -> records.add(new Numbered(step.id(), step)));
-        records.sort(Comparator.comparingLong(Numbered::id));
+        List<NumberedRecord> records = new ArrayList<>();
+        missingRecords.detections().forEach(detection -> records.add(new NumberedRecord(detection.id(), detection)));
+        missingRecords.recoveries().forEach(recovery -> records.add(new NumberedRecord(recovery.id(), recovery)));
+        missingRecords.steps().forEach(step -> records.add(new NumberedRecord(step.id(), step)));
+        records.sort(Comparator.comparingLong(NumberedRecord::id));
         plan.addBatches(
                 records,
                 batch -> new RestoreRecoveries(
@@ -133,47 +143,51 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
                         ofType(batch, RecoveryRecord.class),
                         ofType(batch, RecoveryStep.class),
                         List.of()));
-        plan.count("detections", missing.detections().size());
-        plan.count("recoveries", missing.recoveries().size());
+        plan.countRestored("detections", missingRecords.detections().size());
+        plan.countRestored("recoveries", missingRecords.recoveries().size());
     }
 
-    private static <T> List<T> ofType(List<Numbered> records, Class<T> type) {
+    private static <T> List<T> ofType(List<NumberedRecord> records, Class<T> type) {
         return records.stream()
-                .map(Numbered::value)
+                .map(NumberedRecord::value)
                 .filter(type::isInstance)
                 .map(type::cast)
                 .toList();
     }
 
-    private RecoveryRecord ended(RecoveryRecord recovery) {
+    private RecoveryRecord endIfRunning(RecoveryRecord recovery) {
         if (!recovery.isRunning()
-                || plan.current.recoveries().recovery(recovery.uid()).isPresent()) {
+                || plan.currentState.recoveries().recovery(recovery.uid()).isPresent()) {
             return recovery;
         }
         plan.warn("Recovery " + recovery.uid() + " of " + recovery.failure().key() + " was " + NOT_RESUMED
                 + ". Check that cluster");
-        return recovery.resolved(RecoveryRecord.Result.failed(List.of(NOT_RESUMED)), plan.now)
+        return recovery.withResult(RecoveryRecord.Result.failed(List.of(NOT_RESUMED)), plan.now)
                 .acknowledged(new RecoveryRecord.Acknowledgement("quorate", NOT_RESUMED, plan.now));
     }
 
     /** Restores only as many records as fit, so that old records do not displace current ones. */
     void addAudits() {
-        Set<AuditChange.Entry> present = audits(plan.current).collect(Collectors.toSet());
-        List<AuditChange.Entry> missing =
-                audits(plan.saved).filter(entry -> !present.contains(entry)).toList();
+        Set<AuditChange.Entry> currentEntries = audits(plan.currentState).collect(Collectors.toSet());
+        List<AuditChange.Entry> missingRecords = audits(plan.savedState)
+                .filter(entry -> !currentEntries.contains(entry))
+                .toList();
         int count = Math.min(
-                missing.size(),
+                missingRecords.size(),
                 Math.max(
                         0,
                         AuditHistory.MAX_RECORDS
-                                - plan.current.audits().records().size()));
-        plan.addBatches(missing.subList(missing.size() - count, missing.size()), AuditChange.RecordAudits::new);
-        plan.count("auditRecords", count);
+                                - plan.currentState.audits().records().size()));
+        plan.addBatches(
+                missingRecords.subList(missingRecords.size() - count, missingRecords.size()),
+                AuditChange.RecordAudits::new);
+        plan.countRestored("auditRecords", count);
     }
 
     private static Stream<AuditChange.Entry> audits(ReplicatedState state) {
         return state.audits().records().stream()
-                .map(r -> new AuditChange.Entry(r.at(), r.type(), r.key(), r.by(), r.message()));
+                .map(audit -> new AuditChange.Entry(
+                        audit.at(), audit.type(), audit.key(), audit.requestedBy(), audit.message()));
     }
 
     /**
@@ -181,17 +195,17 @@ record HistoryRestore(RestorePlan plan, LiveServers servers) {
      * append-only.
      */
     void addTopologies() {
-        Instant latest = plan.current
+        Instant latestSnapshotTime = plan.currentState
                 .topologies()
                 .at(Instant.MAX)
                 .map(TopologySnapshot::at)
                 .orElse(Instant.MIN);
-        for (TopologySnapshot snapshot : plan.saved.topologies().snapshots()) {
-            if (snapshot.at().isAfter(latest) && !snapshot.servers().isEmpty()) {
+        for (TopologySnapshot snapshot : plan.savedState.topologies().snapshots()) {
+            if (snapshot.at().isAfter(latestSnapshotTime) && !snapshot.servers().isEmpty()) {
                 plan.addBatches(
                         snapshot.servers(),
                         part -> new TopologyChange.RecordTopologies(new TopologySnapshot(snapshot.at(), part)));
-                plan.count("topologySnapshots", 1);
+                plan.countRestored("topologySnapshots", 1);
             }
         }
     }

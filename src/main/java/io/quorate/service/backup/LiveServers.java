@@ -29,15 +29,15 @@ final class LiveServers {
 
     /** Starts probes in parallel. */
     void prefetch(Stream<InstanceKey> keys) {
-        keys.forEach(key -> results.computeIfAbsent(key, this::start));
+        keys.forEach(key -> results.computeIfAbsent(key, this::startProbe));
     }
 
     /** Empty if the server is unreachable. */
     Optional<Instance> get(InstanceKey key) {
-        return results.computeIfAbsent(key, this::start).join();
+        return results.computeIfAbsent(key, this::startProbe).join();
     }
 
-    private CompletableFuture<Optional<Instance>> start(InstanceKey key) {
+    private CompletableFuture<Optional<Instance>> startProbe(InstanceKey key) {
         slots.acquireUninterruptibly();
         return probe.apply(key)
                 .whenComplete((result, failure) -> slots.release())

@@ -29,7 +29,7 @@ record MetadataRestore(RestorePlan plan) {
      * Tags that record unfinished work on a server. They are not restored, because the leader would resume that work.
      */
     private static final Set<String> WORK_TAGS =
-            Set.of("isolation-fence", "forced-reconnect", ForgetErrant.KEPT_GTIDS_TAG);
+            Set.of("isolation-fence", "forced-reconnect", ForgetErrant.RETAINED_GTIDS_TAG);
 
     /**
      * Keys that belong to this installation and are never restored or removed. {@code quorate/series} holds the ID by
@@ -40,41 +40,47 @@ record MetadataRestore(RestorePlan plan) {
     private record Tag(InstanceKey server, String name) {}
 
     void addServerMetadata() {
-        ServerMetadata saved = plan.saved.notes();
-        ServerMetadata current = plan.current.notes();
+        ServerMetadata savedMetadata = plan.savedState.metadata();
+        ServerMetadata currentMetadata = plan.currentState.metadata();
         plan.reconcile(
                 "downtimes",
-                downtimes(saved),
-                downtimes(current),
+                downtimes(savedMetadata),
+                downtimes(currentMetadata),
                 (key, downtime) -> new MetadataChange.BeginDowntime(downtime),
                 MetadataChange.EndDowntime::new);
         plan.reconcile(
                 "promotionRules",
-                saved.candidates(),
-                current.candidates(),
+                savedMetadata.candidates(),
+                currentMetadata.candidates(),
                 (key, rule) -> new MetadataChange.RegisterCandidate(key, rule.rule(), rule.registeredAt()),
                 MetadataChange.WithdrawCandidate::new);
-        Map<Tag, String> tags = tags(saved);
+        Map<Tag, String> tags = tags(savedMetadata);
         // The incomplete-data tag is never removed: a server that has lost data since the backup must not become a
         // promotion candidate again.
         plan.reconcile(
                 "tags",
                 tags,
                 filterEntries(
-                        tags(current),
+                        tags(currentMetadata),
                         (tag, value) -> tags.containsKey(tag) || !tag.name().equals(IncompleteData.TAG)),
                 (tag, value) -> new MetadataChange.PutTag(tag.server(), tag.name(), value),
                 tag -> new MetadataChange.DeleteTag(tag.server(), tag.name()));
         plan.reconcile(
                 "unresolvedNames",
-                saved.unresolved(),
-                current.unresolved(),
-                MetadataChange.SetUnresolvedName::new,
-                key -> new MetadataChange.SetUnresolvedName(key, ""));
-        for (Maintenance m : saved.maintenances().values()) {
-            if (m.isActiveAt(plan.now) && !current.maintenances().containsKey(m.key())) {
-                plan.add(new MetadataChange.BeginMaintenance(m.key(), m.owner(), m.reason(), m.begins(), m.ends()));
-                plan.count("maintenances", 1);
+                savedMetadata.hostnameOverrides(),
+                currentMetadata.hostnameOverrides(),
+                MetadataChange.SetHostnameOverride::new,
+                key -> new MetadataChange.SetHostnameOverride(key, ""));
+        for (Maintenance maintenance : savedMetadata.maintenances().values()) {
+            if (maintenance.isActiveAt(plan.now)
+                    && !currentMetadata.maintenances().containsKey(maintenance.key())) {
+                plan.add(new MetadataChange.BeginMaintenance(
+                        maintenance.key(),
+                        maintenance.owner(),
+                        maintenance.reason(),
+                        maintenance.begins(),
+                        maintenance.ends()));
+                plan.countRestored("maintenances", 1);
             }
         }
     }
@@ -85,39 +91,39 @@ record MetadataRestore(RestorePlan plan) {
                 serverMetadata.downtimes(),
                 (key, downtime) -> downtime.isActiveAt(plan.now)
                         && !downtime.isLostInRecovery()
-                        && !plan.current
-                                .notes()
+                        && !plan.currentState
+                                .metadata()
                                 .downtimes()
                                 .getOrDefault(key, downtime)
                                 .isLostInRecovery());
     }
 
     private static Map<Tag, String> tags(ServerMetadata serverMetadata) {
-        Map<Tag, String> all = new LinkedHashMap<>();
+        Map<Tag, String> allTags = new LinkedHashMap<>();
         serverMetadata
                 .tags()
-                .forEach((server, tags) -> tags.forEach((name, value) -> all.put(new Tag(server, name), value)));
-        return filterEntries(all, (tag, value) -> !WORK_TAGS.contains(tag.name()));
+                .forEach((server, tags) -> tags.forEach((name, value) -> allTags.put(new Tag(server, name), value)));
+        return filterEntries(allTags, (tag, value) -> !WORK_TAGS.contains(tag.name()));
     }
 
     void addRegistrations() {
-        Registrations saved = plan.saved.registrations();
-        Registrations current = plan.current.registrations();
+        Registrations savedRegistrations = plan.savedState.registrations();
+        Registrations currentRegistrations = plan.currentState.registrations();
         plan.reconcile(
                 "pools",
-                pools(saved),
-                pools(current),
+                pools(savedRegistrations),
+                pools(currentRegistrations),
                 (name, pool) ->
                         new RegistrationChange.SubmitPool(name, pool.members(), pool.registeredAt(), pool.expiresAt()),
                 name -> new RegistrationChange.SubmitPool(name, new TreeSet<>(), plan.now, plan.now));
         // Skip the attributes under NO_HOST. They record the primary of each cluster domain, which may have changed
         // since the backup.
-        filterEntries(saved.hostAttributes(), (host, attributes) -> !host.equals(Registrations.NO_HOST))
+        filterEntries(savedRegistrations.hostAttributes(), (host, attributes) -> !host.equals(Registrations.NO_HOST))
                 .forEach((host, attributes) -> {
-                    for (var entry : plan.toWrite(
+                    for (var entry : plan.entriesToWrite(
                             "hostAttributes",
                             attributes,
-                            current.hostAttributes().getOrDefault(host, new TreeMap<>()))) {
+                            currentRegistrations.hostAttributes().getOrDefault(host, new TreeMap<>()))) {
                         plan.add(new RegistrationChange.PutHostAttribute(
                                 host,
                                 entry.getKey(),
@@ -136,20 +142,20 @@ record MetadataRestore(RestorePlan plan) {
      * added after the backup.
      */
     void addServers() {
-        List<InstanceKey> missing = plan.saved.fleet().known().stream()
-                .filter(key -> !plan.current.fleet().known().contains(key))
+        List<InstanceKey> missingServers = plan.savedState.fleet().known().stream()
+                .filter(key -> !plan.currentState.fleet().known().contains(key))
                 .toList();
-        plan.addBatches(missing, keys -> new FleetChange.Discover(new TreeSet<>(keys)));
-        plan.count("servers", missing.size());
+        plan.addBatches(missingServers, keys -> new FleetChange.Discover(new TreeSet<>(keys)));
+        plan.countRestored("servers", missingServers.size());
     }
 
     void addKeys(String primaryPrefix) {
-        Map<String, String> saved = clientKeys(plan.saved, primaryPrefix);
-        Map<String, String> current = clientKeys(plan.current, primaryPrefix);
+        Map<String, String> savedPairs = clientKeys(plan.savedState, primaryPrefix);
+        Map<String, String> currentPairs = clientKeys(plan.currentState, primaryPrefix);
         plan.addBatches(
-                plan.toRemove("keys", saved, current),
+                plan.keysToRemove("keys", savedPairs, currentPairs),
                 keys -> new KeyValueChange.WriteKeyValues(List.of(), new TreeMap<>(), new TreeSet<>(keys)));
-        plan.addBatches(plan.toWrite("keys", saved, current), entries -> {
+        plan.addBatches(plan.entriesToWrite("keys", savedPairs, currentPairs), entries -> {
             SortedMap<String, String> pairs = new TreeMap<>();
             entries.forEach(entry -> pairs.put(entry.getKey(), entry.getValue()));
             return new KeyValueChange.PutKeyValues(pairs);

@@ -48,47 +48,50 @@ public record Restore(
     public boolean isStoreEmpty() {
         ReplicatedState state = log.state();
         return state.fleet().known().isEmpty()
-                && state.notes().equals(ServerMetadata.EMPTY)
-                && !state.recoveries().areDisabled()
+                && state.metadata().equals(ServerMetadata.EMPTY)
+                && !state.recoveries().areRecoveriesDisabled()
                 && state.recoveries().recoveries().isEmpty()
                 && MetadataRestore.clientKeys(state, primaryPrefix).isEmpty();
     }
 
     /** What {@link #run} would do. */
-    public RestoreDocument preview(Backup backup, boolean replaces) {
-        return plan(backup, replaces, new LiveServers(probe)).report();
+    public RestoreDocument preview(Backup backup, boolean isReplaceMode) {
+        return plan(backup, isReplaceMode, new LiveServers(probe)).report();
     }
 
     /**
      * Fails with {@link Rejected} if a change is not committed.
      *
-     * @param replaces whether to overwrite and remove current entries, rather than only add missing ones
+     * @param isReplaceMode whether to overwrite and remove current entries, rather than only add missing ones
      */
-    public RestoreDocument run(Backup backup, boolean replaces) {
+    public RestoreDocument run(Backup backup, boolean isReplaceMode) {
         LiveServers servers = new LiveServers(probe);
         // Planning waits for probes, and the state can change meanwhile. So plan once to fill the probe cache, and then
         // plan again against the current state.
-        RestorePlan unused = plan(backup, replaces, servers);
-        RestorePlan plan = plan(backup, replaces, servers);
+        RestorePlan unused = plan(backup, isReplaceMode, servers);
+        RestorePlan plan = plan(backup, isReplaceMode, servers);
         Optional<String> refusal = commit(plan.changes());
         // Restore the clusters again. Meanwhile discovery may have registered a cluster, or removed a restored cluster
         // whose servers were not known yet.
         for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
-            RestorePlan clusters = new RestorePlan(backup, log.state(), replaces, clock.instant());
-            new ClusterRestore(clusters, servers).addClusters();
-            refusal = commit((refusal.isPresent() ? plan(backup, replaces, servers) : clusters).changes());
+            RestorePlan clusterPlan = new RestorePlan(backup, log.state(), isReplaceMode, clock.instant());
+            new ClusterRestore(clusterPlan, servers).addClusters();
+            refusal = commit((refusal.isPresent() ? plan(backup, isReplaceMode, servers) : clusterPlan).changes());
         }
         if (refusal.isPresent()) {
-            throw incomplete(ProblemCode.REFUSED_BY_STATE, refusal.get());
+            throw incompleteRestore(ProblemCode.REFUSED_BY_STATE, refusal.get());
         }
         return plan.report();
     }
 
-    private RestorePlan plan(Backup backup, boolean replaces, LiveServers servers) {
-        RestorePlan plan = new RestorePlan(backup, log.state(), replaces, clock.instant());
+    private RestorePlan plan(Backup backup, boolean isReplaceMode, LiveServers servers) {
+        RestorePlan plan = new RestorePlan(backup, log.state(), isReplaceMode, clock.instant());
         MetadataRestore metadata = new MetadataRestore(plan);
         HistoryRestore history = new HistoryRestore(plan, servers);
-        if (!plan.toWrite("recoveriesDisabled", disabled(plan.saved), disabled(plan.current))
+        if (!plan.entriesToWrite(
+                        "recoveriesDisabled",
+                        recoverySwitchAsMap(plan.savedState),
+                        recoverySwitchAsMap(plan.currentState))
                 .isEmpty()) {
             plan.add(new RecoveryChange.SetRecoveriesDisabled(true));
             plan.warn("Automatic recoveries are disabled, as in the backup; enable-global-recoveries enables them");
@@ -109,7 +112,10 @@ public record Restore(
         history.addAudits();
         history.addTopologies();
         metadata.addKeys(primaryPrefix);
-        if (!plan.toRemove("recoveriesDisabled", disabled(plan.saved), disabled(plan.current))
+        if (!plan.keysToRemove(
+                        "recoveriesDisabled",
+                        recoverySwitchAsMap(plan.savedState),
+                        recoverySwitchAsMap(plan.currentState))
                 .isEmpty()) {
             plan.add(new RecoveryChange.SetRecoveriesDisabled(false));
             plan.warn("Automatic recoveries are enabled, as in the backup");
@@ -121,37 +127,37 @@ public record Restore(
      * Represents the global recovery switch as a map with one entry while recoveries are disabled, so that
      * {@code RestorePlan} can compare it like other entries.
      */
-    private static Map<String, Boolean> disabled(ReplicatedState state) {
-        return state.recoveries().areDisabled() ? Map.of("global", true) : Map.of();
+    private static Map<String, Boolean> recoverySwitchAsMap(ReplicatedState state) {
+        return state.recoveries().areRecoveriesDisabled() ? Map.of("global", true) : Map.of();
     }
 
     /** Commits the changes in order. Returns the reason of the first refused change; empty if none was refused. */
     private Optional<String> commit(List<Change> changes) {
         List<String> refusals = new ArrayList<>();
-        List<CompletionStage<Outcome>> pending = new ArrayList<>();
-        long bytes = 0;
+        List<CompletionStage<Outcome>> pendingProposals = new ArrayList<>();
+        long pendingBytes = 0;
         for (Change change : changes) {
-            if (bytes >= PIPELINE_BYTES || change instanceof FleetChange || change instanceof RecoveryChange) {
-                await(pending, refusals);
-                bytes = 0;
+            if (pendingBytes >= PIPELINE_BYTES || change instanceof FleetChange || change instanceof RecoveryChange) {
+                await(pendingProposals, refusals);
+                pendingBytes = 0;
             }
-            pending.add(log.propose(change));
-            bytes += Footprint.of(change);
+            pendingProposals.add(log.propose(change));
+            pendingBytes += Footprint.of(change);
         }
-        await(pending, refusals);
+        await(pendingProposals, refusals);
         return refusals.stream().findFirst();
     }
 
-    private static void await(List<CompletionStage<Outcome>> pending, List<String> refusals) {
+    private static void await(List<CompletionStage<Outcome>> pendingProposals, List<String> refusals) {
         try {
-            for (CompletionStage<Outcome> proposal : pending) {
+            for (CompletionStage<Outcome> proposal : pendingProposals) {
                 if (proposal.toCompletableFuture().join() instanceof Outcome.Refused refused) {
                     refusals.add(refused.reason());
                 }
             }
-            pending.clear();
+            pendingProposals.clear();
         } catch (CompletionException e) {
-            throw incomplete(
+            throw incompleteRestore(
                     e.getCause() instanceof ChangeRejected rejected
                             ? Failures.code(rejected)
                             : ProblemCode.OUTCOME_UNKNOWN,
@@ -159,10 +165,11 @@ public record Restore(
         }
     }
 
-    private static Rejected incomplete(ProblemCode code, String reason) {
+    private static Rejected incompleteRestore(ProblemCode code, String reason) {
         return new Rejected(
                 code,
-                "the restore is incomplete: " + reason + ". Running the restore again is safe and applies the remaining changes",
+                "the restore is incomplete: " + reason
+                        + ". Running the restore again is safe and applies the remaining changes",
                 "Fix the cause and run the restore again.");
     }
 }

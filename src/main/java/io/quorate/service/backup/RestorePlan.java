@@ -24,22 +24,22 @@ final class RestorePlan {
      */
     private static final long BATCH_BYTES = 256 * 1024;
 
-    final ReplicatedState saved;
-    final ReplicatedState current;
+    final ReplicatedState savedState;
+    final ReplicatedState currentState;
     final Instant now;
     private final Instant takenAt;
-    private final boolean replaces;
+    private final boolean isReplaceMode;
     private final List<Change> changes = new ArrayList<>();
-    private final Map<String, Integer> restored = new TreeMap<>();
-    private final Map<String, Integer> removed = new TreeMap<>();
-    private final Map<String, Integer> kept = new TreeMap<>();
+    private final Map<String, Integer> restoredCounts = new TreeMap<>();
+    private final Map<String, Integer> removedCounts = new TreeMap<>();
+    private final Map<String, Integer> unchangedCounts = new TreeMap<>();
     private final List<String> warnings = new ArrayList<>();
 
-    RestorePlan(Backup backup, ReplicatedState current, boolean replaces, Instant now) {
-        this.saved = backup.state();
+    RestorePlan(Backup backup, ReplicatedState currentState, boolean isReplaceMode, Instant now) {
+        this.savedState = backup.state();
         this.takenAt = backup.takenAt();
-        this.current = current;
-        this.replaces = replaces;
+        this.currentState = currentState;
+        this.isReplaceMode = isReplaceMode;
         this.now = now;
     }
 
@@ -47,9 +47,9 @@ final class RestorePlan {
         changes.add(change);
     }
 
-    void count(String kind, int entries) {
+    void countRestored(String kind, int entries) {
         if (entries > 0) {
-            restored.merge(kind, entries, Integer::sum);
+            restoredCounts.merge(kind, entries, Integer::sum);
         }
     }
 
@@ -60,29 +60,30 @@ final class RestorePlan {
     /** Adds a change for each entry to write and to remove. */
     <K, V> void reconcile(
             String kind,
-            Map<K, V> wanted,
-            Map<K, V> present,
+            Map<K, V> savedEntries,
+            Map<K, V> currentEntries,
             BiFunction<K, V, Change> put,
             Function<K, Change> remove) {
-        toRemove(kind, wanted, present).forEach(key -> add(remove.apply(key)));
-        toWrite(kind, wanted, present).forEach(entry -> add(put.apply(entry.getKey(), entry.getValue())));
+        keysToRemove(kind, savedEntries, currentEntries).forEach(key -> add(remove.apply(key)));
+        entriesToWrite(kind, savedEntries, currentEntries)
+                .forEach(entry -> add(put.apply(entry.getKey(), entry.getValue())));
     }
 
     /**
      * Returns the entries to write, and counts them for the report: those that the current state lacks and, in replace
      * mode, those whose value differs.
      */
-    <K, V> List<Map.Entry<K, V>> toWrite(String kind, Map<K, V> wanted, Map<K, V> present) {
+    <K, V> List<Map.Entry<K, V>> entriesToWrite(String kind, Map<K, V> savedEntries, Map<K, V> currentEntries) {
         List<Map.Entry<K, V>> writes = new ArrayList<>();
-        wanted.forEach((key, value) -> {
-            V existing = present.get(key);
-            if (existing == null || (replaces && !existing.equals(value))) {
+        savedEntries.forEach((key, value) -> {
+            V existing = currentEntries.get(key);
+            if (existing == null || (isReplaceMode && !existing.equals(value))) {
                 writes.add(Map.entry(key, value));
             } else if (!existing.equals(value)) {
-                kept.merge(kind, 1, Integer::sum);
+                unchangedCounts.merge(kind, 1, Integer::sum);
             }
         });
-        count(kind, writes.size());
+        countRestored(kind, writes.size());
         return writes;
     }
 
@@ -90,23 +91,23 @@ final class RestorePlan {
      * Returns the keys to remove, and counts them for the report. These are the keys that the backup lacks; they are
      * removed only in replace mode.
      */
-    <K, V> List<K> toRemove(String kind, Map<K, V> wanted, Map<K, V> present) {
-        List<K> extra = present.keySet().stream()
-                .filter(key -> !wanted.containsKey(key))
+    <K, V> List<K> keysToRemove(String kind, Map<K, V> savedEntries, Map<K, V> currentEntries) {
+        List<K> extraKeys = currentEntries.keySet().stream()
+                .filter(key -> !savedEntries.containsKey(key))
                 .toList();
-        if (!extra.isEmpty()) {
-            (replaces ? removed : kept).merge(kind, extra.size(), Integer::sum);
+        if (!extraKeys.isEmpty()) {
+            (isReplaceMode ? removedCounts : unchangedCounts).merge(kind, extraKeys.size(), Integer::sum);
         }
-        return replaces ? extra : List.of();
+        return isReplaceMode ? extraKeys : List.of();
     }
 
     /** Splits the items into changes that stay below the size limit. */
-    <T> void addBatches(Collection<T> items, Function<List<T>, Change> change) {
+    <T> void addBatches(Collection<T> items, Function<List<T>, Change> changeFactory) {
         List<T> batch = new ArrayList<>();
         long bytes = 0;
         for (T item : items) {
             if (bytes >= BATCH_BYTES) {
-                add(change.apply(batch));
+                add(changeFactory.apply(batch));
                 batch = new ArrayList<>();
                 bytes = 0;
             }
@@ -115,7 +116,7 @@ final class RestorePlan {
                     Footprint.of(item instanceof Map.Entry<?, ?> pair ? List.of(pair.getKey(), pair.getValue()) : item);
         }
         if (!batch.isEmpty()) {
-            add(change.apply(batch));
+            add(changeFactory.apply(batch));
         }
     }
 
@@ -130,6 +131,6 @@ final class RestorePlan {
     }
 
     RestoreDocument report() {
-        return new RestoreDocument(takenAt, restored, removed, kept, warnings);
+        return new RestoreDocument(takenAt, restoredCounts, removedCounts, unchangedCounts, warnings);
     }
 }

@@ -67,22 +67,22 @@ import java.util.Optional;
  */
 public final class OperationCatalog {
 
-    private static final OperationOption<String> PATTERN = text("pattern").orElse("");
-    private static final OperationOption<Boolean> CLONED = flag("isCloned").orElse(false);
-    private static final OperationOption<Boolean> RESTART = flag("isRestart").orElse(false);
-    private static final OperationOption<Boolean> FORCED = flag("isForced").orElse(false);
+    private static final OperationOption<String> PATTERN = text("pattern").withDefault("");
+    private static final OperationOption<Boolean> CLONED = flag("isCloned").withDefault(false);
+    private static final OperationOption<Boolean> RESTART = flag("isRestart").withDefault(false);
+    private static final OperationOption<Boolean> FORCED = flag("isForced").withDefault(false);
     private static final OperationOption<Boolean> READ_ONLY = flag("readOnly");
-    private static final OperationOption<Boolean> ON = flag("on");
+    private static final OperationOption<Boolean> ENABLED = flag("on");
     private static final OperationOption<Duration> TIMEOUT = seconds("limit");
     private static final OperationOption<Duration> SQL_DELAY = seconds("delay");
     private static final OperationOption<Integer> LIMIT = number("limit");
-    private static final OperationOption<Integer> TIMES = number("times");
+    private static final OperationOption<Integer> ROTATION_COUNT = number("times");
     private static final OperationOption<String> FILE = text("file");
     private static final OperationOption<Optional<String>> OPTIONAL_FILE =
-            matching("file", "text", "(?s).*", Optional::of).orElse(Optional.empty());
-    private static final OperationOption<Long> CONNECTION =
+            matching("file", "text", "(?s).*", Optional::of).withDefault(Optional.empty());
+    private static final OperationOption<Long> CONNECTION_ID =
             matching("connectionId", "number", "\\d{1,18}", Long::valueOf);
-    private static final OperationOption<OracleGtidSet> KEPT =
+    private static final OperationOption<OracleGtidSet> KEPT_GTIDS =
             matching("kept", "transactions", "(?s).*", OracleGtidSet::parse);
     private static final OperationOption<Side> SIDE = matching(
             "side", "source, replica", "source|replica", text -> text.equals("source") ? Side.SOURCE : Side.REPLICA);
@@ -91,56 +91,56 @@ public final class OperationCatalog {
             kind(
                             "relocate replica below",
                             "Moves a replica below another server, by any safe method",
-                            a -> new Relocate(a.key(), a.target()))
+                            args -> new Relocate(args.key(), args.target()))
                     .v1("relocate relocate-below", "Instance %s relocated below %s"),
             kind(
                             "rejoin server below",
                             "Makes a former primary that is back online replicate from its successor",
-                            a -> new Rejoin(a.key(), a.target(), a.get(CLONED)),
+                            args -> new Rejoin(args.key(), args.target(), args.get(CLONED)),
                             CLONED)
                     .v1("rejoin", "Instance %s rejoined below %s")
                     .v1("rejoin/", "Instance %s rejoined"),
             kind(
                             "move-by-gtid replica below",
                             "Moves a replica below another server by GTID",
-                            a -> new MoveByGtid(a.key(), a.target()))
+                            args -> new MoveByGtid(args.key(), args.target()))
                     .v1("move-below-gtid move-gtid", "Instance %s moved below %s by GTID"),
             kind(
                             "move-below replica sibling",
                             "Moves a replica below its sibling by binlog coordinates",
-                            a -> new MoveBelow(a.key(), a.target()))
+                            args -> new MoveBelow(args.key(), args.target()))
                     .v1("move-below", "Instance %s moved below %s"),
             kind(
                             "move-equivalent replica below",
                             "Moves a stopped replica using recorded equivalent coordinates",
-                            a -> new MoveEquivalent(a.key(), a.target()))
+                            args -> new MoveEquivalent(args.key(), args.target()))
                     .v1("move-equivalent", "Instance %s moved below %s by equivalent coordinates"),
-            kind("move-up replica", "Moves a replica up one level", a -> new MoveUp(a.key()))
+            kind("move-up replica", "Moves a replica up one level", args -> new MoveUp(args.key()))
                     .v1("move-up", "Instance %s moved up"),
             kind(
                             "repoint replica below?",
                             "Points a replica at a source with identical binary logs",
-                            a -> new Repoint(a.key(), a.optionalTarget()))
+                            args -> new Repoint(args.key(), args.optionalTarget()))
                     .v1("repoint", "Instance %s repointed at %s")
                     .v1("repoint/", "Instance %s repointed at its master"),
-            kind("detach replica", "Reversibly invalidates a replica's source host", a -> new Detach(a.key()))
+            kind("detach replica", "Reversibly invalidates a replica's source host", args -> new Detach(args.key()))
                     .v1(
                             "detach-replica detach-slave detach-replica-master-host detach-slave-master-host",
                             "Instance %s detached from its master"),
-            kind("reattach replica", "Undoes a detach", a -> new Reattach(a.key()))
+            kind("reattach replica", "Undoes a detach", args -> new Reattach(args.key()))
                     .v1(
                             "reattach-replica reattach-slave reattach-replica-master-host reattach-slave-master-host",
                             "Instance %s reattached to its master"),
             kind(
                             "relocate-replicas source below",
                             "Moves a server's replicas below another server, by any safe method",
-                            a -> new RelocateReplicas(a.key(), a.target(), a.get(PATTERN)),
+                            args -> new RelocateReplicas(args.key(), args.target(), args.get(PATTERN)),
                             PATTERN)
                     .v1("relocate-replicas relocate-slaves", Result.MOVED, "Relocated %3$d replicas of %s below %s"),
             kind(
                             "move-replicas-by-gtid source below",
                             "Moves a server's replicas below another server by GTID",
-                            a -> new MoveReplicasByGtid(a.key(), a.target(), a.get(PATTERN)),
+                            args -> new MoveReplicasByGtid(args.key(), args.target(), args.get(PATTERN)),
                             PATTERN)
                     .v1(
                             "move-replicas-gtid move-slaves-gtid",
@@ -149,38 +149,41 @@ public final class OperationCatalog {
             kind(
                             "move-replicas-up source",
                             "Moves a server's replicas up one level",
-                            a -> new MoveReplicasUp(a.key(), a.get(PATTERN)),
+                            args -> new MoveReplicasUp(args.key(), args.get(PATTERN)),
                             PATTERN)
                     .v1("move-up-replicas move-up-slaves", Result.MOVED, "Moved up %3$d replicas of %s"),
             kind(
                             "repoint-replicas source below",
                             "Points a server's replicas at a source with identical binary logs",
-                            a -> new RepointReplicas(a.key(), a.target(), a.get(PATTERN)),
+                            args -> new RepointReplicas(args.key(), args.target(), args.get(PATTERN)),
                             PATTERN)
                     .v1(
                             "repoint-replicas repoint-slaves repoint-replicas/ repoint-slaves/",
                             Result.MOVED,
                             "Repointed %3$d replicas of %s"),
-            kind("take-siblings replica", "Moves a replica's siblings below it", a -> new TakeSiblings(a.key()))
+            kind("take-siblings replica", "Moves a replica's siblings below it", args -> new TakeSiblings(args.key()))
                     .v1("take-siblings enslave-siblings", "Took %3$d siblings of %s"),
-            kind("take-source replica", "Swaps a replica with its intermediate source", a -> new TakeSource(a.key()))
+            kind(
+                            "take-source replica",
+                            "Swaps a replica with its intermediate source",
+                            args -> new TakeSource(args.key()))
                     .v1("take-master enslave-master", "Instance %s took its master"),
             kind(
                             "make-co-primary replica",
                             "Makes the primary replicate from one of its replicas",
-                            a -> new MakeCoPrimary(a.key()))
+                            args -> new MakeCoPrimary(args.key()))
                     .v1("make-co-master", "Instance %s is co-master of its master now"),
             kind(
                             "make-local-source replica",
                             "Replaces an intermediate source with one of its replicas",
-                            a -> new MakeLocalSource(a.key()))
+                            args -> new MakeLocalSource(args.key()))
                     .v1("make-local-master", "Instance %s is a local master now"),
             kind(
                             "make-primary replica",
                             "Promotes a replica of a dead primary without running a recovery",
-                            a -> new MakePrimary(a.key()))
+                            args -> new MakePrimary(args.key()))
                     .v1("make-master", "Instance %s is the master now"),
-            kind("regroup source", "Moves a server's replicas below the best of them", a -> new Regroup(a.key()))
+            kind("regroup source", "Moves a server's replicas below the best of them", args -> new Regroup(args.key()))
                     .v1(
                             "regroup-replicas regroup-slaves regroup-replicas-gtid regroup-slaves-gtid",
                             Result.PROMOTED,
@@ -188,7 +191,7 @@ public final class OperationCatalog {
             kind(
                             "regroup-binlog-servers source",
                             "Moves a server's binlog servers below the most advanced one",
-                            a -> new RegroupBinlogServers(a.key()))
+                            args -> new RegroupBinlogServers(args.key()))
                     .v1(
                             "regroup-replicas-bls regroup-slaves-bls",
                             Result.PROMOTED,
@@ -196,7 +199,7 @@ public final class OperationCatalog {
             kind(
                             "regroup-by-matching source",
                             "Moves a server's replicas below the best of them by Pseudo-GTID",
-                            a -> new RegroupByMatching(a.key()))
+                            args -> new RegroupByMatching(args.key()))
                     .v1(
                             "regroup-replicas-pgtid regroup-slaves-pgtid",
                             Result.PROMOTED,
@@ -204,69 +207,75 @@ public final class OperationCatalog {
             kind(
                             "match replica below",
                             "Moves a replica below another server by Pseudo-GTID",
-                            a -> new Match(a.key(), a.target()))
+                            args -> new Match(args.key(), args.target()))
                     .v1("match match-below", "Instance %s matched below %s"),
-            kind("match-up replica", "Moves a replica up one level by Pseudo-GTID", a -> new MatchUp(a.key()))
+            kind("match-up replica", "Moves a replica up one level by Pseudo-GTID", args -> new MatchUp(args.key()))
                     .v1("match-up", "Instance %s matched up"),
-            kind("rematch replica", "Recomputes a replica's coordinates by Pseudo-GTID", a -> new Rematch(a.key()))
+            kind(
+                            "rematch replica",
+                            "Recomputes a replica's coordinates by Pseudo-GTID",
+                            args -> new Rematch(args.key()))
                     .v1("rematch", "Instance %s matched below its master anew"),
             kind(
                             "match-replicas source below",
                             "Moves a server's replicas below another server by Pseudo-GTID",
-                            a -> new MatchReplicas(a.key(), a.target(), a.get(PATTERN)),
+                            args -> new MatchReplicas(args.key(), args.target(), args.get(PATTERN)),
                             PATTERN)
                     .v1("match-replicas match-slaves", Result.NEW_SOURCE, "Matched %3$d replicas of %s below %s"),
             kind(
                             "match-replicas-up source",
                             "Moves a server's replicas up one level by Pseudo-GTID",
-                            a -> new MatchReplicasUp(a.key(), a.get(PATTERN)),
+                            args -> new MatchReplicasUp(args.key(), args.get(PATTERN)),
                             PATTERN)
                     .v1("match-up-replicas match-up-slaves", Result.NEW_SOURCE, "Matched up %3$d replicas of %s"),
             kind(
                             "start-replica key",
                             "Starts both replication threads and checks that they run",
-                            a -> new StartReplica(a.key(), a.get(RESTART)),
+                            args -> new StartReplica(args.key(), args.get(RESTART)),
                             RESTART)
                     .v1("start-replica start-slave", "Replica started: %s", Map.of("isRestart", "false"))
                     .v1("restart-replica restart-slave", "Replica restarted: %s", Map.of("isRestart", "true")),
-            kind("stop-replica key", "Stops both replication threads", a -> new StopReplica(a.key()))
+            kind("stop-replica key", "Stops both replication threads", args -> new StopReplica(args.key()))
                     .v1("stop-replica stop-slave", "Replica stopped: %s"),
             kind(
                             "stop-replica-nicely key",
                             "Stops a replica after it has applied its relay logs",
-                            a -> new StopReplicaNicely(a.key(), a.get(TIMEOUT)),
+                            args -> new StopReplicaNicely(args.key(), args.get(TIMEOUT)),
                             TIMEOUT)
                     .v1("stop-replica-nice stop-slave-nice", "Replica stopped nicely: %s"),
-            kind("reset-replica key", "Removes a server's replication settings", a -> new ResetReplica(a.key()))
+            kind("reset-replica key", "Removes a server's replication settings", args -> new ResetReplica(args.key()))
                     .v1("reset-replica reset-slave", "Replica reset on %s"),
-            kind("skip-query key", "Skips the transaction that stopped the SQL thread", a -> new SkipQuery(a.key()))
+            kind(
+                            "skip-query key",
+                            "Skips the transaction that stopped the SQL thread",
+                            args -> new SkipQuery(args.key()))
                     .v1("skip-query", "Query skipped on %s"),
             kind(
                             "delay-replication key",
                             "Sets the replication delay",
-                            a -> new DelayReplication(a.key(), a.get(SQL_DELAY)),
+                            args -> new DelayReplication(args.key(), args.get(SQL_DELAY)),
                             SQL_DELAY)
                     .v1("delay-replication/:seconds", Result.DELAY, "Replication delayed: %s"),
-            kind("renew-account key", "Sets the replication credentials again", a -> new RenewAccount(a.key()))
+            kind("renew-account key", "Sets the replication credentials again", args -> new RenewAccount(args.key()))
                     .v1("change-master-credentials", "Replication credentials renewed on %s"),
-            kind("enable-gtid key", "Enables GTID auto-positioning", a -> new EnableGtid(a.key()))
+            kind("enable-gtid key", "Enables GTID auto-positioning", args -> new EnableGtid(args.key()))
                     .v1("enable-gtid", "Enabled GTID on %s"),
-            kind("disable-gtid key", "Disables GTID auto-positioning", a -> new DisableGtid(a.key()))
+            kind("disable-gtid key", "Disables GTID auto-positioning", args -> new DisableGtid(args.key()))
                     .v1("disable-gtid", "Disabled GTID on %s"),
             kind(
                             "forget-errant key",
                             "Removes errant GTIDs from a replica, deleting its binary logs",
-                            a -> new ForgetErrant(a.key()))
+                            args -> new ForgetErrant(args.key()))
                     .v1("gtid-errant-reset-master", "Removed errant GTID on %s and issued RESET MASTER"),
             kind(
                     "restore-history key",
                     "Resumes an interrupted errant GTID reset",
-                    a -> new RestoreHistory(a.key(), a.get(KEPT)),
-                    KEPT),
+                    args -> new RestoreHistory(args.key(), args.get(KEPT_GTIDS)),
+                    KEPT_GTIDS),
             kind(
                             "inject-errant key",
                             "Commits errant GTIDs as empty transactions on the primary",
-                            a -> new InjectErrant(a.key(), a.get(LIMIT)),
+                            args -> new InjectErrant(args.key(), args.get(LIMIT)),
                             LIMIT)
                     .v1(
                             "gtid-errant-inject-empty",
@@ -274,16 +283,16 @@ public final class OperationCatalog {
             kind(
                             "switch-read-only key",
                             "Makes a server read-only or writable",
-                            a -> new SwitchReadOnly(a.key(), a.get(READ_ONLY)),
+                            args -> new SwitchReadOnly(args.key(), args.get(READ_ONLY)),
                             READ_ONLY)
                     .v1("set-read-only", "Server set as read-only: %s", Map.of("readOnly", "true"))
                     .v1("set-writeable", "Server set as writeable: %s", Map.of("readOnly", "false")),
             kind(
                             "switch-semi-sync key",
                             "Enables or disables the source or replica side of semi-sync",
-                            a -> new SwitchSemiSync(a.key(), a.get(SIDE), a.get(ON)),
+                            args -> new SwitchSemiSync(args.key(), args.get(SIDE), args.get(ENABLED)),
                             SIDE,
-                            ON)
+                            ENABLED)
                     .v1(
                             "enable-semi-sync-master enable-semi-sync-source",
                             "semi-sync master enabled on %s",
@@ -300,26 +309,30 @@ public final class OperationCatalog {
                             "disable-semi-sync-replica",
                             "semi-sync replica disabled on %s",
                             Map.of("side", "replica", "on", "false")),
-            kind("flush-logs key", "Rotates the binary log", a -> new FlushLogs(a.key(), a.get(TIMES)), TIMES)
+            kind(
+                            "flush-logs key",
+                            "Rotates the binary log",
+                            args -> new FlushLogs(args.key(), args.get(ROTATION_COUNT)),
+                            ROTATION_COUNT)
                     .v1("flush-binary-logs", "Binary logs flushed on: %s", Map.of("times", "1")),
             kind(
                             "flush-logs-until key",
                             "Rotates the binary log until the given file is current",
-                            a -> new FlushLogsUntil(a.key(), a.get(FILE)),
+                            args -> new FlushLogsUntil(args.key(), args.get(FILE)),
                             FILE)
                     .v1("flush-binary-logs/:logFile", "Binary logs flushed on: %s"),
             kind(
                             "purge-logs key",
                             "Deletes the binary logs before a file",
-                            a -> new PurgeLogs(a.key(), a.get(OPTIONAL_FILE), a.get(FORCED)),
+                            args -> new PurgeLogs(args.key(), args.get(OPTIONAL_FILE), args.get(FORCED)),
                             OPTIONAL_FILE,
                             FORCED)
                     .v1("purge-binary-logs/:logFile", "Binary logs purged on: %s"),
             kind(
                             "end-query key",
                             "Kills a connection's query",
-                            a -> new EndQuery(a.key(), a.get(CONNECTION)),
-                            CONNECTION)
+                            args -> new EndQuery(args.key(), args.get(CONNECTION_ID)),
+                            CONNECTION_ID)
                     .v1("kill-query/:process", "Query killed on: %s"));
 
     private OperationCatalog() {}

@@ -53,9 +53,9 @@ public record OperationKind(
      *     if any, that the route takes instead of a target server.
      * @param message the format of the response message; its arguments are the instance, the target and the number of
      *     moved replicas
-     * @param preset the options that the name implies
+     * @param impliedOptions the options that the name implies
      */
-    public record Command(List<String> names, Result result, String message, Map<String, String> preset) {}
+    public record Command(List<String> names, Result result, String message, Map<String, String> impliedOptions) {}
 
     /** @param signature the name and the roles, separated by spaces */
     static OperationKind kind(
@@ -69,20 +69,21 @@ public record OperationKind(
         return v1(names, message, Map.of());
     }
 
-    OperationKind v1(String names, String message, Map<String, String> preset) {
-        return with(new Command(List.of(names.split(" ")), Result.INSTANCE, message, preset));
+    OperationKind v1(String names, String message, Map<String, String> impliedOptions) {
+        return withCommand(new Command(List.of(names.split(" ")), Result.INSTANCE, message, impliedOptions));
     }
 
     OperationKind v1(String names, Result result, String message) {
-        return with(new Command(List.of(names.split(" ")), result, message, Map.of()));
+        return withCommand(new Command(List.of(names.split(" ")), result, message, Map.of()));
     }
 
-    private OperationKind with(Command command) {
-        List<Command> all = Stream.concat(commands.stream(), Stream.of(command)).toList();
-        return new OperationKind(name, roles, summary, factory, options, all);
+    private OperationKind withCommand(Command command) {
+        List<Command> allCommands =
+                Stream.concat(commands.stream(), Stream.of(command)).toList();
+        return new OperationKind(name, roles, summary, factory, options, allCommands);
     }
 
-    public Optional<String> target() {
+    public Optional<String> targetRole() {
         return roles.stream().skip(1).findFirst().map(role -> role.replace("?", ""));
     }
 
@@ -91,30 +92,33 @@ public record OperationKind(
     }
 
     public OperationDocument document() {
-        List<OperationDocument.Option> described = options.stream()
-                .map(o -> new OperationDocument.Option(
-                        o.name(), o.kind(), o.fallback().isEmpty()))
+        List<OperationDocument.Option> optionDocuments = options.stream()
+                .map(option -> new OperationDocument.Option(
+                        option.name(), option.kind(), option.defaultValue().isEmpty()))
                 .toList();
-        return new OperationDocument(name, summary, roles.get(0), target(), needsTarget(), described);
+        return new OperationDocument(name, summary, roles.get(0), targetRole(), needsTarget(), optionDocuments);
     }
 
     /** Refuses unknown, missing and malformed options. */
-    public Operation make(InstanceKey instance, Optional<InstanceKey> target, Map<String, String> given) {
-        List<String> known = options.stream().map(OperationOption::name).toList();
-        List<String> unknown = given.keySet().stream()
-                .filter(key -> !known.contains(key))
+    public Operation createOperation(
+            InstanceKey instance, Optional<InstanceKey> target, Map<String, String> givenOptions) {
+        List<String> knownOptions = options.stream().map(OperationOption::name).toList();
+        List<String> unknownOptions = givenOptions.keySet().stream()
+                .filter(key -> !knownOptions.contains(key))
                 .sorted()
                 .toList();
-        if (!unknown.isEmpty()) {
-            throw Rejected.field("options", "has unknown entries " + unknown + "; " + name + " accepts " + known);
+        if (!unknownOptions.isEmpty()) {
+            throw Rejected.invalidField(
+                    "options", "has unknown entries " + unknownOptions + "; " + name + " accepts " + knownOptions);
         }
         if (needsTarget() && target.isEmpty()) {
-            throw Rejected.field("target", "is missing; " + name + " needs a server for the role '" + roles.get(1) + "'");
+            throw Rejected.invalidField(
+                    "target", "is missing; " + name + " needs a server for the role '" + roles.get(1) + "'");
         }
         try {
-            return factory.apply(new Arguments(instance, target, given));
+            return factory.apply(new Arguments(instance, target, givenOptions));
         } catch (IllegalArgumentException e) {
-            throw Rejected.field("options", "is invalid for " + name + ": " + Failures.messageOf(e));
+            throw Rejected.invalidField("options", "is invalid for " + name + ": " + Failures.messageOf(e));
         }
     }
 }

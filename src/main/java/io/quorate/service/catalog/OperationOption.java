@@ -13,9 +13,10 @@ import java.util.function.Function;
  *
  * @param kind the type, as API v2 describes it
  * @param parser returns empty for text of the wrong type
- * @param fallback empty for a required option
+ * @param defaultValue empty for a required option
  */
-public record OperationOption<T>(String name, String kind, Function<String, Optional<T>> parser, Optional<T> fallback) {
+public record OperationOption<T>(
+        String name, String kind, Function<String, Optional<T>> parser, Optional<T> defaultValue) {
 
     static OperationOption<String> text(String name) {
         return matching(name, "text", "(?s).*", text -> text);
@@ -33,31 +34,32 @@ public record OperationOption<T>(String name, String kind, Function<String, Opti
         return matching(name, "seconds", "\\d{1,9}", text -> Duration.ofSeconds(Long.parseLong(text)));
     }
 
-    static <T> OperationOption<T> matching(String name, String kind, String regex, Function<String, T> convert) {
+    static <T> OperationOption<T> matching(String name, String kind, String regex, Function<String, T> converter) {
         return new OperationOption<>(
                 name,
                 kind,
-                text -> text.matches(regex) ? Optional.of(convert.apply(text)) : Optional.empty(),
+                text -> text.matches(regex) ? Optional.of(converter.apply(text)) : Optional.empty(),
                 Optional.empty());
     }
 
-    OperationOption<T> orElse(T value) {
+    OperationOption<T> withDefault(T value) {
         return new OperationOption<>(name, kind, parser, Optional.of(value));
     }
 
     T read(Map<String, String> options) {
         String text = options.get(name);
         if (text == null) {
-            return fallback.orElseThrow(() -> Rejected.field("options", "has no '" + name + "', which is required"));
+            return defaultValue.orElseThrow(
+                    () -> Rejected.invalidField("options", "has no '" + name + "', which is required"));
         }
         try {
-            return parser.apply(text).orElseThrow(() -> invalid(text, "expected " + kind));
+            return parser.apply(text).orElseThrow(() -> invalidValue(text, "expected " + kind));
         } catch (GtidSyntaxException e) {
-            throw invalid(text, Failures.messageOf(e));
+            throw invalidValue(text, Failures.messageOf(e));
         }
     }
 
-    private Rejected invalid(String text, String reason) {
-        return Rejected.field("options." + name, "is '" + text + "'; " + reason);
+    private Rejected invalidValue(String text, String reason) {
+        return Rejected.invalidField("options." + name, "is '" + text + "'; " + reason);
     }
 }

@@ -36,8 +36,8 @@ final class ImportDraft {
     }
 
     private static final int BATCH_SIZE = 200;
-    private static final int MAX_NAME = 255;
-    private static final int MAX_TEXT = 1024;
+    private static final int MAX_NAME_LENGTH = 255;
+    private static final int MAX_TEXT_LENGTH = 1024;
 
     private final List<List<Change>> batches = new ArrayList<>();
     private final List<Change> batch = new ArrayList<>();
@@ -92,37 +92,39 @@ final class ImportDraft {
                         total(kind, Result.SKIPPED),
                         total(kind, Result.REMOVED)))
                 .toList();
-        return new ImportPlan(batches, new ImportReport(rows, state.recoveries().areDisabled(), warnings));
+        return new ImportPlan(batches, new ImportReport(rows, state.recoveries().areRecoveriesDisabled(), warnings));
     }
 
     private int total(Kind kind, Result result) {
         return counts.getOrDefault(Map.entry(kind, result), 0);
     }
 
-    static InstanceKey key(String server) {
+    static InstanceKey parseKey(String server) {
         return InstanceKey.parse(server, 0)
                 .filter(key ->
-                        key.isValid() && key.port() <= 65_535 && key.host().length() <= MAX_NAME)
-                .orElseThrow(() -> Rejected.field("server", "is '" + text(server) + "'; expected host:port"));
+                        key.isValid() && key.port() <= 65_535 && key.host().length() <= MAX_NAME_LENGTH)
+                .orElseThrow(
+                        () -> Rejected.invalidField("server", "is '" + truncate(server) + "'; expected host:port"));
     }
 
-    static String name(String field, String value) {
-        if (value.isEmpty() || value.length() > MAX_NAME) {
-            throw Rejected.field(field, "has " + value.length() + " characters; expected 1 to " + MAX_NAME);
+    static String requireValidName(String field, String value) {
+        if (value.isEmpty() || value.length() > MAX_NAME_LENGTH) {
+            throw Rejected.invalidField(
+                    field, "has " + value.length() + " characters; expected 1 to " + MAX_NAME_LENGTH);
         }
         return value;
     }
 
     /** Free text is shortened rather than refused. */
-    static String text(String value) {
-        return value.codePointCount(0, value.length()) <= MAX_TEXT
+    static String truncate(String value) {
+        return value.codePointCount(0, value.length()) <= MAX_TEXT_LENGTH
                 ? value
-                : value.substring(0, value.offsetByCodePoints(0, MAX_TEXT));
+                : value.substring(0, value.offsetByCodePoints(0, MAX_TEXT_LENGTH));
     }
 
-    static Instant time(Instant value) {
+    static Instant requireValidTime(Instant value) {
         if (value.isBefore(Instant.EPOCH) || value.isAfter(Instant.parse("9999-12-31T23:59:59Z"))) {
-            throw Rejected.field("time", "is " + value + "; expected a year from 1970 to 9999");
+            throw Rejected.invalidField("time", "is " + value + "; expected a year from 1970 to 9999");
         }
         return value;
     }

@@ -1,7 +1,5 @@
 package io.quorate.service.imports;
 
-import static io.quorate.service.imports.ImportDraft.key;
-
 import io.quorate.api.v2.ImportReport;
 import io.quorate.api.v2.ImportRequest;
 import io.quorate.api.v2.ProblemCode;
@@ -39,7 +37,7 @@ public record ImportPlan(List<List<Change>> batches, ImportReport report) {
     public static ImportPlan of(
             ImportRequest request, boolean replace, ReplicatedState state, Values settings, Instant now) {
         ImportDraft draft = new ImportDraft(state);
-        boolean wasDisabled = state.recoveries().areDisabled();
+        boolean wasDisabled = state.recoveries().areRecoveriesDisabled();
         if (request.recoveriesDisabled() && !wasDisabled) {
             draft.add(new RecoveryChange.SetRecoveriesDisabled(true));
         }
@@ -51,42 +49,43 @@ public record ImportPlan(List<List<Change>> batches, ImportReport report) {
             if (replace) {
                 draft.add(new RecoveryChange.SetRecoveriesDisabled(false));
             } else {
-                draft.warn("Recoveries are enabled in the imported state but stay disabled here; --replace enables them");
+                draft.warn(
+                        "Recoveries are enabled in the imported state but stay disabled here; --replace enables them");
             }
         }
         return draft.finish();
     }
 
     private static void addServers(ImportRequest request, ImportDraft draft) {
-        List<InstanceKey> unknown = new ArrayList<>();
-        request.servers().stream().map(ImportDraft::key).distinct().forEach(key -> {
+        List<InstanceKey> newServers = new ArrayList<>();
+        request.servers().stream().map(ImportDraft::parseKey).distinct().forEach(key -> {
             boolean isKnown = draft.state().fleet().known().contains(key);
             draft.count(Kind.SERVERS, isKnown ? Result.UNCHANGED : Result.IMPORTED);
             if (!isKnown) {
-                unknown.add(key);
+                newServers.add(key);
             }
         });
-        for (int from = 0; from < unknown.size(); from += SERVERS_PER_CHANGE) {
+        for (int from = 0; from < newServers.size(); from += SERVERS_PER_CHANGE) {
             draft.add(new FleetChange.Discover(
-                    new TreeSet<>(unknown.subList(from, Math.min(unknown.size(), from + SERVERS_PER_CHANGE)))));
+                    new TreeSet<>(newServers.subList(from, Math.min(newServers.size(), from + SERVERS_PER_CHANGE)))));
             draft.endBatch();
         }
     }
 
     /** Stops after the first batch in which a change fails or is refused. */
     public CompletionStage<ImportReport> commit(ReplicatedLog log) {
-        CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+        CompletionStage<Void> committedBatches = CompletableFuture.completedFuture(null);
         for (List<Change> batch : batches) {
-            done = done.thenCompose(previous -> CompletableFuture.allOf(batch.stream()
+            committedBatches = committedBatches.thenCompose(ignored -> CompletableFuture.allOf(batch.stream()
                     .map(change -> log.propose(change)
-                            .thenAccept(ImportPlan::requireDone)
+                            .thenAccept(ImportPlan::requireAccepted)
                             .toCompletableFuture())
                     .toArray(CompletableFuture[]::new)));
         }
-        return done.thenApply(all -> report);
+        return committedBatches.thenApply(ignored -> report);
     }
 
-    private static void requireDone(Outcome outcome) {
+    private static void requireAccepted(Outcome outcome) {
         if (outcome instanceof Outcome.Refused refused) {
             throw new Rejected(
                     ProblemCode.REFUSED_BY_STATE,

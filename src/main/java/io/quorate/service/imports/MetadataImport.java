@@ -1,9 +1,9 @@
 package io.quorate.service.imports;
 
-import static io.quorate.service.imports.ImportDraft.key;
-import static io.quorate.service.imports.ImportDraft.name;
-import static io.quorate.service.imports.ImportDraft.text;
-import static io.quorate.service.imports.ImportDraft.time;
+import static io.quorate.service.imports.ImportDraft.parseKey;
+import static io.quorate.service.imports.ImportDraft.requireValidName;
+import static io.quorate.service.imports.ImportDraft.requireValidTime;
+import static io.quorate.service.imports.ImportDraft.truncate;
 
 import io.quorate.api.v2.ImportRequest;
 import io.quorate.api.v2.ImportRequest.ImportedAlias;
@@ -39,22 +39,22 @@ import java.util.stream.Stream;
 record MetadataImport(ImportDraft draft, boolean replace, Values settings, Instant now) {
 
     void add(ImportRequest request) {
-        request.downtimes().forEach(this::downtime);
-        request.maintenances().forEach(this::maintenance);
-        request.promotionRules().forEach(this::rule);
-        request.tags().forEach(this::tag);
-        request.hostnames().forEach(this::hostname);
-        request.aliases().forEach(this::alias);
+        request.downtimes().forEach(this::importDowntime);
+        request.maintenances().forEach(this::importMaintenance);
+        request.promotionRules().forEach(this::importPromotionRule);
+        request.tags().forEach(this::importTag);
+        request.hostnames().forEach(this::importHostname);
+        request.aliases().forEach(this::importAlias);
         request.poolMembers().stream()
                 .collect(Collectors.groupingBy(ImportedPoolMember::pool, TreeMap::new, Collectors.toList()))
-                .forEach(this::pool);
+                .forEach(this::importPool);
         if (replace) {
-            removeEnded(request);
+            removeObsoleteEntries(request);
         }
     }
 
     private ServerMetadata metadata() {
-        return draft.state().notes();
+        return draft.state().metadata();
     }
 
     /** @param isSame whether the stored entry equals the imported one; empty if none is stored */
@@ -65,14 +65,20 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
             draft.add(change);
             draft.count(kind, Result.IMPORTED);
         } else {
-            draft.skip(kind, "Kept the stored " + subject + ", which differs from the imported entry; --replace overwrites it");
+            draft.skip(
+                    kind,
+                    "Kept the stored " + subject + ", which differs from the imported entry; --replace overwrites it");
         }
     }
 
-    private void downtime(ImportedPeriod period) {
-        InstanceKey key = key(period.server());
+    private void importDowntime(ImportedPeriod period) {
+        InstanceKey key = parseKey(period.server());
         Downtime downtime = new Downtime(
-                key, text(period.owner()), text(period.reason()), time(period.begins()), time(period.ends()));
+                key,
+                truncate(period.owner()),
+                truncate(period.reason()),
+                requireValidTime(period.begins()),
+                requireValidTime(period.ends()));
         if (!downtime.isActiveAt(now)) {
             draft.count(Kind.DOWNTIMES, Result.SKIPPED);
             return;
@@ -88,9 +94,9 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
     }
 
     /** A stored maintenance is never replaced: it may be the lock of a running operation. */
-    private void maintenance(ImportedPeriod period) {
-        InstanceKey key = key(period.server());
-        if (!time(period.ends()).isAfter(now)) {
+    private void importMaintenance(ImportedPeriod period) {
+        InstanceKey key = parseKey(period.server());
+        if (!requireValidTime(period.ends()).isAfter(now)) {
             draft.count(Kind.MAINTENANCES, Result.SKIPPED);
             return;
         }
@@ -101,13 +107,13 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
                         .filter(stored -> stored.isActiveAt(now))
                         .map(stored -> true),
                 new MetadataChange.BeginMaintenance(
-                        key, text(period.owner()), text(period.reason()), now, Optional.of(period.ends())));
+                        key, truncate(period.owner()), truncate(period.reason()), now, Optional.of(period.ends())));
     }
 
-    private void rule(ImportedRule rule) {
-        InstanceKey key = key(rule.server());
-        Instant expiry =
-                time(rule.registeredAt()).plus(settings.duration(RecoveryKeys.CANDIDATE_INSTANCE_EXPIRE_MINUTES));
+    private void importPromotionRule(ImportedRule rule) {
+        InstanceKey key = parseKey(rule.server());
+        Instant expiry = requireValidTime(rule.registeredAt())
+                .plus(settings.duration(RecoveryKeys.CANDIDATE_INSTANCE_EXPIRE_MINUTES));
         if (!expiry.isAfter(now)) {
             draft.skip(
                     Kind.PROMOTION_RULES,
@@ -126,36 +132,36 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
                 new MetadataChange.RegisterCandidate(key, rule.rule(), rule.registeredAt()));
     }
 
-    private void tag(ImportedTag tag) {
-        InstanceKey key = key(tag.server());
-        String value = text(tag.value());
+    private void importTag(ImportedTag tag) {
+        InstanceKey key = parseKey(tag.server());
+        String value = truncate(tag.value());
         merge(
                 Kind.TAGS,
                 "tag " + tag.name() + " of " + key,
                 Optional.ofNullable(metadata().tags().get(key))
                         .map(tags -> tags.get(tag.name()))
                         .map(value::equals),
-                new MetadataChange.PutTag(key, name("tag", tag.name()), value));
+                new MetadataChange.PutTag(key, requireValidName("tag", tag.name()), value));
     }
 
-    private void hostname(ImportedHostname entry) {
-        InstanceKey key = key(entry.server());
+    private void importHostname(ImportedHostname entry) {
+        InstanceKey key = parseKey(entry.server());
         merge(
                 Kind.HOSTNAMES,
                 "host name of " + key,
-                Optional.ofNullable(metadata().unresolved().get(key)).map(entry.hostname()::equals),
-                new MetadataChange.SetUnresolvedName(key, name("hostname", entry.hostname())));
+                Optional.ofNullable(metadata().hostnameOverrides().get(key)).map(entry.hostname()::equals),
+                new MetadataChange.SetHostnameOverride(key, requireValidName("hostname", entry.hostname())));
     }
 
-    private void alias(ImportedAlias entry) {
-        String cluster = name("cluster", entry.cluster());
-        String alias = name("alias", entry.alias());
+    private void importAlias(ImportedAlias entry) {
+        String cluster = requireValidName("cluster", entry.cluster());
+        String alias = requireValidName("alias", entry.alias());
         // Set no manual alias if DetectClusterAliasQuery provides the alias, because a manual alias would hide later
         // changes of the query's result.
         boolean isCurrent = draft.state()
                 .clusters()
-                .named(cluster)
-                .filter(known -> known.alias().equals(alias))
+                .findByName(cluster)
+                .filter(knownCluster -> knownCluster.alias().equals(alias))
                 .isPresent();
         if ((entry.isDetected() || isCurrent)
                 && !settings.get(ClassificationKeys.DETECT_CLUSTER_ALIAS_QUERY).isEmpty()) {
@@ -174,19 +180,20 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
                             + ", which was lost in a recovery; check that the current primary has it");
             return;
         }
-        Optional<String> holder = Stream.concat(
+        Optional<String> aliasOwner = Stream.concat(
                         metadata().aliasOverrides().entrySet().stream(),
                         draft.state().clusters().byName().entrySet().stream()
-                                .map(known -> Map.entry(
-                                        known.getKey(), known.getValue().alias())))
-                .filter(known ->
-                        known.getValue().equals(alias) && !known.getKey().equals(cluster))
+                                .map(knownCluster -> Map.entry(
+                                        knownCluster.getKey(),
+                                        knownCluster.getValue().alias())))
+                .filter(knownCluster -> knownCluster.getValue().equals(alias)
+                        && !knownCluster.getKey().equals(cluster))
                 .map(Map.Entry::getKey)
                 .findFirst();
-        if (holder.isPresent()) {
+        if (aliasOwner.isPresent()) {
             draft.skip(
                     Kind.ALIASES,
-                    "The alias " + alias + " was not set for " + cluster + ": it belongs to " + holder.get());
+                    "The alias " + alias + " was not set for " + cluster + ": it belongs to " + aliasOwner.get());
             return;
         }
         merge(
@@ -196,11 +203,11 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
                 new MetadataChange.SetAliasOverride(cluster, alias));
     }
 
-    private void pool(String pool, List<ImportedPoolMember> entries) {
+    private void importPool(String pool, List<ImportedPoolMember> entries) {
         SortedSet<InstanceKey> members =
-                entries.stream().map(entry -> key(entry.server())).collect(Collectors.toCollection(TreeSet::new));
-        Instant at = time(entries.get(0).registeredAt());
-        Instant expiry = at.plus(settings.duration(ClassificationKeys.INSTANCE_POOL_EXPIRY_MINUTES));
+                entries.stream().map(entry -> parseKey(entry.server())).collect(Collectors.toCollection(TreeSet::new));
+        Instant registeredAt = requireValidTime(entries.get(0).registeredAt());
+        Instant expiry = registeredAt.plus(settings.duration(ClassificationKeys.INSTANCE_POOL_EXPIRY_MINUTES));
         if (!expiry.isAfter(now)) {
             draft.count(Kind.POOLS, Result.SKIPPED);
             return;
@@ -210,26 +217,28 @@ record MetadataImport(ImportDraft draft, boolean replace, Values settings, Insta
                 "pool " + pool,
                 Optional.ofNullable(draft.state().registrations().pools().get(pool))
                         .filter(stored -> stored.expiresAt().isAfter(now)
-                                && !(replace && stored.registeredAt().isBefore(at)))
+                                && !(replace && stored.registeredAt().isBefore(registeredAt)))
                         .map(stored -> stored.members().equals(members)),
-                new RegistrationChange.SubmitPool(name("pool", pool), members, at, expiry));
+                new RegistrationChange.SubmitPool(requireValidName("pool", pool), members, registeredAt, expiry));
     }
 
     /**
      * Removes the downtimes and promotion rules that the imported servers no longer have in the system being imported.
      * A fenced server keeps its downtime.
      */
-    private void removeEnded(ImportRequest request) {
-        Set<String> downtimed = request.downtimes().stream()
+    private void removeObsoleteEntries(ImportRequest request) {
+        Set<String> downtimedServers = request.downtimes().stream()
                 .filter(period -> period.ends().isAfter(now))
                 .map(ImportedPeriod::server)
                 .collect(Collectors.toSet());
         Set<String> serversWithRule =
                 request.promotionRules().stream().map(ImportedRule::server).collect(Collectors.toSet());
-        ServerStatuses statuses = draft.state().recoveries().servers();
+        ServerStatuses statuses = draft.state().recoveries().serverStatuses();
         for (String server : request.servers()) {
-            InstanceKey key = key(server);
-            if (!downtimed.contains(server) && metadata().downtimes().containsKey(key) && !statuses.isFenced(key)) {
+            InstanceKey key = parseKey(server);
+            if (!downtimedServers.contains(server)
+                    && metadata().downtimes().containsKey(key)
+                    && !statuses.isFenced(key)) {
                 draft.add(new MetadataChange.EndDowntime(key));
                 draft.count(Kind.DOWNTIMES, Result.REMOVED);
             }

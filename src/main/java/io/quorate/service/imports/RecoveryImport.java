@@ -1,9 +1,9 @@
 package io.quorate.service.imports;
 
-import static io.quorate.service.imports.ImportDraft.key;
-import static io.quorate.service.imports.ImportDraft.name;
-import static io.quorate.service.imports.ImportDraft.text;
-import static io.quorate.service.imports.ImportDraft.time;
+import static io.quorate.service.imports.ImportDraft.parseKey;
+import static io.quorate.service.imports.ImportDraft.requireValidName;
+import static io.quorate.service.imports.ImportDraft.requireValidTime;
+import static io.quorate.service.imports.ImportDraft.truncate;
 
 import io.quorate.analysis.DiagnosisCode;
 import io.quorate.api.v2.ImportRequest.ImportedAcknowledgement;
@@ -38,38 +38,43 @@ record RecoveryImport(ImportDraft draft, Values settings, Instant now) {
 
     private static final int MAX_LINES = 200;
 
-    void add(ImportedRecovery source) {
-        boolean blocks = source.isActive()
-                && source.acknowledgement().isEmpty()
-                && time(source.startedAt()).plus(blockPeriod()).isAfter(now);
-        if (!blocks && time(source.startedAt()).isBefore(now.minus(settings.duration(ProcessKeys.AUDIT_PURGE_DAYS)))) {
+    void add(ImportedRecovery importedRecovery) {
+        boolean isBlocking = importedRecovery.isActive()
+                && importedRecovery.acknowledgement().isEmpty()
+                && requireValidTime(importedRecovery.startedAt())
+                        .plus(blockPeriod())
+                        .isAfter(now);
+        if (!isBlocking
+                && requireValidTime(importedRecovery.startedAt())
+                        .isBefore(now.minus(settings.duration(ProcessKeys.AUDIT_PURGE_DAYS)))) {
             draft.count(Kind.RECOVERIES, Result.SKIPPED);
             return;
         }
         // A stored result cannot be changed. An unfinished recovery is therefore stored under a separate UID, and a
         // later import adds a second record once it has finished.
-        String unfinished = name("uid", source.uid()) + "-unfinished";
-        String uid = source.endedAt().isPresent() ? source.uid() : unfinished;
-        if (source.endedAt().isEmpty()) {
-            draft.warn("Recovery " + source.uid() + " of " + source.server()
+        String unfinishedUid = requireValidName("uid", importedRecovery.uid()) + "-unfinished";
+        String uid = importedRecovery.endedAt().isPresent() ? importedRecovery.uid() : unfinishedUid;
+        if (importedRecovery.endedAt().isEmpty()) {
+            draft.warn("Recovery " + importedRecovery.uid() + " of " + importedRecovery.server()
                     + " has not finished and will not be resumed; check its cluster");
         } else {
-            acknowledge(unfinished, new ImportedAcknowledgement("quorate", "finished as " + uid, now));
+            acknowledge(unfinishedUid, new ImportedAcknowledgement("quorate", "finished as " + uid, now));
         }
-        Optional<RecoveryRecord> stored = history().recovery(uid);
+        Optional<RecoveryRecord> storedRecovery = history().recovery(uid);
         draft.endBatch();
-        if (stored.isEmpty() && !register(source, uid, blocks)) {
+        if (storedRecovery.isEmpty() && !register(importedRecovery, uid, isBlocking)) {
             draft.skip(
                     Kind.RECOVERIES,
-                    "Recovery " + uid + " of " + source.server()
+                    "Recovery " + uid + " of " + importedRecovery.server()
                             + " conflicts with a running or unacknowledged Quorate recovery");
             return;
         }
         RecoveryRecord recovery = history().recovery(uid).orElseThrow();
         if (recovery.isImported()) {
-            complete(source, recovery);
+            importOutcome(importedRecovery, recovery);
         }
-        draft.count(Kind.RECOVERIES, history().recovery(uid).equals(stored) ? Result.UNCHANGED : Result.IMPORTED);
+        draft.count(
+                Kind.RECOVERIES, history().recovery(uid).equals(storedRecovery) ? Result.UNCHANGED : Result.IMPORTED);
     }
 
     private RecoveryHistory history() {
@@ -85,87 +90,92 @@ record RecoveryImport(ImportDraft draft, Values settings, Instant now) {
      * forced. Forcing acknowledges the server's earlier recoveries, so it is not done if Quorate has its own
      * unacknowledged recovery of that server.
      */
-    private boolean register(ImportedRecovery source, String uid, boolean blocks) {
-        InstanceKey failed = key(source.server());
+    private boolean register(ImportedRecovery importedRecovery, String uid, boolean isBlocking) {
+        InstanceKey failedServer = parseKey(importedRecovery.server());
         boolean mayForce = history().recoveries().stream()
                 .noneMatch(other -> !other.isImported()
                         && other.acknowledgement().isEmpty()
-                        && other.failure().key().equals(failed));
-        RecoveryKind kind = kind(source.analysis());
-        Optional<RegisterRecovery> accepted = Stream.of(false, mayForce)
+                        && other.failure().key().equals(failedServer));
+        RecoveryKind kind = kindOf(importedRecovery.analysis());
+        Optional<RegisterRecovery> acceptedChange = Stream.of(false, mayForce)
                 .map(isForced -> new RegisterRecovery(
                         uid,
                         kind,
-                        failure(source, kind, blocks),
-                        text(source.node()),
+                        failureSummary(importedRecovery, kind, isBlocking),
+                        truncate(importedRecovery.node()),
                         RecoveryRecord.IMPORTED_EPOCH,
                         0,
                         isForced,
-                        source.startedAt(),
-                        blocks ? blockPeriod() : Duration.ZERO))
+                        importedRecovery.startedAt(),
+                        isBlocking ? blockPeriod() : Duration.ZERO))
                 .filter(change -> change.applyTo(draft.state()).outcome().isDone())
                 .findFirst();
-        accepted.ifPresent(draft::add);
-        return accepted.isPresent();
+        acceptedChange.ifPresent(draft::add);
+        return acceptedChange.isPresent();
     }
 
     /**
      * Maps the imported analysis code to a kind of recovery. An unknown code counts as a primary failover unless it
      * contains "Intermediate", so that its block period still applies.
      */
-    private static RecoveryKind kind(String analysis) {
+    private static RecoveryKind kindOf(String analysis) {
         return DiagnosisCode.ofApiName(analysis)
                 .flatMap(DiagnosisCode::recovery)
                 .orElse(analysis.contains("Intermediate") ? RecoveryKind.INTERMEDIATE_SOURCE : RecoveryKind.PRIMARY);
     }
 
-    private static FailureSummary failure(ImportedRecovery source, RecoveryKind kind, boolean blocks) {
+    private static FailureSummary failureSummary(
+            ImportedRecovery importedRecovery, RecoveryKind kind, boolean isBlocking) {
         // An imported failover stores no successor. Record it under the cluster's new name, the successor's key, so
         // that it still blocks another failover of that cluster.
-        String cluster = source.successor()
-                .filter(successor -> blocks && kind.replacesPrimary())
-                .map(successor -> key(successor).toString())
-                .orElse(text(source.cluster()));
+        String cluster = importedRecovery
+                .successor()
+                .filter(successor -> isBlocking && kind.replacesPrimary())
+                .map(successor -> parseKey(successor).toString())
+                .orElse(truncate(importedRecovery.cluster()));
         return new FailureSummary(
-                key(source.server()),
-                text(source.analysis()),
+                parseKey(importedRecovery.server()),
+                truncate(importedRecovery.analysis()),
                 "imported recovery",
                 List.of(),
                 cluster,
-                text(source.alias()),
+                truncate(importedRecovery.alias()),
                 "",
                 kind == RecoveryKind.PRIMARY,
                 kind == RecoveryKind.CO_PRIMARY,
-                keys(source.replicas()),
+                parseKeys(importedRecovery.replicas()),
                 "");
     }
 
-    private void complete(ImportedRecovery source, RecoveryRecord recovery) {
+    private void importOutcome(ImportedRecovery importedRecovery, RecoveryRecord recovery) {
         String uid = recovery.uid();
         if (recovery.isRunning()) {
             draft.add(new ResolveRecovery(
-                    uid, result(source, recovery.kind()), time(source.endedAt().orElse(source.startedAt()))));
+                    uid,
+                    result(importedRecovery, recovery.kind()),
+                    requireValidTime(importedRecovery.endedAt().orElse(importedRecovery.startedAt()))));
         }
-        source.acknowledgement().ifPresent(acknowledgement -> acknowledge(uid, acknowledgement));
-        if (!source.steps().isEmpty() && history().stepsOf(uid).isEmpty()) {
+        importedRecovery.acknowledgement().ifPresent(acknowledgement -> acknowledge(uid, acknowledgement));
+        if (!importedRecovery.steps().isEmpty() && history().stepsOf(uid).isEmpty()) {
             // The prefix keeps StatusMigration from mistaking an imported message for a change of server status.
             draft.add(new RecordSteps(
                     uid,
-                    source.steps().stream()
+                    importedRecovery.steps().stream()
                             .limit(MAX_LINES)
-                            .map(step -> new RecordSteps.Step(time(step.at()), "imported: " + text(step.message())))
+                            .map(step -> new RecordSteps.Step(
+                                    requireValidTime(step.at()), "imported: " + truncate(step.message())))
                             .toList()));
         }
     }
 
-    private static RecoveryRecord.Result result(ImportedRecovery source, RecoveryKind kind) {
-        Optional<InstanceKey> successor = source.successor().map(ImportDraft::key);
-        List<String> errors = source.endedAt().isEmpty()
+    private static RecoveryRecord.Result result(ImportedRecovery importedRecovery, RecoveryKind kind) {
+        Optional<InstanceKey> successor = importedRecovery.successor().map(ImportDraft::parseKey);
+        List<String> errors = importedRecovery.endedAt().isEmpty()
                 ? List.of("the recovery had not finished when it was imported")
-                : source.errors().stream()
+                : importedRecovery.errors().stream()
                         .filter(error -> !error.isBlank())
                         .limit(MAX_LINES)
-                        .map(ImportDraft::text)
+                        .map(ImportDraft::truncate)
                         .toList();
         // Give a failed recovery a participant too. Without one it would count as having changed nothing, and its block
         // period would end after 30 seconds.
@@ -175,25 +185,25 @@ record RecoveryImport(ImportDraft draft, Values settings, Instant now) {
                 "",
                 "",
                 BinlogCoordinates.NONE,
-                List.of(successor.orElse(key(source.server()))),
-                keys(source.lostReplicas()),
+                List.of(successor.orElse(parseKey(importedRecovery.server()))),
+                parseKeys(importedRecovery.lostReplicas()),
                 errors);
     }
 
     private void acknowledge(String uid, ImportedAcknowledgement acknowledgement) {
         if (history()
                 .recovery(uid)
-                .filter(stored -> stored.acknowledgement().isEmpty())
+                .filter(storedRecovery -> storedRecovery.acknowledgement().isEmpty())
                 .isPresent()) {
             draft.add(new Acknowledge(
                     new Acknowledge.Scope(Acknowledge.Scope.Kind.UID, uid),
-                    text(acknowledgement.owner()),
-                    text(acknowledgement.comment()),
-                    time(acknowledgement.at())));
+                    truncate(acknowledgement.owner()),
+                    truncate(acknowledgement.comment()),
+                    requireValidTime(acknowledgement.at())));
         }
     }
 
-    private static List<InstanceKey> keys(List<String> servers) {
+    private static List<InstanceKey> parseKeys(List<String> servers) {
         return servers.stream()
                 .flatMap(server -> InstanceKey.parse(server).stream())
                 .toList();

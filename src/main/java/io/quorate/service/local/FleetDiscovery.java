@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 /**
  * Sends discovery requests to the supervisors.
  *
- * @param replies the executor on which the returned stages complete, so that the caller's callbacks do not run on a
+ * @param replyExecutor the executor on which the returned stages complete, so that the caller's callbacks do not run on a
  *     supervisor's thread
  */
-public record FleetDiscovery(Supervisors supervisors, Supplier<DiscoverySettings> settings, Executor replies)
+public record FleetDiscovery(Supervisors supervisors, Supplier<DiscoverySettings> settings, Executor replyExecutor)
         implements DiscoveryCommands {
 
     /** Longer than the probers' own timeout, so that the supervisors' reply arrives first. */
@@ -29,7 +29,7 @@ public record FleetDiscovery(Supervisors supervisors, Supplier<DiscoverySettings
                 .discover(key)
                 .toCompletableFuture()
                 .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenCompleteAsync((observation, failure) -> {}, replies);
+                .whenCompleteAsync((observation, failure) -> {}, replyExecutor);
     }
 
     @Override

@@ -12,8 +12,8 @@ import io.quorate.operations.run.RequestRegistry.New;
 import io.quorate.operations.run.RequestRegistry.Registration;
 import io.quorate.operations.run.RequestRegistry.Request;
 import io.quorate.recovery.run.RecoveryOutcome;
-import io.quorate.statemachine.OperationRegistry.Ending;
 import io.quorate.statemachine.OperationRegistry.Entry;
+import io.quorate.statemachine.OperationRegistry.OperationResult;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,11 +27,11 @@ import java.util.function.Supplier;
  */
 public final class IdempotentRequests {
 
-    private record Running(Request request, CompletableFuture<RecoveryOutcome> outcome) {}
+    private record RunningRequest(Request request, CompletableFuture<RecoveryOutcome> outcome) {}
 
     private final RequestRegistry registry;
     private final Tasks tasks;
-    private final ConcurrentMap<String, Running> running = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, RunningRequest> runningRequests = new ConcurrentHashMap<>();
 
     public IdempotentRequests(RequestRegistry registry, Tasks tasks) {
         this.registry = registry;
@@ -46,15 +46,16 @@ public final class IdempotentRequests {
      */
     public CompletionStage<RecoveryOutcome> runOnce(Request request, Supplier<CompletionStage<RecoveryOutcome>> work) {
         CompletableFuture<RecoveryOutcome> outcome = new CompletableFuture<>();
-        Running first = running.putIfAbsent(request.id(), new Running(request, outcome));
-        if (first != null) {
-            return first.request().equals(request)
-                    ? first.outcome()
+        RunningRequest existingRequest =
+                runningRequests.putIfAbsent(request.id(), new RunningRequest(request, outcome));
+        if (existingRequest != null) {
+            return existingRequest.request().equals(request)
+                    ? existingRequest.outcome()
                     : CompletableFuture.completedFuture(
-                            idReused(request, first.request().what()));
+                            idReused(request, existingRequest.request().description()));
         }
-        var unused = tasks.fork(() -> runOrRecall(request, work)).whenComplete((result, failure) -> {
-            running.remove(request.id());
+        var unused = tasks.fork(() -> runOrReturnRecordedOutcome(request, work)).whenComplete((result, failure) -> {
+            runningRequests.remove(request.id());
             if (failure == null) {
                 outcome.complete(result);
             } else {
@@ -64,39 +65,41 @@ public final class IdempotentRequests {
         return outcome;
     }
 
-    private RecoveryOutcome runOrRecall(Request request, Supplier<CompletionStage<RecoveryOutcome>> work) {
+    private RecoveryOutcome runOrReturnRecordedOutcome(
+            Request request, Supplier<CompletionStage<RecoveryOutcome>> work) {
         Registration registration = tasks.await(registry.begin(request));
         if (registration instanceof New) {
             RecoveryOutcome outcome = tasks.await(work.get());
             boolean wasRegistered =
                     outcome instanceof RecoveryOutcome.Completed || outcome instanceof RecoveryOutcome.Interrupted;
             tasks.await(registry.end(
-                    request, wasRegistered ? Optional.of(Ending.recorded(outcome.uid())) : Optional.empty()));
+                    request,
+                    wasRegistered ? Optional.of(OperationResult.ofRecovery(outcome.uid())) : Optional.empty()));
             return outcome;
         }
         if (registration instanceof AlreadyStarted alreadyStarted) {
-            return recorded(request, alreadyStarted.entry());
+            return recordedOutcome(request, alreadyStarted.entry());
         }
         return registration instanceof IdConflict idConflict
-                ? idReused(request, idConflict.entry().what())
+                ? idReused(request, idConflict.entry().description())
                 : refused("an earlier request with the same id was just withdrawn; repeat the request");
     }
 
-    private RecoveryOutcome recorded(Request request, Entry entry) {
-        Optional<String> uid = entry.ending().flatMap(Ending::recovery);
+    private RecoveryOutcome recordedOutcome(Request request, Entry entry) {
+        Optional<String> uid = entry.result().flatMap(OperationResult::recoveryUid);
         RecoveryRecord.Result result = uid.flatMap(registry.log().state().recoveries()::recovery)
                 .flatMap(RecoveryRecord::result)
-                .orElseThrow(() -> OutcomeUnknown.permanent(entry.node() + " began to " + entry.what()
-                        + " under request id " + request.id() + " at " + WallTime.text(entry.touchedAt())
+                .orElseThrow(() -> OutcomeUnknown.permanent(entry.node() + " began to " + entry.description()
+                        + " under request id " + request.id() + " at " + WallTime.text(entry.updatedAt())
                         + " and has not recorded a result; "
-                        + uid.map(known -> "see recovery " + known).orElse("see the recoveries since then")
+                        + uid.map(recoveryUid -> "see recovery " + recoveryUid).orElse("see the recoveries since then")
                         + ". The request is not repeated under this id"));
         return new RecoveryOutcome.Completed(uid.orElseThrow(), result);
     }
 
-    private static RecoveryOutcome idReused(Request request, String what) {
-        return refused(
-                "request id " + request.id() + " was already used to " + what + "; use a new id for each request");
+    private static RecoveryOutcome idReused(Request request, String description) {
+        return refused("request id " + request.id() + " was already used to " + description
+                + "; use a new id for each request");
     }
 
     private static RecoveryOutcome refused(String reason) {

@@ -20,8 +20,8 @@ public final class LimitedDiscovery implements DiscoveryCommands {
 
     private final DiscoveryCommands discovery;
     private final Executor executor;
-    private final Deque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
-    private int running;
+    private final Deque<CompletableFuture<Void>> waitingProbes = new ArrayDeque<>();
+    private int runningCount;
 
     public LimitedDiscovery(DiscoveryCommands discovery, Executor executor) {
         this.discovery = discovery;
@@ -31,7 +31,8 @@ public final class LimitedDiscovery implements DiscoveryCommands {
     @Override
     public CompletionStage<Observation> probe(InstanceKey key) {
         return acquire()
-                .thenComposeAsync(granted -> discovery.probe(key).whenComplete((seen, failure) -> release()), executor);
+                .thenComposeAsync(
+                        ignored -> discovery.probe(key).whenComplete((observation, failure) -> release()), executor);
     }
 
     @Override
@@ -40,24 +41,24 @@ public final class LimitedDiscovery implements DiscoveryCommands {
     }
 
     private synchronized CompletionStage<Void> acquire() {
-        if (running < MAX_RUNNING) {
-            running++;
+        if (runningCount < MAX_RUNNING) {
+            runningCount++;
             return CompletableFuture.completedFuture(null);
         }
-        if (waiting.size() >= MAX_WAITING) {
+        if (waitingProbes.size() >= MAX_WAITING) {
             return CompletableFuture.failedFuture(
                     new LogUnavailable(MAX_WAITING + " discoveries are waiting; retry later"));
         }
-        CompletableFuture<Void> turn = new CompletableFuture<>();
-        waiting.add(turn);
-        return turn;
+        CompletableFuture<Void> permit = new CompletableFuture<>();
+        waitingProbes.add(permit);
+        return permit;
     }
 
     private synchronized void release() {
-        if (waiting.isEmpty()) {
-            running--;
+        if (waitingProbes.isEmpty()) {
+            runningCount--;
         } else {
-            waiting.remove().complete(null);
+            waitingProbes.remove().complete(null);
         }
     }
 }

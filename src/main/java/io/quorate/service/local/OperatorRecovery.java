@@ -45,23 +45,24 @@ public record OperatorRecovery(
     }
 
     @Override
-    public CompletionStage<Recovered> recover(InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
+    public CompletionStage<Recovered> recover(
+            InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
         return request.map(idempotentRequest ->
-                        requests.runOnce(idempotentRequest, () -> requestRecovery(failed, candidate, skipHooks)))
-                .orElseGet(() -> requestRecovery(failed, candidate, skipHooks))
+                        requests.runOnce(idempotentRequest, () -> requestRecovery(failedServer, candidate, skipHooks)))
+                .orElseGet(() -> requestRecovery(failedServer, candidate, skipHooks))
                 .thenApply(OperatorRecovery::toResult);
     }
 
     private CompletionStage<RecoveryOutcome> requestRecovery(
-            InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
+            InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
         return supervisors
-                .recover(failed, candidate, skipHooks)
+                .recover(failedServer, candidate, skipHooks)
                 .toCompletableFuture()
                 .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static Recovered toResult(RecoveryOutcome ended) {
-        if (ended instanceof RecoveryOutcome.Completed completed) {
+    private static Recovered toResult(RecoveryOutcome outcome) {
+        if (outcome instanceof RecoveryOutcome.Completed completed) {
             RecoveryRecord.Result result = completed.result();
             return new Recovered(
                     result.successor(),
@@ -70,9 +71,9 @@ public record OperatorRecovery(
                             .orElse("Recovery attempted but no instance promoted: "
                                     + String.join("; ", result.errors())));
         }
-        String reason = ended instanceof RecoveryOutcome.NotAttempted notAttempted
+        String reason = outcome instanceof RecoveryOutcome.NotAttempted notAttempted
                 ? "Recovery not attempted: " + notAttempted.reason()
-                : ((RecoveryOutcome.Interrupted) ended).reason();
+                : ((RecoveryOutcome.Interrupted) outcome).reason();
         return new Recovered(Optional.empty(), reason);
     }
 }

@@ -33,7 +33,7 @@ public final class OperatorTakeovers implements TakeoverCommands {
     private final Tasks tasks;
 
     /** Starts a command, unless its request ID shows that it was started before. */
-    private final Function<Supplier<CompletionStage<RecoveryOutcome>>, CompletionStage<RecoveryOutcome>> starter;
+    private final Function<Supplier<CompletionStage<RecoveryOutcome>>, CompletionStage<RecoveryOutcome>> commandStarter;
 
     public OperatorTakeovers(TakeoverService service, Tasks tasks) {
         this(service, tasks, Supplier::get);
@@ -42,10 +42,10 @@ public final class OperatorTakeovers implements TakeoverCommands {
     private OperatorTakeovers(
             TakeoverService service,
             Tasks tasks,
-            Function<Supplier<CompletionStage<RecoveryOutcome>>, CompletionStage<RecoveryOutcome>> starter) {
+            Function<Supplier<CompletionStage<RecoveryOutcome>>, CompletionStage<RecoveryOutcome>> commandStarter) {
         this.service = service;
         this.tasks = tasks;
-        this.starter = starter;
+        this.commandStarter = commandStarter;
     }
 
     /**
@@ -53,10 +53,10 @@ public final class OperatorTakeovers implements TakeoverCommands {
      * takeover replaces with the policy of its cluster.
      */
     public static Supplier<TakeoverPolicy> policy(LiveConfiguration configuration) {
-        return configuration.part(c -> new TakeoverPolicy(
+        return configuration.derive(config -> new TakeoverPolicy(
                 RecoveryPolicy.DEFAULT,
-                OperationPolicy.of(c),
-                c.duration(RecoveryKeys.GRACEFUL_TAKEOVER_WINDOW_MILLISECONDS)));
+                OperationPolicy.of(config),
+                config.duration(RecoveryKeys.GRACEFUL_TAKEOVER_WINDOW_MILLISECONDS)));
     }
 
     /** Runs a takeover once, even if the request is repeated. Dry runs always run. */
@@ -70,7 +70,7 @@ public final class OperatorTakeovers implements TakeoverCommands {
                 request.cluster().topology(),
                 request.cluster().alias(),
                 request.cluster().domain(),
-                new TakeoverRequest(request.designated(), request.mayChoose(), request.startsOldPrimary()),
+                new TakeoverRequest(request.designated(), request.mayChooseSuccessor(), request.startsOldPrimary()),
                 request.isDryRun(),
                 request.planId());
         return run(command, () -> service.takeOver(command));
@@ -91,7 +91,7 @@ public final class OperatorTakeovers implements TakeoverCommands {
 
     private CompletionStage<TakeoverOutcome> run(TakeoverCommand command, Supplier<RecoveryOutcome> work) {
         CompletionStage<RecoveryOutcome> outcome =
-                command.isDryRun() ? tasks.fork(work) : starter.apply(() -> tasks.fork(work));
+                command.isDryRun() ? tasks.fork(work) : commandStarter.apply(() -> tasks.fork(work));
         return outcome.thenApply(OperatorTakeovers::toOutcome)
                 .toCompletableFuture()
                 .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

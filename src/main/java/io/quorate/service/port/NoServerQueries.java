@@ -25,25 +25,25 @@ final class NoServerQueries implements ServerQueries {
     }
 
     @Override
-    public CompletionStage<Checked<List<String>>> errantLogs(InstanceKey key) {
-        return none();
+    public CompletionStage<Checked<List<String>>> logsWithErrantTransactions(InstanceKey key) {
+        return refused();
     }
 
     @Override
     public CompletionStage<Checked<Scripts>> transactions(
-            InstanceKey key, OracleGtidSet wanted, Optional<BinlogCoordinates> from, int maxCount) {
-        return none();
+            InstanceKey key, OracleGtidSet gtids, Optional<BinlogCoordinates> from, int maxCount) {
+        return refused();
     }
 
     @Override
     public CompletionStage<Checked<List<String>>> restartStatements(InstanceKey key, String statement) {
-        return none();
+        return refused();
     }
 
     @Override
     public CompletionStage<Checked<BinlogCoordinates>> awaitPosition(
-            InstanceKey key, BinlogCoordinates wanted, Duration timeout) {
-        return none();
+            InstanceKey key, BinlogCoordinates position, Duration timeout) {
+        return refused();
     }
 
     @Override
@@ -51,39 +51,40 @@ final class NoServerQueries implements ServerQueries {
         return new LogQueries() {
             @Override
             public CompletionStage<Checked<Entry>> lastPseudoGtid(InstanceKey key) {
-                return none();
+                return refused();
             }
 
             @Override
             public CompletionStage<Checked<Entry>> find(InstanceKey key, String text) {
-                return none();
+                return refused();
             }
 
             @Override
-            public CompletionStage<Checked<Entry>> lastExecuted(InstanceKey key) {
-                return none();
+            public CompletionStage<Checked<Entry>> lastExecutedEvent(InstanceKey key) {
+                return refused();
             }
 
             @Override
             public CompletionStage<Checked<BinlogCoordinates>> correlate(
-                    InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> at) {
-                return none();
+                    InstanceKey key, InstanceKey otherServer, Optional<BinlogCoordinates> coordinates) {
+                return refused();
             }
 
             @Override
             public CompletionStage<Checked<List<BinlogCoordinates>>> correlateRelayLogs(
-                    InstanceKey key, InstanceKey other, Optional<BinlogCoordinates> at) {
-                return none();
+                    InstanceKey key, InstanceKey otherServer, Optional<BinlogCoordinates> coordinates) {
+                return refused();
             }
 
             @Override
-            public List<EquivalentCoordinates.ServerCoordinates> equivalents(InstanceKey server, BinlogCoordinates at) {
+            public List<EquivalentCoordinates.ServerCoordinates> equivalentCoordinates(
+                    InstanceKey server, BinlogCoordinates coordinates) {
                 return List.of();
             }
         };
     }
 
-    private static <T> CompletionStage<Checked<T>> none() {
+    private static <T> CompletionStage<Checked<T>> refused() {
         return CompletableFuture.completedFuture(
                 Checked.refused(RefusalCode.UNKNOWN_SERVER, "this node runs as 'quorate kv' and monitors no servers"));
     }

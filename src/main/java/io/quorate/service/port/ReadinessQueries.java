@@ -2,7 +2,7 @@ package io.quorate.service.port;
 
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
-import io.quorate.api.v2.WhyDocument;
+import io.quorate.api.v2.RecoveryExplanationDocument;
 import io.quorate.model.nodes.NodesReport;
 import io.quorate.readmodel.ClusterView;
 import io.quorate.readmodel.FleetView;
@@ -24,7 +24,7 @@ public interface ReadinessQueries {
         }
 
         @Override
-        public Optional<WhyDocument> why(ClusterView cluster) {
+        public Optional<RecoveryExplanationDocument> explainRecovery(ClusterView cluster) {
             return Optional.empty();
         }
 
@@ -41,7 +41,7 @@ public interface ReadinessQueries {
     Optional<ReadinessDocument> readiness(ClusterView cluster);
 
     /** Why the cluster is or is not being recovered. Empty on a node that monitors no servers. */
-    Optional<WhyDocument> why(ClusterView cluster);
+    Optional<RecoveryExplanationDocument> explainRecovery(ClusterView cluster);
 
     /** A readiness summary of every cluster, and the filter entries that match nothing. */
     FleetReadiness readiness(FleetView fleet);

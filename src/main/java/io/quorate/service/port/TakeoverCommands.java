@@ -27,8 +27,8 @@ public interface TakeoverCommands {
         }
 
         private CompletionStage<TakeoverOutcome> refused() {
-            return CompletableFuture.completedFuture(new Refused(
-                    List.of(Refusal.of(RefusalCode.UNKNOWN_SERVER, "this node runs as 'quorate kv' and monitors no servers"))));
+            return CompletableFuture.completedFuture(new Refused(List.of(
+                    Refusal.of(RefusalCode.UNKNOWN_SERVER, "this node runs as 'quorate kv' and monitors no servers"))));
         }
     };
 
@@ -36,14 +36,14 @@ public interface TakeoverCommands {
      * A graceful takeover.
      *
      * @param designated the replica to promote; if empty, the only replica or an automatic choice
-     * @param mayChoose whether the successor may be chosen automatically among several replicas
+     * @param mayChooseSuccessor whether the successor may be chosen automatically among several replicas
      * @param startsOldPrimary whether to start replication on the old primary afterwards
      * @param planId the plan ID from a dry run; the takeover runs only if the plan is unchanged
      */
     record PlannedRequest(
             ClusterView cluster,
             Optional<InstanceKey> designated,
-            boolean mayChoose,
+            boolean mayChooseSuccessor,
             boolean startsOldPrimary,
             boolean isDryRun,
             Optional<String> planId) {}

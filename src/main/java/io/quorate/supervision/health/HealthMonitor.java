@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class HealthMonitor {
 
     /** The interval between two calls of {@link #tick}. */
-    public static final Duration TICK = Duration.ofSeconds(1);
+    public static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
 
@@ -49,11 +49,11 @@ public final class HealthMonitor {
     private final MemberReports reports;
     private final List<HealthCheck> checks;
     private final MemberChecks memberChecks;
-    private final HandOverPolicy policy = new HandOverPolicy();
-    private volatile List<HealthProblem> found = List.of();
-    private volatile Set<String> unreachable = Set.of();
-    private List<HealthProblem> logged = List.of();
-    private Set<String> avoided = Set.of();
+    private final LeadershipTransferPolicy policy = new LeadershipTransferPolicy();
+    private volatile List<HealthProblem> detectedProblems = List.of();
+    private volatile Set<String> unreachableNodes = Set.of();
+    private List<HealthProblem> loggedProblems = List.of();
+    private Set<String> excludedSuccessors = Set.of();
 
     public HealthMonitor(Host host, NodeCluster nodeCluster, MemberReports reports, List<HealthCheck> checks) {
         this.host = host;
@@ -66,32 +66,33 @@ public final class HealthMonitor {
     /** Runs the checks once. Must always be called by the same thread. */
     public void tick() {
         NodeClusterStatus status = nodeCluster.status();
-        List<MemberStatus> others = others(status);
+        List<MemberStatus> otherMembers = otherMembers(status);
         List<HealthProblem> problems = new ArrayList<>();
         checks.forEach(check -> check.tick().ifPresent(problems::add));
-        problems.addAll(memberChecks.tick(status, others));
-        found = List.copyOf(problems);
-        unreachable = others.stream()
+        problems.addAll(memberChecks.tick(status, otherMembers));
+        detectedProblems = List.copyOf(problems);
+        unreachableNodes = otherMembers.stream()
                 .map(MemberStatus::id)
                 .filter(memberChecks::isUnreachable)
                 .collect(Collectors.toSet());
 
         ServiceHealth health = health(status);
-        boolean isUnable = health.problems().stream().anyMatch(HealthProblem::preventsFailover);
-        reports.exchange(health.problems(), others, isUnable && leads(status));
-        avoidFailing(health);
-        policy.tick(health, leads(status) && host.isRecovering())
-                .ifPresent(successor -> transfer(status, health, successor));
+        boolean cannotFailOver = health.problems().stream().anyMatch(HealthProblem::preventsFailover);
+        reports.exchange(health.problems(), otherMembers, cannotFailOver && isLeader(status));
+        excludeFailingSuccessors(health);
+        policy.tick(health, isLeader(status) && host.isRecovering())
+                .ifPresent(successor -> transferLeadership(status, health, successor));
         logChanges(health.problems());
     }
 
     /** The problems of this node, the worst first. May be called from any thread. */
     public List<HealthProblem> problems() {
         Optional<HealthProblem> failure = host.failure();
-        List<HealthProblem> others = found;
-        return failure.map(first ->
-                        Stream.concat(Stream.of(first), others.stream().filter(other -> other.code() != first.code())))
-                .orElseGet(others::stream)
+        List<HealthProblem> checkProblems = detectedProblems;
+        return failure.map(hostProblem -> Stream.concat(
+                        Stream.of(hostProblem),
+                        checkProblems.stream().filter(other -> other.code() != hostProblem.code())))
+                .orElseGet(checkProblems::stream)
                 .sorted(Comparator.comparing(HealthProblem::code))
                 .toList();
     }
@@ -101,13 +102,13 @@ public final class HealthMonitor {
         return health(nodeCluster.status());
     }
 
-    /** Lists this node first, and then the others in the order of {@link #others}. */
+    /** Lists this node first, and then the others in the order of {@link #otherMembers}. */
     private ServiceHealth health(NodeClusterStatus status) {
         boolean isVoter = !nodeCluster.isRaft()
                 || status.members().stream().anyMatch(member -> isSelf(status, member) && member.voter());
         List<MemberHealth> members = new ArrayList<>();
-        members.add(new MemberHealth(status.self(), true, leads(status), isVoter, true, Optional.of(problems())));
-        for (MemberStatus other : others(status)) {
+        members.add(new MemberHealth(status.self(), true, isLeader(status), isVoter, true, Optional.of(problems())));
+        for (MemberStatus other : otherMembers(status)) {
             MemberReports.Report report = reports.of(other);
             boolean isLeader = nodeCluster.isRaft()
                     ? status.leader().equals(Optional.of(other.id()))
@@ -115,13 +116,13 @@ public final class HealthMonitor {
             // A follower learns from the leader which nodes are active. That information is outdated once the follower
             // has lost contact with the leader.
             boolean isActive =
-                    other.active() && status.healthy() && !(leads(status) && unreachable.contains(other.id()));
+                    other.active() && status.healthy() && !(isLeader(status) && unreachableNodes.contains(other.id()));
             members.add(new MemberHealth(other.id(), false, isLeader, other.voter(), isActive, report.problems()));
         }
         return new ServiceHealth(members, nodeCluster.isRaft());
     }
 
-    private List<MemberStatus> others(NodeClusterStatus status) {
+    private List<MemberStatus> otherMembers(NodeClusterStatus status) {
         return status.members().stream()
                 .filter(member -> !isSelf(status, member))
                 .toList();
@@ -133,7 +134,7 @@ public final class HealthMonitor {
                 : host.token().equals(member.labels().get("token"));
     }
 
-    private static boolean leads(NodeClusterStatus status) {
+    private static boolean isLeader(NodeClusterStatus status) {
         return status.role().equals("Leader");
     }
 
@@ -141,25 +142,25 @@ public final class HealthMonitor {
      * Tells the replicated log not to transfer leadership to nodes that fail their checks. Otherwise a preferred leader
      * would take back the leadership that it had to give up.
      */
-    private void avoidFailing(ServiceHealth health) {
-        boolean isConnected = !HandOverPolicy.isDisconnected(health.problems());
-        Set<String> failing = health.members().stream()
+    private void excludeFailingSuccessors(ServiceHealth health) {
+        boolean isConnected = !LeadershipTransferPolicy.isDisconnected(health.problems());
+        Set<String> failingNodes = health.members().stream()
                 .filter(member -> !member.isSelf())
                 .filter(member -> member.knownProblems().stream().anyMatch(HealthProblem::preventsFailover)
-                        || (isConnected && HandOverPolicy.isDisconnected(member.knownProblems())))
+                        || (isConnected && LeadershipTransferPolicy.isDisconnected(member.knownProblems())))
                 .map(MemberHealth::id)
                 .collect(Collectors.toSet());
         // Repeat the call on every tick, because a replicated log that is still starting ignores it.
-        if (!failing.isEmpty() || !avoided.isEmpty()) {
-            avoided = failing;
-            nodeCluster.avoid(failing);
+        if (!failingNodes.isEmpty() || !excludedSuccessors.isEmpty()) {
+            excludedSuccessors = failingNodes;
+            nodeCluster.avoidAsTransferTargets(failingNodes);
         }
     }
 
-    private void transfer(NodeClusterStatus status, ServiceHealth health, MemberHealth successor) {
-        MemberStatus target = others(status).get(health.members().indexOf(successor) - 1);
+    private void transferLeadership(NodeClusterStatus status, ServiceHealth health, MemberHealth successor) {
+        MemberStatus target = otherMembers(status).get(health.members().indexOf(successor) - 1);
         nodeCluster
-                .transfer(Optional.of(
+                .transferLeadership(Optional.of(
                         nodeCluster.isRaft() ? target.id() : target.labels().getOrDefault("token", target.id())))
                 .whenComplete((leader, failure) -> {
                     if (failure != null) {
@@ -174,18 +175,21 @@ public final class HealthMonitor {
                         .collect(Collectors.joining(", ")));
     }
 
-    private void logChanges(List<HealthProblem> all) {
-        List<HealthProblem> problems = all.stream()
+    private void logChanges(List<HealthProblem> allProblems) {
+        List<HealthProblem> problems = allProblems.stream()
                 .filter(problem -> !LOGGED_ELSEWHERE.contains(problem.code()))
                 .toList();
-        absent(problems, logged).forEach(problem -> LOG.warn("Health check failed: {}", problem.describe()));
-        absent(logged, problems)
+        problemsMissingFrom(problems, loggedProblems)
+                .forEach(problem -> LOG.warn("Health check failed: {}", problem.describe()));
+        problemsMissingFrom(loggedProblems, problems)
                 .forEach(problem ->
                         LOG.info("Health check passes again: {}", problem.code().apiName()));
-        logged = problems;
+        loggedProblems = problems;
     }
 
-    private static Stream<HealthProblem> absent(List<HealthProblem> these, List<HealthProblem> from) {
-        return these.stream().filter(problem -> from.stream().noneMatch(other -> other.code() == problem.code()));
+    private static Stream<HealthProblem> problemsMissingFrom(
+            List<HealthProblem> problems, List<HealthProblem> otherProblems) {
+        return problems.stream()
+                .filter(problem -> otherProblems.stream().noneMatch(other -> other.code() == problem.code()));
     }
 }

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 public record LabelReports(Consumer<List<String>> publish) implements MemberReports {
 
     @Override
-    public void exchange(List<HealthProblem> own, List<MemberStatus> others, boolean isUrgent) {
-        publish.accept(own.stream().map(problem -> problem.code().apiName()).toList());
+    public void exchange(List<HealthProblem> ownProblems, List<MemberStatus> otherMembers, boolean isUrgent) {
+        publish.accept(
+                ownProblems.stream().map(problem -> problem.code().apiName()).toList());
     }
 
     @Override
@@ -25,7 +26,7 @@ public record LabelReports(Consumer<List<String>> publish) implements MemberRepo
         Optional<List<HealthProblem>> problems = Optional.ofNullable(
                         other.labels().get("problems"))
                 .map(codes -> Stream.of(codes.split(","))
-                        .flatMap(code -> HealthProblem.Code.named(code).stream())
+                        .flatMap(code -> HealthProblem.Code.fromApiName(code).stream())
                         .map(code -> new HealthProblem(code, ""))
                         .toList());
         return other.active() ? new Report(true, problems) : Report.NONE;

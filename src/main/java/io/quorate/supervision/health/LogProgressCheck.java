@@ -13,7 +13,7 @@ public final class LogProgressCheck implements HealthCheck {
     static final int STALLED_TICKS = 15;
 
     private final Supplier<LogProgress> progress;
-    private long applied;
+    private long lastAppliedIndex;
     private int stalledTicks;
 
     public LogProgressCheck(Supplier<LogProgress> progress) {
@@ -22,15 +22,18 @@ public final class LogProgressCheck implements HealthCheck {
 
     @Override
     public Optional<HealthProblem> tick() {
-        LogProgress now = progress.get();
-        stalledTicks = now.applied() == applied && now.expected() > applied ? stalledTicks + 1 : 0;
-        applied = now.applied();
+        LogProgress currentProgress = progress.get();
+        stalledTicks =
+                currentProgress.appliedIndex() == lastAppliedIndex && currentProgress.expectedIndex() > lastAppliedIndex
+                        ? stalledTicks + 1
+                        : 0;
+        lastAppliedIndex = currentProgress.appliedIndex();
         return stalledTicks < STALLED_TICKS
                 ? Optional.empty()
                 : Optional.of(new HealthProblem(
                         HealthProblem.Code.LOG_STALLED,
                         "this node has applied no log entry for " + STALLED_TICKS + " s or more and is "
-                                + (now.expected() - applied)
+                                + (currentProgress.expectedIndex() - lastAppliedIndex)
                                 + " entries behind, so its responses are stale; check the disks of the nodes and the network"
                                 + " between them"));
     }

@@ -19,7 +19,7 @@ final class MemberChecks {
 
     private final MemberReports reports;
     private final boolean isRaft;
-    private Map<String, Integer> silentTicks = Map.of();
+    private Map<String, Integer> ticksWithoutReply = Map.of();
     private int leaderlessTicks;
 
     /** @param isRaft false for the nodes of a shared backend, which need no contact with each other */
@@ -28,7 +28,7 @@ final class MemberChecks {
         this.isRaft = isRaft;
     }
 
-    List<HealthProblem> tick(NodeClusterStatus status, List<MemberStatus> others) {
+    List<HealthProblem> tick(NodeClusterStatus status, List<MemberStatus> otherMembers) {
         List<HealthProblem> problems = new ArrayList<>();
         leaderlessTicks = status.healthy() ? 0 : leaderlessTicks + 1;
         if (leaderlessTicks >= LEADERLESS_TICKS) {
@@ -36,28 +36,33 @@ final class MemberChecks {
                     Code.NO_LEADER,
                     "this node is not in contact with a leader; check "
                             + (isRaft ? "the other nodes and the network" : "the backend database")
-                            + status.notReady().map(reason -> "; " + reason).orElse("")));
+                            + status.notReadyReason()
+                                    .map(reason -> "; " + reason)
+                                    .orElse("")));
         }
-        List<String> unreachable = isRaft ? unreachable(others) : List.of();
-        if (!unreachable.isEmpty()) {
+        List<String> unreachableNodes = isRaft ? updateUnreachableNodes(otherMembers) : List.of();
+        if (!unreachableNodes.isEmpty()) {
             problems.add(new HealthProblem(
                     Code.MEMBER_UNREACHABLE,
-                    "no reply from " + String.join(", ", unreachable) + " for " + UNREACHABLE_TICKS
+                    "no reply from " + String.join(", ", unreachableNodes) + " for " + UNREACHABLE_TICKS
                             + " s or more; check that the node is running and that its Raft port is reachable"));
         }
         return problems;
     }
 
-    private List<String> unreachable(List<MemberStatus> others) {
-        Map<String, Integer> next = new HashMap<>();
-        others.stream()
-                .filter(other -> !reports.of(other).answers())
-                .forEach(other -> next.put(other.id(), silentTicks.getOrDefault(other.id(), 0) + 1));
-        silentTicks = next;
-        return others.stream().map(MemberStatus::id).filter(this::isUnreachable).toList();
+    private List<String> updateUnreachableNodes(List<MemberStatus> otherMembers) {
+        Map<String, Integer> updatedTicks = new HashMap<>();
+        otherMembers.stream()
+                .filter(other -> !reports.of(other).isReachable())
+                .forEach(other -> updatedTicks.put(other.id(), ticksWithoutReply.getOrDefault(other.id(), 0) + 1));
+        ticksWithoutReply = updatedTicks;
+        return otherMembers.stream()
+                .map(MemberStatus::id)
+                .filter(this::isUnreachable)
+                .toList();
     }
 
     boolean isUnreachable(String id) {
-        return silentTicks.getOrDefault(id, 0) >= UNREACHABLE_TICKS;
+        return ticksWithoutReply.getOrDefault(id, 0) >= UNREACHABLE_TICKS;
     }
 }

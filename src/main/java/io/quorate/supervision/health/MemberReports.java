@@ -11,16 +11,16 @@ public interface MemberReports {
     /**
      * What is known about another node.
      *
-     * @param answers whether the latest attempt to get the node's report succeeded
+     * @param isReachable whether the latest attempt to get the node's report succeeded
      * @param problems empty if the node does not answer or does not report them
      */
-    record Report(boolean answers, Optional<List<HealthProblem>> problems) {
+    record Report(boolean isReachable, Optional<List<HealthProblem>> problems) {
 
         static final Report NONE = new Report(false, Optional.empty());
     }
 
     /** @param isUrgent whether new reports are needed at once, because this leader is about to transfer leadership */
-    void exchange(List<HealthProblem> own, List<MemberStatus> others, boolean isUrgent);
+    void exchange(List<HealthProblem> ownProblems, List<MemberStatus> otherMembers, boolean isUrgent);
 
     Report of(MemberStatus other);
 }

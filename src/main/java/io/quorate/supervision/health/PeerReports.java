@@ -43,9 +43,9 @@ public final class PeerReports implements MemberReports {
     private static final ObjectMapper CBOR = new CBORMapper();
 
     private final PeerChannel channel;
-    private final Map<String, Report> latest = new ConcurrentHashMap<>();
-    private final Set<String> outstanding = ConcurrentHashMap.newKeySet();
-    private volatile List<HealthProblem> own = List.of();
+    private final Map<String, Report> latestReports = new ConcurrentHashMap<>();
+    private final Set<String> nodesAwaitingReply = ConcurrentHashMap.newKeySet();
+    private volatile List<HealthProblem> ownProblems = List.of();
     private long ticks;
 
     private PeerReports(PeerChannel channel) {
@@ -55,17 +55,17 @@ public final class PeerReports implements MemberReports {
     /** Starts answering the other nodes. */
     public static PeerReports serve(PeerChannel channel) {
         PeerReports reports = new PeerReports(channel);
-        channel.serve(TOPIC, request -> CompletableFuture.completedFuture(reports.encode()));
+        channel.registerHandler(TOPIC, request -> CompletableFuture.completedFuture(reports.encode()));
         return reports;
     }
 
     @Override
-    public void exchange(List<HealthProblem> problems, List<MemberStatus> others, boolean isUrgent) {
-        own = problems;
-        List<String> ids = others.stream().map(MemberStatus::id).toList();
-        latest.keySet().retainAll(ids);
+    public void exchange(List<HealthProblem> problems, List<MemberStatus> otherMembers, boolean isUrgent) {
+        ownProblems = problems;
+        List<String> ids = otherMembers.stream().map(MemberStatus::id).toList();
+        latestReports.keySet().retainAll(ids);
         boolean isDue = ticks++ % INTERVAL_TICKS == 0 || isUrgent;
-        for (MemberStatus other : others) {
+        for (MemberStatus other : otherMembers) {
             if (isDue || (other.active() && mayHaveRecovered(of(other)))) {
                 request(other.id());
             }
@@ -74,16 +74,16 @@ public final class PeerReports implements MemberReports {
 
     @Override
     public Report of(MemberStatus other) {
-        return latest.getOrDefault(other.id(), Report.NONE);
+        return latestReports.getOrDefault(other.id(), Report.NONE);
     }
 
     private static boolean mayHaveRecovered(Report report) {
-        return !report.answers()
+        return !report.isReachable()
                 || report.problems().orElse(List.of()).stream().anyMatch(HealthProblem::preventsRequests);
     }
 
     private void request(String node) {
-        if (!outstanding.add(node)) {
+        if (!nodesAwaitingReply.add(node)) {
             return;
         }
         channel.ask(node, TOPIC, new byte[0], TIMEOUT)
@@ -91,15 +91,15 @@ public final class PeerReports implements MemberReports {
                 .exceptionallyCompose(failure -> channel.ask(node, LEGACY_TOPIC, new byte[0], TIMEOUT)
                         .thenApply(reply -> new Report(true, Optional.empty())))
                 .whenComplete((report, failure) -> {
-                    latest.put(node, failure == null ? report : Report.NONE);
-                    outstanding.remove(node);
+                    latestReports.put(node, failure == null ? report : Report.NONE);
+                    nodesAwaitingReply.remove(node);
                 });
     }
 
     private byte[] encode() {
         ObjectNode reply = CBOR.createObjectNode();
         ObjectNode problems = reply.putObject("problems");
-        own.forEach(problem -> problems.put(problem.code().apiName(), problem.message()));
+        ownProblems.forEach(problem -> problems.put(problem.code().apiName(), problem.message()));
         try {
             return CBOR.writeValueAsBytes(reply);
         } catch (IOException e) {
@@ -116,7 +116,7 @@ public final class PeerReports implements MemberReports {
         }
         List<HealthProblem> problems = new ArrayList<>();
         for (Map.Entry<String, JsonNode> problem : reply.path("problems").properties()) {
-            HealthProblem.Code.named(problem.getKey())
+            HealthProblem.Code.fromApiName(problem.getKey())
                     .ifPresent(code -> problems.add(
                             new HealthProblem(code, problem.getValue().asText())));
         }

@@ -37,54 +37,54 @@ public final class IsolationGuard {
     public static final Duration TICK_INTERVAL = Duration.ofMillis(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(IsolationGuard.class);
-    private static final Duration REPLY_LIMIT = Duration.ofSeconds(1);
-    private static final int PINGS = 2;
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
+    private static final int PING_ATTEMPTS = 2;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration READ_ONLY_LIMIT = Duration.ofSeconds(5);
+    private static final Duration READ_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * A replica that had been refusing connections for this long before the quorum was lost counts as down, so its
      * failure does not indicate that this node is isolated.
      */
-    private static final Duration REFUSED_BEFORE = Duration.ofSeconds(3);
+    private static final Duration DOWN_AFTER_REFUSING_FOR = Duration.ofSeconds(3);
 
     /**
      * As {@code DOWN_AFTER_REFUSING_FOR}, for a replica that timed out. Longer, because the links to other data centers can fail
      * one after another.
      */
-    private static final Duration SILENT_BEFORE = Duration.ofSeconds(30);
+    private static final Duration DOWN_AFTER_TIMING_OUT_FOR = Duration.ofSeconds(30);
 
     private final RecoveryServices services;
     private final String dataCenter;
     private final Supplier<List<Topology>> clusters;
-    private final Supplier<Optional<Duration>> quorumContact;
-    private final UnreportedFences unreported;
-    private final Map<String, Instant> nextCheck = new ConcurrentHashMap<>();
-    private final Set<InstanceKey> reporting = ConcurrentHashMap.newKeySet();
+    private final Supplier<Optional<Duration>> timeSinceLeaderContact;
+    private final UnreportedFences unreportedFences;
+    private final Map<String, Instant> nextCheckAt = new ConcurrentHashMap<>();
+    private final Set<InstanceKey> fencesBeingReported = ConcurrentHashMap.newKeySet();
 
     /**
      * The servers that this node has tried to fence without a confirmed result yet, each with its state before the
      * first attempt.
      */
-    private final Map<InstanceKey, Instance> attempted = new ConcurrentHashMap<>();
+    private final Map<InstanceKey, Instance> unconfirmedFences = new ConcurrentHashMap<>();
 
-    private volatile Optional<Instant> lastQuorum = Optional.empty();
+    private volatile Optional<Instant> lastQuorumAt = Optional.empty();
 
     /**
-     * @param quorumContact the time since this node last heard from the leader; empty without a quorum
+     * @param timeSinceLeaderContact the time since this node last heard from the leader; empty without a quorum
      * @param file stores the fences until they can be committed to the Raft log
      */
     public IsolationGuard(
             RecoveryServices services,
             String dataCenter,
             Supplier<List<Topology>> clusters,
-            Supplier<Optional<Duration>> quorumContact,
+            Supplier<Optional<Duration>> timeSinceLeaderContact,
             Path file) {
         this.services = services;
         this.dataCenter = dataCenter;
         this.clusters = clusters;
-        this.quorumContact = quorumContact;
-        this.unreported = new UnreportedFences(file);
+        this.timeSinceLeaderContact = timeSinceLeaderContact;
+        this.unreportedFences = new UnreportedFences(file);
     }
 
     /**
@@ -93,44 +93,47 @@ public final class IsolationGuard {
      */
     public void tick() {
         Instant now = services.tasks().instant();
-        Optional<Duration> contact = quorumContact.get();
-        if (contact.isPresent()) {
-            lastQuorum = contact.map(now::minus);
-            unreported.all().forEach(this::report);
-            if (!nextCheck.containsValue(Instant.MAX)) {
+        Optional<Duration> contactAge = timeSinceLeaderContact.get();
+        if (contactAge.isPresent()) {
+            lastQuorumAt = contactAge.map(now::minus);
+            unreportedFences.all().forEach(this::report);
+            if (!nextCheckAt.containsValue(Instant.MAX)) {
                 // Forget unconfirmed attempts. Otherwise, in a later isolation, a read_only that an operator has set
                 // since would be recorded as this node's fence.
-                attempted.clear();
+                unconfirmedFences.clear();
             }
             return;
         }
-        nextCheck.values().removeIf(now::isAfter);
-        lastQuorum.ifPresent(since -> clusters.get().stream()
-                .filter(cluster -> !nextCheck.containsKey(cluster.name()))
+        nextCheckAt.values().removeIf(now::isAfter);
+        lastQuorumAt.ifPresent(quorumAt -> clusters.get().stream()
+                .filter(cluster -> !nextCheckAt.containsKey(cluster.name()))
                 .filter(cluster ->
                         services.policies().of(cluster.name()).values().get(RecoveryKeys.FENCE_ISOLATED_PRIMARY))
-                .forEach(cluster -> check(cluster, since)));
+                .forEach(cluster -> check(cluster, quorumAt)));
     }
 
     private void check(Topology cluster, Instant quorumAt) {
         // Check all local servers and not just the primary, because this node may not have seen the latest takeover.
-        List<Member> local = cluster.members().stream().filter(this::isLocal).toList();
-        List<Member> remote = cluster.members().stream()
+        List<Member> localMembers =
+                cluster.members().stream().filter(this::isLocal).toList();
+        List<Member> remoteMembers = cluster.members().stream()
                 .filter(member ->
-                        !isLocal(member) && !member.place().dataCenter().isEmpty())
+                        !isLocal(member) && !member.location().dataCenter().isEmpty())
                 .toList();
-        if (local.isEmpty() || remote.stream().allMatch(member -> wasDown(member.observation(), quorumAt))) {
+        if (localMembers.isEmpty()
+                || remoteMembers.stream().allMatch(member -> wasDown(member.observation(), quorumAt))) {
             return;
         }
-        nextCheck.put(cluster.name(), Instant.MAX);
-        services.tasks().execute(() -> fenceIfIsolated(cluster.name(), local, remote));
+        nextCheckAt.put(cluster.name(), Instant.MAX);
+        services.tasks().execute(() -> fenceIfIsolated(cluster.name(), localMembers, remoteMembers));
     }
 
-    private void fenceIfIsolated(String cluster, List<Member> local, List<Member> remote) {
+    private void fenceIfIsolated(String cluster, List<Member> localMembers, List<Member> remoteMembers) {
         Tasks tasks = services.tasks();
         try {
-            if (!tasks.inParallel(remote, member -> answers(member.key())).contains(true)) {
-                tasks.inParallel(local, member -> {
+            if (!tasks.inParallel(remoteMembers, member -> respondsToPing(member.key()))
+                    .contains(true)) {
+                tasks.inParallel(localMembers, member -> {
                     fence(member);
                     return member;
                 });
@@ -138,20 +141,22 @@ public final class IsolationGuard {
         } catch (RuntimeException e) {
             LOG.error("Isolation check of {} failed", cluster, e);
         } finally {
-            nextCheck.put(cluster, tasks.instant().plus(CHECK_INTERVAL));
+            nextCheckAt.put(cluster, tasks.instant().plus(CHECK_INTERVAL));
         }
     }
 
     private boolean isLocal(Member member) {
-        return member.place().dataCenter().equals(dataCenter);
+        return member.location().dataCenter().equals(dataCenter);
     }
 
-    private static boolean wasDown(Observation seen, Instant quorumAt) {
-        boolean isRefused = seen.failure()
+    private static boolean wasDown(Observation observation, Instant quorumAt) {
+        boolean isRefused = observation
+                .failure()
                 .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
                 .isPresent();
-        return seen.failingSince()
-                .filter(quorumAt.minus(isRefused ? REFUSED_BEFORE : SILENT_BEFORE)::isAfter)
+        return observation
+                .failingSince()
+                .filter(quorumAt.minus(isRefused ? DOWN_AFTER_REFUSING_FOR : DOWN_AFTER_TIMING_OUT_FOR)::isAfter)
                 .isPresent();
     }
 
@@ -159,10 +164,10 @@ public final class IsolationGuard {
      * Whether the server answers a ping. An error reply, such as a denied login, counts too, because it also proves
      * that the network works.
      */
-    private boolean answers(InstanceKey key) {
-        for (int ping = 0; ping < PINGS; ping++) {
-            try (ServerGateway server = services.gateways().withTimeout(key, REPLY_LIMIT)) {
-                server.ping(REPLY_LIMIT);
+    private boolean respondsToPing(InstanceKey key) {
+        for (int ping = 0; ping < PING_ATTEMPTS; ping++) {
+            try (ServerGateway server = services.gateways().withTimeout(key, PING_TIMEOUT)) {
+                server.ping(PING_TIMEOUT);
                 return true;
             } catch (ServerException e) {
                 if (!e.failure().isUnreachable() && e.failure().kind() != ProbeFailure.Kind.UNKNOWN_HOST) {
@@ -175,8 +180,8 @@ public final class IsolationGuard {
 
     private void fence(Member member) {
         InstanceKey key = member.key();
-        Instance known = member.instance().orElseThrow();
-        try (ServerGateway server = services.gateways().withTimeout(key, READ_ONLY_LIMIT)) {
+        Instance lastKnownInstance = member.instance().orElseThrow();
+        try (ServerGateway server = services.gateways().withTimeout(key, READ_ONLY_TIMEOUT)) {
             // Read only the status: a full probe could hang on the binary log while commits wait for semi-sync.
             ReplicationStatus status = server.readStatus();
             if (!status.isReadOnly()) {
@@ -184,29 +189,29 @@ public final class IsolationGuard {
                         || member.isCoPrimary()
                         || status.channels().isEmpty();
                 if (!isPrimary
-                        || known.group().isPresent()
-                        || known.isBinlogServer()
-                        || quorumContact.get().isPresent()) {
+                        || lastKnownInstance.group().isPresent()
+                        || lastKnownInstance.isBinlogServer()
+                        || timeSinceLeaderContact.get().isPresent()) {
                     return;
                 }
-                attempted.putIfAbsent(key, known);
+                unconfirmedFences.putIfAbsent(key, lastKnownInstance);
                 ForcedReadOnly.set(
-                        server, services.gateways().forOperations(key), true, READ_ONLY_LIMIT, services.tasks());
+                        server, services.gateways().forOperations(key), true, READ_ONLY_TIMEOUT, services.tasks());
                 LOG.warn(
                         "Set {} read-only: this node has no quorum and reaches no replica outside data center {}",
                         key,
                         dataCenter);
             }
-            Instance before = attempted.get(key);
-            if (before != null) {
-                unreported.put(
+            Instance instanceBeforeFence = unconfirmedFences.get(key);
+            if (instanceBeforeFence != null) {
+                unreportedFences.put(
                         key,
                         new IsolationFence(
                                 server.readBinlogEnd()
                                         .orElse(BinlogCoordinates.NONE)
                                         .toString(),
-                                before.semiSync().sourceEnabled()));
-                attempted.remove(key);
+                                instanceBeforeFence.semiSync().sourceEnabled()));
+                unconfirmedFences.remove(key);
             }
         } catch (ServerException e) {
             LOG.warn(
@@ -218,17 +223,17 @@ public final class IsolationGuard {
     }
 
     private void report(InstanceKey key, IsolationFence fence) {
-        if (reporting.add(key)) {
+        if (fencesBeingReported.add(key)) {
             services.tasks().execute(() -> {
                 try {
                     services.tasks()
                             .await(services.log()
                                     .propose(new MetadataChange.PutTag(key, IsolationFence.TAG, fence.text())));
-                    unreported.remove(key, fence);
+                    unreportedFences.remove(key, fence);
                 } catch (RuntimeException e) {
                     LOG.debug("Failed to commit the isolation fence of {}; retrying: {}", key, e.toString());
                 } finally {
-                    reporting.remove(key);
+                    fencesBeingReported.remove(key);
                 }
             });
         }

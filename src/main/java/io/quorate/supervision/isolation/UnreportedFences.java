@@ -40,12 +40,12 @@ final class UnreportedFences {
 
     /** The uncommitted fences. Does not block. */
     Map<InstanceKey, IsolationFence> all() {
-        Map<InstanceKey, IsolationFence> all = new TreeMap<>();
+        Map<InstanceKey, IsolationFence> fencesByServer = new TreeMap<>();
         fences.entrySet()
                 .forEach(entry -> InstanceKey.parse(entry.getKey().toString())
-                        .ifPresent(key -> all.put(
+                        .ifPresent(key -> fencesByServer.put(
                                 key, IsolationFence.parse(entry.getValue().toString()))));
-        return all;
+        return fencesByServer;
     }
 
     synchronized void put(InstanceKey server, IsolationFence fence) {
@@ -59,13 +59,13 @@ final class UnreportedFences {
     }
 
     private void save() {
-        Path next = file.resolveSibling(file.getFileName() + ".new");
+        Path temporaryFile = file.resolveSibling(file.getFileName() + ".new");
         try {
             Files.createDirectories(file.toAbsolutePath().getParent());
-            try (OutputStream out = Files.newOutputStream(next)) {
+            try (OutputStream out = Files.newOutputStream(temporaryFile)) {
                 fences.store(out, null);
             }
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(temporaryFile, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             LOG.warn(
                     "Failed to write {}; if this node restarts, use set-writeable on any primary that it fenced: {}",

@@ -12,21 +12,21 @@ public interface Agreement {
     /** No votes: the leader decides alone. */
     Agreement NONE = new Agreement() {
         @Override
-        public Set<String> votedCodes() {
+        public Set<String> codesRequiringVote() {
             return Set.of();
         }
 
         @Override
-        public Optional<Tally> poll(Observation failing, Runnable onChange) {
+        public Optional<Tally> openVote(Observation failedObservation, Runnable onChange) {
             return Optional.empty();
         }
 
         @Override
-        public void close(InstanceKey server) {}
+        public void closeVote(InstanceKey server) {}
     };
 
     /** The analysis codes whose recovery needs a confirmed vote. */
-    Set<String> votedCodes();
+    Set<String> codesRequiringVote();
 
     /**
      * Opens a vote on a server that this node cannot reach, unless a vote is already open, and returns the current
@@ -35,7 +35,7 @@ public interface Agreement {
      * @param onChange called on any thread when a node's vote changes
      * @return empty if votes are off or this node is not the leader
      */
-    Optional<Tally> poll(Observation failing, Runnable onChange);
+    Optional<Tally> openVote(Observation failedObservation, Runnable onChange);
 
-    void close(InstanceKey server);
+    void closeVote(InstanceKey server);
 }

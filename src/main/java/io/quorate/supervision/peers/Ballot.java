@@ -25,7 +25,7 @@ final class Ballot {
     /** A voter's reply. */
     record Answer(Vote.State state, String detail) {
 
-        static final Answer SILENT = new Answer(Vote.State.UNKNOWN, "the node did not answer in time");
+        static final Answer NO_REPLY = new Answer(Vote.State.UNKNOWN, "the node did not answer in time");
 
         /**
          * Converts a node's probe to its vote. A server that replies with an error counts as reached. A failed name
@@ -48,21 +48,21 @@ final class Ballot {
         }
     }
 
-    private record Received(Answer answer, Instant askedAt) {}
+    private record ReceivedAnswer(Answer answer, Instant requestedAt) {}
 
     private final InstanceKey server;
-    private final Instant since;
+    private final Instant failingSince;
     private final long epoch;
     private final Instant openedAt;
     private final Runnable onChange;
-    private final Map<String, Received> received = new HashMap<>();
-    private final Set<String> outstanding = new HashSet<>();
-    private final Set<Tally.Verdict> reported = new HashSet<>();
+    private final Map<String, ReceivedAnswer> answersByNode = new HashMap<>();
+    private final Set<String> nodesAwaitingReply = new HashSet<>();
+    private final Set<Tally.Verdict> reportedVerdicts = new HashSet<>();
     private Instant decidedAt;
 
-    Ballot(Observation failing, long epoch, Instant now, Runnable onChange) {
-        this.server = failing.key();
-        this.since = failing.failingSince().orElseThrow();
+    Ballot(Observation failedObservation, long epoch, Instant now, Runnable onChange) {
+        this.server = failedObservation.key();
+        this.failingSince = failedObservation.failingSince().orElseThrow();
         this.epoch = epoch;
         this.openedAt = now;
         this.decidedAt = now;
@@ -77,43 +77,44 @@ final class Ballot {
         return epoch;
     }
 
-    boolean isAbout(Observation failing) {
-        return failing.failingSince().equals(Optional.of(since));
+    boolean isForSameFailure(Observation failedObservation) {
+        return failedObservation.failingSince().equals(Optional.of(failingSince));
     }
 
-    /** Returns whether to request the node's vote now. If so, the caller must then call {@link #answered}. */
+    /** Returns whether to request the node's vote now. If so, the caller must then call {@link #recordAnswer}. */
     boolean beginRequest(String node, Instant now) {
-        Received last = received.get(node);
-        Duration pause = isYoung(now) ? FAST_INTERVAL : NORMAL_INTERVAL;
-        return (last == null || !isWithin(last.askedAt(), pause, now)) && outstanding.add(node);
+        ReceivedAnswer lastAnswer = answersByNode.get(node);
+        Duration requestInterval = isInFastPeriod(now) ? FAST_INTERVAL : NORMAL_INTERVAL;
+        return (lastAnswer == null || !isWithin(lastAnswer.requestedAt(), requestInterval, now))
+                && nodesAwaitingReply.add(node);
     }
 
-    void answered(String node, Answer answer, Instant askedAt) {
-        outstanding.remove(node);
-        Received before = received.put(node, new Received(answer, askedAt));
-        if (before == null || before.answer().state() != answer.state()) {
+    void recordAnswer(String node, Answer answer, Instant requestedAt) {
+        nodesAwaitingReply.remove(node);
+        ReceivedAnswer previousAnswer = answersByNode.put(node, new ReceivedAnswer(answer, requestedAt));
+        if (previousAnswer == null || previousAnswer.answer().state() != answer.state()) {
             onChange.run();
         }
     }
 
-    Tally count(List<PeerNode> nodes, Set<String> impaired, PeerSettings settings, Instant now) {
+    Tally countVotes(List<PeerNode> nodes, Set<String> impairedNodes, PeerSettings settings, Instant now) {
         List<Vote> votes = nodes.stream()
-                .map(node -> voteOf(node, impaired.contains(node.id()), settings.voteLifetime(), now))
+                .map(node -> voteOf(node, impairedNodes.contains(node.id()), settings.voteLifetime(), now))
                 .toList();
-        if (new Tally(server, since, votes, false).verdict() != Tally.Verdict.OPEN) {
+        if (new Tally(server, failingSince, votes, false).verdict() != Tally.Verdict.OPEN) {
             decidedAt = now;
         }
-        return new Tally(server, since, votes, now.isAfter(decidedAt.plus(settings.voteTimeout())));
+        return new Tally(server, failingSince, votes, now.isAfter(decidedAt.plus(settings.voteTimeout())));
     }
 
     private Vote voteOf(PeerNode node, boolean isImpaired, Duration lifetime, Instant now) {
-        Received last = received.get(node.id());
-        if (node.isLegacy() || last == null) {
+        ReceivedAnswer lastAnswer = answersByNode.get(node.id());
+        if (node.isLegacy() || lastAnswer == null) {
             return node.isActive()
                     ? Vote.of(node, node.isLegacy() ? Vote.State.UNSUPPORTED : Vote.State.PENDING, "")
                     : Vote.of(node, Vote.State.UNKNOWN, "the node is down or partitioned");
         }
-        Answer answer = isWithin(last.askedAt(), lifetime, now) ? last.answer() : Answer.SILENT;
+        Answer answer = isWithin(lastAnswer.requestedAt(), lifetime, now) ? lastAnswer.answer() : Answer.NO_REPLY;
         return isImpaired && answer.state() == Vote.State.FAILED
                 ? Vote.of(node, Vote.State.UNKNOWN, "the node cannot reach most servers")
                 : Vote.of(node, answer.state(), answer.detail());
@@ -124,11 +125,11 @@ final class Ballot {
      * a few lost pings could explain.
      */
     boolean shouldReport(Tally tally, Instant now) {
-        return (tally.isOverdue() || (tally.verdict() == Tally.Verdict.REFUTED && !isYoung(now)))
-                && reported.add(tally.verdict());
+        return (tally.isOverdue() || (tally.verdict() == Tally.Verdict.REFUTED && !isInFastPeriod(now)))
+                && reportedVerdicts.add(tally.verdict());
     }
 
-    private boolean isYoung(Instant now) {
+    private boolean isInFastPeriod(Instant now) {
         return isWithin(openedAt, FAST_PERIOD, now);
     }
 

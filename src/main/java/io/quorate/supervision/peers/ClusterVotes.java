@@ -33,25 +33,28 @@ public final class ClusterVotes {
     }
 
     public void update(Topology topology, List<Diagnosis> diagnoses) {
-        Map<InstanceKey, Tally> current = new HashMap<>();
+        Map<InstanceKey, Tally> currentTallies = new HashMap<>();
         for (Diagnosis diagnosis : diagnoses) {
             if (isRequired(diagnosis) || !topology.replicasOf(diagnosis.key()).isEmpty()) {
                 topology.member(diagnosis.key())
                         .map(Member::observation)
-                        .filter(seen -> seen.failure()
+                        .filter(observation -> observation
+                                .failure()
                                 .filter(ProbeFailure::isUnreachable)
                                 .isPresent())
-                        .flatMap(seen -> agreement.poll(seen, onChange))
-                        .ifPresent(tally -> current.put(tally.server(), tally));
+                        .flatMap(observation -> agreement.openVote(observation, onChange))
+                        .ifPresent(tally -> currentTallies.put(tally.server(), tally));
             }
         }
-        tallies.keySet().stream().filter(server -> !current.containsKey(server)).forEach(agreement::close);
-        tallies = current;
+        tallies.keySet().stream()
+                .filter(server -> !currentTallies.containsKey(server))
+                .forEach(agreement::closeVote);
+        tallies = currentTallies;
     }
 
     /** Whether the automatic recovery of this diagnosis needs a confirmed vote. */
     public boolean isRequired(Diagnosis diagnosis) {
-        return agreement.votedCodes().contains(diagnosis.code().apiName());
+        return agreement.codesRequiringVote().contains(diagnosis.code().apiName());
     }
 
     public Optional<Tally> of(InstanceKey server) {

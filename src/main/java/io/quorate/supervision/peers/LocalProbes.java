@@ -20,29 +20,30 @@ final class LocalProbes implements ProbeSharing {
      * How long this node must fail to reach most servers before it reports that. Long enough for the other nodes to
      * notice the same outage.
      */
-    private static final Duration FAILING_FOR = Duration.ofSeconds(15);
+    private static final Duration MIN_FAILURE_DURATION = Duration.ofSeconds(15);
 
     private final String self;
     private final boolean isShared;
     private final ResultFeed feed = new ResultFeed();
     private final Set<InstanceKey> knownServers = ConcurrentHashMap.newKeySet();
     private final Set<InstanceKey> assignedServers = ConcurrentHashMap.newKeySet();
-    private final Set<InstanceKey> failing = ConcurrentHashMap.newKeySet();
+    private final Set<InstanceKey> failingServers = ConcurrentHashMap.newKeySet();
     private volatile ProbePlan plan = ProbePlan.UNDIVIDED;
-    private volatile Instant reachedMostAt;
+    private volatile Instant mostServersReachableAt;
 
     LocalProbes(String self, boolean isShared, Instant now) {
         this.self = self;
         this.isShared = isShared;
-        this.reachedMostAt = now;
+        this.mostServersReachableAt = now;
     }
 
     @Override
-    public ProbeSharing.Role assign(Observation server, boolean isSource) {
+    public ProbeSharing.Role assignRole(Observation server, boolean isSource) {
         knownServers.add(server.key());
-        String dataCenter =
-                server.instance().map(instance -> instance.place().dataCenter()).orElse("");
-        if (isShared && !plan.assigns(self, server.key(), dataCenter, isSource)) {
+        String dataCenter = server.instance()
+                .map(instance -> instance.location().dataCenter())
+                .orElse("");
+        if (isShared && !plan.isOwner(self, server.key(), dataCenter, isSource)) {
             assignedServers.remove(server.key());
             return ProbeSharing.Role.STANDBY;
         }
@@ -51,8 +52,8 @@ final class LocalProbes implements ProbeSharing {
     }
 
     @Override
-    public void probed(Observation result) {
-        pinged(result.key(), result.isLastCheckValid());
+    public void onProbed(Observation result) {
+        onPinged(result.key(), result.isLastCheckValid());
         // Do not share the probe of a server that reports another name. That server is about to be renamed, and each
         // node finds that out by its own probe.
         if (isShared
@@ -62,11 +63,11 @@ final class LocalProbes implements ProbeSharing {
     }
 
     @Override
-    public void pinged(InstanceKey server, boolean isReached) {
+    public void onPinged(InstanceKey server, boolean isReached) {
         if (isReached) {
-            failing.remove(server);
+            failingServers.remove(server);
         } else {
-            failing.add(server);
+            failingServers.add(server);
         }
     }
 
@@ -74,22 +75,23 @@ final class LocalProbes implements ProbeSharing {
     public void forget(InstanceKey server) {
         knownServers.remove(server);
         assignedServers.remove(server);
-        failing.remove(server);
+        failingServers.remove(server);
         feed.remove(server);
     }
 
     void tick(Instant now) {
-        if (2 * failing.size() <= knownServers.size()) {
-            reachedMostAt = now;
+        if (2 * failingServers.size() <= knownServers.size()) {
+            mostServersReachableAt = now;
         }
     }
 
-    boolean failsMost(Instant now) {
-        return 2 * failing.size() > knownServers.size() && now.isAfter(reachedMostAt.plus(FAILING_FOR));
+    boolean cannotReachMostServers(Instant now) {
+        return 2 * failingServers.size() > knownServers.size()
+                && now.isAfter(mostServersReachableAt.plus(MIN_FAILURE_DURATION));
     }
 
-    void follow(ProbePlan next) {
-        plan = next;
+    void setPlan(ProbePlan newPlan) {
+        plan = newPlan;
     }
 
     ProbePlan plan() {
@@ -108,15 +110,15 @@ final class LocalProbes implements ProbeSharing {
      * The servers that this node fails to reach. Empty unless probes are shared, because without sharing the node's own
      * observations already show these failures.
      */
-    Set<InstanceKey> unreached() {
-        return isShared ? failing : Set.of();
+    Set<InstanceKey> unreachableServers() {
+        return isShared ? failingServers : Set.of();
     }
 
-    int known() {
+    int knownServerCount() {
         return knownServers.size();
     }
 
-    int assigned() {
+    int assignedServerCount() {
         return assignedServers.size();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.supervision.peers;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.log.peer.PeerChannel;
 import io.quorate.model.nodes.PeerNode;
@@ -27,14 +28,14 @@ final class NodeStatuses {
      * What a node reports about itself. {@code codesRequiringVote}, {@code plan} and {@code tallies} are used only from the
      * leader's status.
      *
-     * @param assigned the number of servers that the node probes regularly
-     * @param failsMost whether the node has been unable to reach more than half of all servers for a while
+     * @param assignedServerCount the number of servers that the node probes regularly
+     * @param cannotReachMostServers whether the node has been unable to reach more than half of all servers for a while
      */
     record Status(
             boolean sharesProbes,
-            int assigned,
-            boolean failsMost,
-            Set<String> votedCodes,
+            @JsonProperty("assigned") int assignedServerCount,
+            @JsonProperty("failsMost") boolean cannotReachMostServers,
+            @JsonProperty("votedCodes") Set<String> codesRequiringVote,
             ProbePlan plan,
             List<Tally> tallies) {}
 
@@ -45,8 +46,8 @@ final class NodeStatuses {
     private final PeerChannel channel;
     private final PeerClocks clocks;
     private final InstantSource clock;
-    private final Map<String, Status> latest = new ConcurrentHashMap<>();
-    private final Set<String> outstanding = ConcurrentHashMap.newKeySet();
+    private final Map<String, Status> latestStatuses = new ConcurrentHashMap<>();
+    private final Set<String> nodesAwaitingReply = ConcurrentHashMap.newKeySet();
 
     NodeStatuses(PeerChannel channel, PeerClocks clocks, InstantSource clock) {
         this.channel = channel;
@@ -54,53 +55,53 @@ final class NodeStatuses {
         this.clock = clock;
     }
 
-    byte[] reply(Status own) {
-        return PeerCodec.encode(new Reply(own, clocks.own()));
+    byte[] encodeReply(Status ownStatus) {
+        return PeerCodec.encode(new Reply(ownStatus, clocks.readOwnClocks()));
     }
 
-    void refresh(List<PeerNode> nodes, Status own) {
-        List<String> others = nodes.stream()
+    void refresh(List<PeerNode> nodes, Status ownStatus) {
+        List<String> otherNodes = nodes.stream()
                 .filter(node -> !node.isLegacy())
                 .map(PeerNode::id)
                 .filter(id -> !id.equals(channel.self()))
                 .toList();
-        latest.keySet().removeIf(id -> !id.equals(channel.self()) && !others.contains(id));
-        latest.put(channel.self(), own);
-        clocks.retain(others);
-        others.forEach(this::request);
+        latestStatuses.keySet().removeIf(id -> !id.equals(channel.self()) && !otherNodes.contains(id));
+        latestStatuses.put(channel.self(), ownStatus);
+        clocks.retain(otherNodes);
+        otherNodes.forEach(this::request);
     }
 
     private void request(String node) {
-        if (!outstanding.add(node)) {
+        if (!nodesAwaitingReply.add(node)) {
             return;
         }
-        Instant askedAt = clock.instant();
+        Instant requestedAt = clock.instant();
         channel.ask(node, TOPIC, new byte[0], TIMEOUT)
                 .thenApply(reply -> {
-                    readClocks(node, reply, askedAt);
+                    readClocks(node, reply, requestedAt);
                     return PeerCodec.decode(reply, Status.class);
                 })
                 .whenComplete((status, failure) -> {
                     if (failure == null) {
-                        latest.put(node, status);
+                        latestStatuses.put(node, status);
                     } else {
-                        latest.remove(node);
+                        latestStatuses.remove(node);
                         clocks.forget(node);
                     }
-                    outstanding.remove(node);
+                    nodesAwaitingReply.remove(node);
                 });
     }
 
-    private void readClocks(String node, byte[] reply, Instant askedAt) {
+    private void readClocks(String node, byte[] reply, Instant requestedAt) {
         try {
-            clocks.record(node, PeerCodec.decode(reply, PeerClocks.Reading.class), askedAt);
+            clocks.record(node, PeerCodec.decode(reply, PeerClocks.Reading.class), requestedAt);
         } catch (UncheckedIOException olderVersion) {
             clocks.forget(node);
         }
     }
 
     Optional<Status> of(String node) {
-        return Optional.ofNullable(latest.get(node));
+        return Optional.ofNullable(latestStatuses.get(node));
     }
 
     /**
@@ -108,18 +109,18 @@ final class NodeStatuses {
      * failure are discarded. Without that majority the result is empty, because the servers may really be down and
      * discarding votes would block their recovery.
      */
-    Set<String> impaired(List<PeerNode> nodes) {
+    Set<String> impairedNodes(List<PeerNode> nodes) {
         List<PeerNode> voters = nodes.stream().filter(PeerNode::isVoter).toList();
-        long healthy = voters.stream()
+        long healthyVoterCount = voters.stream()
                 .flatMap(node -> of(node.id()).stream())
-                .filter(status -> !status.failsMost())
+                .filter(status -> !status.cannotReachMostServers())
                 .count();
-        if (healthy <= voters.size() / 2) {
+        if (healthyVoterCount <= voters.size() / 2) {
             return Set.of();
         }
         return nodes.stream()
                 .map(PeerNode::id)
-                .filter(id -> of(id).filter(Status::failsMost).isPresent())
+                .filter(id -> of(id).filter(Status::cannotReachMostServers).isPresent())
                 .collect(Collectors.toSet());
     }
 }

@@ -41,13 +41,13 @@ final class PeerClocks {
     private record ClockOffset(Duration node, Duration wall) {}
 
     private final InstantSource clock;
-    private final Map<String, ClockOffset> latest = new ConcurrentHashMap<>();
+    private final Map<String, ClockOffset> offsetsByNode = new ConcurrentHashMap<>();
 
     PeerClocks(InstantSource clock) {
         this.clock = clock;
     }
 
-    Reading own() {
+    Reading readOwnClocks() {
         Instant now = clock.instant();
         return new Reading(now.toEpochMilli(), WallTime.of(now).toEpochMilli());
     }
@@ -56,31 +56,31 @@ final class PeerClocks {
      * Records a node's clock readings. Must be called as soon as the reply has arrived, because the round trip is
      * measured here.
      */
-    void record(String node, Reading reading, Instant askedAt) {
-        Duration roundTrip = Duration.between(askedAt, clock.instant());
+    void record(String node, Reading reading, Instant requestedAt) {
+        Duration roundTrip = Duration.between(requestedAt, clock.instant());
         if (roundTrip.compareTo(MAX_ROUND_TRIP) <= 0) {
-            long middle = askedAt.plus(roundTrip.dividedBy(2)).toEpochMilli();
-            latest.put(
+            long midpointMillis = requestedAt.plus(roundTrip.dividedBy(2)).toEpochMilli();
+            offsetsByNode.put(
                     node,
                     new ClockOffset(
-                            Duration.ofMillis(reading.nodeMillis() - middle),
-                            Duration.ofMillis(reading.wallMillis() - middle)));
+                            Duration.ofMillis(reading.nodeMillis() - midpointMillis),
+                            Duration.ofMillis(reading.wallMillis() - midpointMillis)));
         }
     }
 
     void forget(String node) {
-        latest.remove(node);
+        offsetsByNode.remove(node);
     }
 
     void retain(Collection<String> nodes) {
-        latest.keySet().retainAll(nodes);
+        offsetsByNode.keySet().retainAll(nodes);
     }
 
     /** How far the node's wall clock is ahead of this node's wall clock. */
     Optional<Duration> skew(String node) {
-        Reading own = own();
-        return Optional.ofNullable(latest.get(node))
-                .map(clockOffset -> clockOffset.wall().minusMillis(own.wallMillis() - own.nodeMillis()));
+        Reading reading = readOwnClocks();
+        return Optional.ofNullable(offsetsByNode.get(node))
+                .map(clockOffset -> clockOffset.wall().minusMillis(reading.wallMillis() - reading.nodeMillis()));
     }
 
     /**
@@ -90,14 +90,15 @@ final class PeerClocks {
      */
     Optional<Duration> correction(List<PeerNode> nodes) {
         List<PeerNode> voters = nodes.stream().filter(PeerNode::isVoter).toList();
-        List<Duration> others = voters.stream()
-                .flatMap(voter -> Stream.ofNullable(latest.get(voter.id())))
+        List<Duration> voterOffsets = voters.stream()
+                .flatMap(voter -> Stream.ofNullable(offsetsByNode.get(voter.id())))
                 .map(ClockOffset::node)
                 .toList();
-        return others.stream()
-                .filter(ahead -> ahead.abs().compareTo(MAX_DEVIATION) > 0)
-                .filter(ahead -> others.stream()
-                                .filter(other -> other.minus(ahead).abs().compareTo(TOLERANCE) <= 0)
+        return voterOffsets.stream()
+                .filter(offset -> offset.abs().compareTo(MAX_DEVIATION) > 0)
+                .filter(offset -> voterOffsets.stream()
+                                .filter(otherOffset ->
+                                        otherOffset.minus(offset).abs().compareTo(TOLERANCE) <= 0)
                                 .count()
                         > voters.size() / 2)
                 .findFirst();
@@ -107,8 +108,8 @@ final class PeerClocks {
      * Whether the node's clock differs so much from this node's clock that the two disagree on whether stored deadlines
      * have passed.
      */
-    boolean deviates(String node) {
-        ClockOffset clockOffset = latest.get(node);
+    boolean hasExcessiveOffset(String node) {
+        ClockOffset clockOffset = offsetsByNode.get(node);
         return clockOffset != null && clockOffset.node().abs().compareTo(MAX_DEVIATION) > 0;
     }
 }

@@ -36,17 +36,17 @@ import java.util.zip.InflaterInputStream;
 final class PeerCodec {
 
     private static final int MAX_INFLATED_BYTES = 2 << 20;
-    private static final String MARIADB = "mariadb ";
+    private static final String MARIADB_PREFIX = "mariadb ";
 
     private static final ObjectMapper MAPPER = CBORMapper.builder()
             .addModules(
                     new Jdk8Module(),
                     new JavaTimeModule(),
-                    asText(
+                    stringCodecModule(
                             GtidSet.class,
-                            set -> set.fold(Object::toString, maria -> MARIADB + maria),
-                            PeerCodec::gtids),
-                    asText(
+                            set -> set.fold(Object::toString, maria -> MARIADB_PREFIX + maria),
+                            PeerCodec::parseGtidSet),
+                    stringCodecModule(
                             ReplicationLag.class,
                             lag -> lag.seconds().map(String::valueOf).orElse(""),
                             text -> text.isEmpty()
@@ -63,13 +63,14 @@ final class PeerCodec {
     private PeerCodec() {}
 
     /** Parses a GTID set. MariaDB sets carry a prefix, because the text of an empty set would not show its flavor. */
-    private static GtidSet gtids(String text) {
-        return text.startsWith(MARIADB)
-                ? MariaDbGtidSet.parse(text.substring(MARIADB.length()))
+    private static GtidSet parseGtidSet(String text) {
+        return text.startsWith(MARIADB_PREFIX)
+                ? MariaDbGtidSet.parse(text.substring(MARIADB_PREFIX.length()))
                 : OracleGtidSet.parse(text);
     }
 
-    private static <T> SimpleModule asText(Class<T> type, Function<T, String> write, Function<String, T> read) {
+    private static <T> SimpleModule stringCodecModule(
+            Class<T> type, Function<T, String> write, Function<String, T> read) {
         return new SimpleModule(type.getName())
                 .addSerializer(type, new JsonSerializer<T>() {
                     @Override

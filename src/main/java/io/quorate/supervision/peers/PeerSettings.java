@@ -13,21 +13,21 @@ import java.util.stream.Collectors;
 /**
  * How this node cooperates with the other nodes.
  *
- * @param votedCodes the analysis codes whose recovery needs a vote; empty when the leader decides alone
+ * @param codesRequiringVote the analysis codes whose recovery needs a vote; empty when the leader decides alone
  * @param voteTimeout how long a vote may stay undecided before it raises an alarm
- * @param sourceOwners with shared probing, how many nodes regularly probe each server that has replicas
- * @param replicaOwners with shared probing, how many nodes regularly probe each server that has no replicas
- * @param fallback for each data center, the data centers whose nodes probe its servers when it has no node of its own
+ * @param nodesPerSource with shared probing, how many nodes regularly probe each server that has replicas
+ * @param nodesPerReplica with shared probing, how many nodes regularly probe each server that has no replicas
+ * @param fallbackDataCenters for each data center, the data centers whose nodes probe its servers when it has no node of its own
  *     available, in order of preference
  */
 public record PeerSettings(
-        Set<String> votedCodes,
+        Set<String> codesRequiringVote,
         Duration voteTimeout,
         Duration pingTimeout,
         boolean sharesProbes,
-        int sourceOwners,
-        int replicaOwners,
-        Map<String, List<String>> fallback) {
+        int nodesPerSource,
+        int nodesPerReplica,
+        Map<String, List<String>> fallbackDataCenters) {
 
     /** The codes that can be put to a vote: those that replace an unreachable server. */
     public static Set<String> votableCodes() {
@@ -37,8 +37,8 @@ public record PeerSettings(
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    boolean votes() {
-        return !votedCodes.isEmpty();
+    boolean isVotingEnabled() {
+        return !codesRequiringVote.isEmpty();
     }
 
     /**

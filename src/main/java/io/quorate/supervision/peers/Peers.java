@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class Peers {
 
     /** The interval at which {@link #tick} must be called. */
-    public static final Duration TICK = Duration.ofMillis(200);
+    public static final Duration TICK_INTERVAL = Duration.ofMillis(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
     private static final int STATUS_TICKS = 5;
@@ -43,7 +43,7 @@ public final class Peers {
      */
     private static final int START_TICKS = 50;
 
-    private static final int TALLIES_IN_STATUS = 200;
+    private static final int MAX_TALLIES_IN_STATUS = 200;
 
     /**
      * The minimum time between two leadership transfers by a node that cannot reach most servers. A preferred leader
@@ -73,7 +73,7 @@ public final class Peers {
          * Restarts this node with its clock moved by the given amount. Called again after each status exchange until
          * the restart happens.
          */
-        default void shiftClock(Duration by) {}
+        default void shiftClock(Duration offset) {}
     }
 
     private final PeerChannel channel;
@@ -85,11 +85,11 @@ public final class Peers {
     private final PeerClocks clocks;
     private final NodeStatuses statuses;
     private final Voting voting;
-    private final LeaderReach reach;
+    private final LeaderReachability leaderReachability;
     private final ProbePlanner planner = new ProbePlanner();
-    private volatile Set<String> impaired = Set.of();
+    private volatile Set<String> impairedNodes = Set.of();
     private List<String> warnings = List.of();
-    private Instant yieldedAt = Instant.MIN;
+    private Instant lastTransferAt = Instant.MIN;
     private long ticks;
 
     public Peers(PeerChannel channel, Host host, Supplier<PeerSettings> settings, Audit audit, InstantSource clock) {
@@ -99,23 +99,23 @@ public final class Peers {
         this.clock = clock;
         this.probes = new LocalProbes(channel.self(), settings.get().sharesProbes(), clock.instant());
         this.results = new ResultReader(channel, host::offer, clock);
-        this.reach = new LeaderReach(channel, probes);
+        this.leaderReachability = new LeaderReachability(channel, probes);
         this.clocks = new PeerClocks(clock);
         this.statuses = new NodeStatuses(channel, clocks, clock);
-        this.voting = new Voting(channel, settings, host::leadership, () -> impaired, audit, clock);
+        this.voting = new Voting(channel, settings, host::leadership, () -> impairedNodes, audit, clock);
     }
 
     /** Starts answering other nodes. */
     public void serve() {
-        reach.serve();
-        channel.serve(
+        leaderReachability.serve();
+        channel.registerHandler(
                 NodeStatuses.TOPIC,
-                request -> CompletableFuture.completedFuture(statuses.reply(status(channel.nodes()))));
-        channel.serve(
+                request -> CompletableFuture.completedFuture(statuses.encodeReply(status(channel.nodes()))));
+        channel.registerHandler(
                 Voting.TOPIC,
                 request -> host.check(PeerCodec.decode(request, InstanceKey.class))
                         .thenApply(attempt -> PeerCodec.encode(Ballot.Answer.of(attempt))));
-        channel.serve(ResultReader.TOPIC, request -> {
+        channel.registerHandler(ResultReader.TOPIC, request -> {
             ResultFeed.Batch batch =
                     probes.feed().read(PeerCodec.decode(request, ResultFeed.Cursor.class), clock.instant());
             return CompletableFuture.completedFuture(PeerCodec.compress(PeerCodec.encode(batch)));
@@ -136,76 +136,76 @@ public final class Peers {
      */
     public Optional<String> refutation(FailureSummary failure) {
         return voting.tally(failure.key())
-                .filter(tally ->
-                        voting.votedCodes().contains(failure.analysis()) && tally.verdict() == Tally.Verdict.REFUTED)
+                .filter(tally -> voting.codesRequiringVote().contains(failure.analysis())
+                        && tally.verdict() == Tally.Verdict.REFUTED)
                 .map(Tally::describe);
     }
 
     public synchronized void tick() {
         probes.tick(clock.instant());
-        boolean isBusy = probes.isShared() || settings.get().votes() || ticks < START_TICKS;
-        if (ticks++ % (isBusy ? STATUS_TICKS : IDLE_STATUS_TICKS) == 0) {
+        boolean needsFrequentStatus = probes.isShared() || settings.get().isVotingEnabled() || ticks < START_TICKS;
+        if (ticks++ % (needsFrequentStatus ? STATUS_TICKS : IDLE_STATUS_TICKS) == 0) {
             exchangeStatus();
         }
         voting.tick();
         if (probes.isShared()) {
             channel.nodes().stream()
                     .map(PeerNode::id)
-                    .filter(id -> !id.equals(channel.self()) && shares(id))
+                    .filter(id -> !id.equals(channel.self()) && sharesProbes(id))
                     .forEach(results::fetch);
         }
     }
 
-    private boolean shares(String node) {
+    private boolean sharesProbes(String node) {
         return statuses.of(node).filter(NodeStatuses.Status::sharesProbes).isPresent();
     }
 
     private void exchangeStatus() {
         List<PeerNode> nodes = channel.nodes();
         statuses.refresh(nodes, status(nodes));
-        impaired = statuses.impaired(nodes);
+        impairedNodes = statuses.impairedNodes(nodes);
         clocks.correction(nodes).ifPresent(host::shiftClock);
         if (host.leadership().isLeader()) {
-            lead(nodes);
+            runLeaderTasks(nodes);
         } else {
-            leaderStatus().ifPresent(leader -> probes.follow(leader.plan()));
+            leaderStatus().ifPresent(leader -> probes.setPlan(leader.plan()));
         }
         host.leadership()
                 .leader()
-                .filter(id -> !id.equals(channel.self()) && shares(id))
-                .ifPresentOrElse(reach::fetch, reach::clear);
-        List<String> current = report().warnings();
-        current.stream().filter(warning -> !warnings.contains(warning)).forEach(LOG::warn);
-        warnings = current;
+                .filter(id -> !id.equals(channel.self()) && sharesProbes(id))
+                .ifPresentOrElse(leaderReachability::fetch, leaderReachability::clear);
+        List<String> currentWarnings = report().warnings();
+        currentWarnings.stream().filter(warning -> !warnings.contains(warning)).forEach(LOG::warn);
+        warnings = currentWarnings;
     }
 
-    private void lead(List<PeerNode> nodes) {
+    private void runLeaderTasks(List<PeerNode> nodes) {
         Instant now = clock.instant();
-        ProbePlan plan =
-                planner.next(probes.plan(), nodes, id -> shares(id) && !impaired.contains(id), settings.get(), now);
+        ProbePlan plan = planner.nextPlan(
+                probes.plan(), nodes, id -> sharesProbes(id) && !impairedNodes.contains(id), settings.get(), now);
         if (!plan.dataCenters().equals(probes.plan().dataCenters())) {
             LOG.info(
                     "Probes are divided among {}",
                     new TreeSet<>(plan.dataCenters().keySet()));
         }
-        probes.follow(plan);
-        boolean shouldYield = impaired.contains(channel.self())
-                && (settings.get().votes() || probes.isShared())
-                && now.isAfter(yieldedAt.plus(MIN_TRANSFER_INTERVAL));
+        probes.setPlan(plan);
+        boolean shouldYield = impairedNodes.contains(channel.self())
+                && (settings.get().isVotingEnabled() || probes.isShared())
+                && now.isAfter(lastTransferAt.plus(MIN_TRANSFER_INTERVAL));
         if (shouldYield && host.yieldLeadership()) {
             LOG.warn("Transferring leadership: this node cannot reach most servers, and other nodes can");
-            yieldedAt = now;
+            lastTransferAt = now;
         }
     }
 
     private NodeStatuses.Status status(List<PeerNode> nodes) {
         return new NodeStatuses.Status(
                 probes.isShared(),
-                probes.assigned(),
-                probes.failsMost(clock.instant()),
-                voting.votedCodes(),
+                probes.assignedServerCount(),
+                probes.cannotReachMostServers(clock.instant()),
+                voting.codesRequiringVote(),
                 probes.plan(),
-                voting.tallies(nodes).stream().limit(TALLIES_IN_STATUS).toList());
+                voting.tallies(nodes).stream().limit(MAX_TALLIES_IN_STATUS).toList());
     }
 
     /** The leader's latest status; empty on the leader itself. */
@@ -226,23 +226,28 @@ public final class Peers {
         return new NodesReport(
                 channel.self(),
                 host.leadership().leader(),
-                leader.map(NodeStatuses.Status::votedCodes).orElseGet(voting::votedCodes),
+                leader.map(NodeStatuses.Status::codesRequiringVote).orElseGet(voting::codesRequiringVote),
                 probes.isShared(),
-                probes.known(),
-                nodes.stream().map(this::entry).toList(),
+                probes.knownServerCount(),
+                nodes.stream().map(this::reportEntry).toList(),
                 leader.map(NodeStatuses.Status::tallies).orElseGet(() -> voting.tallies(nodes)),
-                voting.refuted(),
-                voting.overdue(),
+                voting.refutedCount(),
+                voting.overdueCount(),
                 host.isOverloaded(),
-                reach.unreached(host.leadership().isLeader()));
+                leaderReachability.unreachableServers(host.leadership().isLeader()));
     }
 
-    private NodesReport.Entry entry(PeerNode node) {
-        Optional<Integer> assigned = node.id().equals(channel.self())
-                ? Optional.of(probes.assigned())
-                : statuses.of(node.id()).map(NodeStatuses.Status::assigned);
+    private NodesReport.Entry reportEntry(PeerNode node) {
+        Optional<Integer> assignedServerCount = node.id().equals(channel.self())
+                ? Optional.of(probes.assignedServerCount())
+                : statuses.of(node.id()).map(NodeStatuses.Status::assignedServerCount);
         Optional<Duration> skew =
                 node.id().equals(channel.self()) ? Optional.of(Duration.ZERO) : clocks.skew(node.id());
-        return new NodesReport.Entry(node, assigned, impaired.contains(node.id()), skew, clocks.deviates(node.id()));
+        return new NodesReport.Entry(
+                node,
+                assignedServerCount,
+                impairedNodes.contains(node.id()),
+                skew,
+                clocks.hasExcessiveOffset(node.id()));
     }
 }

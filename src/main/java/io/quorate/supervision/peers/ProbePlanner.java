@@ -19,22 +19,30 @@ final class ProbePlanner {
     private static final Duration READMIT_AFTER = Duration.ofSeconds(10);
 
     /** For each node that was dropped from the plan, when it was last unable to take part. */
-    private final Map<String, Instant> dropped = new HashMap<>();
+    private final Map<String, Instant> droppedNodes = new HashMap<>();
 
-    /** @param isWilling whether a node answers, shares its probes and is not impaired */
-    ProbePlan next(
-            ProbePlan current, List<PeerNode> nodes, Predicate<String> isWilling, PeerSettings settings, Instant now) {
-        dropped.values().removeIf(at -> now.isAfter(at.plus(READMIT_AFTER)));
-        Map<String, String> members = new HashMap<>();
+    /** @param isAvailable whether a node answers, shares its probes and is not impaired */
+    ProbePlan nextPlan(
+            ProbePlan current,
+            List<PeerNode> nodes,
+            Predicate<String> isAvailable,
+            PeerSettings settings,
+            Instant now) {
+        droppedNodes.values().removeIf(at -> now.isAfter(at.plus(READMIT_AFTER)));
+        Map<String, String> dataCenterByNode = new HashMap<>();
         for (PeerNode node : nodes) {
             String id = node.id();
-            boolean isFit = isWilling.test(id) && node.reachable().orElse(true);
-            if (isFit && !dropped.containsKey(id)) {
-                members.put(id, node.dataCenter().orElse(""));
-            } else if (!isFit && (current.dataCenters().containsKey(id) || dropped.containsKey(id))) {
-                dropped.put(id, now);
+            boolean isEligible = isAvailable.test(id) && node.reachable().orElse(true);
+            if (isEligible && !droppedNodes.containsKey(id)) {
+                dataCenterByNode.put(id, node.dataCenter().orElse(""));
+            } else if (!isEligible && (current.dataCenters().containsKey(id) || droppedNodes.containsKey(id))) {
+                droppedNodes.put(id, now);
             }
         }
-        return new ProbePlan(members, settings.sourceOwners(), settings.replicaOwners(), settings.fallback());
+        return new ProbePlan(
+                dataCenterByNode,
+                settings.nodesPerSource(),
+                settings.nodesPerReplica(),
+                settings.fallbackDataCenters());
     }
 }

@@ -19,9 +19,9 @@ import java.util.UUID;
 final class ResultFeed {
 
     /** The size limit of a batch. Raft's messages use the same connection, and would be delayed by a large batch. */
-    private static final int BATCH_BYTES = 256 * 1024;
+    private static final int MAX_BATCH_BYTES = 256 * 1024;
 
-    private static final int BATCH_RESULTS = 128;
+    private static final int MAX_BATCH_RESULTS = 128;
 
     /** Older results are not sent, because the receiving node has probed the server itself by then. */
     private static final Duration MAX_RESULT_AGE = Duration.ofSeconds(3);
@@ -51,14 +51,14 @@ final class ResultFeed {
 
         /**
          * Converts the result to an observation on this node's clock. The batch was made at some time between
-         * {@code askedAt} and {@code receivedAt}, so the start is dated as early and the end as late as possible.
+         * {@code requestedAt} and {@code receivedAt}, so the start is dated as early and the end as late as possible.
          */
-        Observation observation(String node, Instant askedAt, Instant receivedAt) {
-            Instant began = askedAt.minus(beganAgo);
-            Instant ended = receivedAt.minus(endedAgo);
+        Observation toObservation(String node, Instant requestedAt, Instant receivedAt) {
+            Instant startedAt = requestedAt.minus(beganAgo);
+            Instant endedAt = receivedAt.minus(endedAgo);
             Observation unprobed = Observation.unprobed(server);
-            return instance.map(seen -> unprobed.succeeded(seen, began, ended))
-                    .orElseGet(() -> unprobed.failed(failure.orElseThrow(), began, ended))
+            return instance.map(probedInstance -> unprobed.succeeded(probedInstance, startedAt, endedAt))
+                    .orElseGet(() -> unprobed.failed(failure.orElseThrow(), startedAt, endedAt))
                     .observedBy(node);
         }
     }
@@ -69,12 +69,12 @@ final class ResultFeed {
     private final String id = UUID.randomUUID().toString();
     private final NavigableMap<Long, Observation> bySequence = new TreeMap<>();
     private final Map<InstanceKey, Long> sequences = new HashMap<>();
-    private long last;
+    private long lastSequence;
 
     synchronized void add(Observation result) {
         remove(result.key());
-        sequences.put(result.key(), ++last);
-        bySequence.put(last, result);
+        sequences.put(result.key(), ++lastSequence);
+        bySequence.put(lastSequence, result);
     }
 
     synchronized void remove(InstanceKey server) {
@@ -85,8 +85,8 @@ final class ResultFeed {
         long position = cursor.feed().equals(id) ? cursor.sequence() : 0;
         List<byte[]> results = new ArrayList<>();
         int bytes = 0;
-        while (bytes < BATCH_BYTES && results.size() < BATCH_RESULTS) {
-            Map.Entry<Long, Observation> next = after(position).orElse(null);
+        while (bytes < MAX_BATCH_BYTES && results.size() < MAX_BATCH_RESULTS) {
+            Map.Entry<Long, Observation> next = entryAfter(position).orElse(null);
             if (next == null) {
                 return new Batch(results, new Cursor(id, position), false);
             }
@@ -98,7 +98,7 @@ final class ResultFeed {
         return new Batch(results, new Cursor(id, position), true);
     }
 
-    private synchronized Optional<Map.Entry<Long, Observation>> after(long position) {
+    private synchronized Optional<Map.Entry<Long, Observation>> entryAfter(long position) {
         return Optional.ofNullable(bySequence.higherEntry(position));
     }
 
@@ -114,6 +114,6 @@ final class ResultFeed {
                 probe.failure(),
                 beganAgo.abs(),
                 endedAgo.isNegative() ? Duration.ZERO : endedAgo);
-        return Optional.of(PeerCodec.encode(result)).filter(bytes -> bytes.length <= BATCH_BYTES);
+        return Optional.of(PeerCodec.encode(result)).filter(bytes -> bytes.length <= MAX_BATCH_BYTES);
     }
 }

@@ -25,8 +25,8 @@ final class ResultReader {
     private final Consumer<Observation> sink;
     private final InstantSource clock;
     private final Map<String, ResultFeed.Cursor> cursors = new ConcurrentHashMap<>();
-    private final Set<String> outstanding = ConcurrentHashMap.newKeySet();
-    private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
+    private final Set<String> nodesAwaitingReply = ConcurrentHashMap.newKeySet();
+    private final Set<String> nodesWithUnreadableResults = ConcurrentHashMap.newKeySet();
 
     ResultReader(PeerChannel channel, Consumer<Observation> sink, InstantSource clock) {
         this.channel = channel;
@@ -35,31 +35,32 @@ final class ResultReader {
     }
 
     void fetch(String node) {
-        if (!outstanding.add(node)) {
+        if (!nodesAwaitingReply.add(node)) {
             return;
         }
-        Instant askedAt = clock.instant();
+        Instant requestedAt = clock.instant();
         channel.ask(node, TOPIC, PeerCodec.encode(cursors.getOrDefault(node, ResultFeed.Cursor.START)), TIMEOUT)
-                .thenApply(reply -> deliver(node, reply, askedAt))
+                .thenApply(reply -> deliver(node, reply, requestedAt))
                 .whenComplete((hasMore, failure) -> {
-                    outstanding.remove(node);
+                    nodesAwaitingReply.remove(node);
                     if (failure == null && hasMore) {
                         fetch(node);
                     }
                 });
     }
 
-    private boolean deliver(String node, byte[] reply, Instant askedAt) {
+    private boolean deliver(String node, byte[] reply, Instant requestedAt) {
         Instant receivedAt = clock.instant();
         try {
             ResultFeed.Batch batch = PeerCodec.decode(PeerCodec.decompress(reply), ResultFeed.Batch.class);
             cursors.put(node, batch.next());
             for (byte[] result : batch.results()) {
-                sink.accept(PeerCodec.decode(result, ResultFeed.Result.class).observation(node, askedAt, receivedAt));
+                sink.accept(
+                        PeerCodec.decode(result, ResultFeed.Result.class).toObservation(node, requestedAt, receivedAt));
             }
             return batch.hasMore();
         } catch (UncheckedIOException e) {
-            if (unreadable.add(node)) {
+            if (nodesWithUnreadableResults.add(node)) {
                 LOG.warn(
                         "Cannot read the probe results of {}, so this node probes those servers itself. Run the same version on both nodes. {}",
                         node,

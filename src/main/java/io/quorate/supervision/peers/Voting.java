@@ -29,70 +29,72 @@ final class Voting implements Agreement {
     private final PeerChannel channel;
     private final Supplier<PeerSettings> settings;
     private final Supplier<Leadership> leadership;
-    private final Supplier<Set<String>> impaired;
+    private final Supplier<Set<String>> impairedNodes;
     private final Audit audit;
     private final InstantSource clock;
     private final Map<InstanceKey, Ballot> ballots = new TreeMap<>();
-    private long refuted;
-    private long overdue;
+    private long refutedCount;
+    private long overdueCount;
 
     Voting(
             PeerChannel channel,
             Supplier<PeerSettings> settings,
             Supplier<Leadership> leadership,
-            Supplier<Set<String>> impaired,
+            Supplier<Set<String>> impairedNodes,
             Audit audit,
             InstantSource clock) {
         this.channel = channel;
         this.settings = settings;
         this.leadership = leadership;
-        this.impaired = impaired;
+        this.impairedNodes = impairedNodes;
         this.audit = audit;
         this.clock = clock;
     }
 
     @Override
-    public Set<String> votedCodes() {
-        return settings.get().votedCodes();
+    public Set<String> codesRequiringVote() {
+        return settings.get().codesRequiringVote();
     }
 
     @Override
-    public synchronized Optional<Tally> poll(Observation failing, Runnable onChange) {
-        Leadership current = leadership.get();
-        if (!settings.get().votes() || !current.isLeader()) {
+    public synchronized Optional<Tally> openVote(Observation failedObservation, Runnable onChange) {
+        Leadership currentLeadership = leadership.get();
+        if (!settings.get().isVotingEnabled() || !currentLeadership.isLeader()) {
             return Optional.empty();
         }
         List<PeerNode> nodes = channel.nodes();
-        Ballot ballot = ballots.get(failing.key());
-        if (ballot == null || ballot.epoch() != current.epoch() || !ballot.isAbout(failing)) {
-            ballot = new Ballot(failing, current.epoch(), clock.instant(), onChange);
-            ballots.put(failing.key(), ballot);
-            request(ballot, nodes);
+        Ballot ballot = ballots.get(failedObservation.key());
+        if (ballot == null
+                || ballot.epoch() != currentLeadership.epoch()
+                || !ballot.isForSameFailure(failedObservation)) {
+            ballot = new Ballot(failedObservation, currentLeadership.epoch(), clock.instant(), onChange);
+            ballots.put(failedObservation.key(), ballot);
+            requestVotes(ballot, nodes);
         }
-        ballot.answered(channel.self(), Ballot.Answer.of(failing), clock.instant());
-        return Optional.of(count(ballot, nodes));
+        ballot.recordAnswer(channel.self(), Ballot.Answer.of(failedObservation), clock.instant());
+        return Optional.of(countVotes(ballot, nodes));
     }
 
     @Override
-    public synchronized void close(InstanceKey server) {
+    public synchronized void closeVote(InstanceKey server) {
         ballots.remove(server);
     }
 
     synchronized void tick() {
         long epoch = leadership.get().epoch();
         ballots.values()
-                .removeIf(ballot -> ballot.epoch() != epoch || !settings.get().votes());
+                .removeIf(ballot -> ballot.epoch() != epoch || !settings.get().isVotingEnabled());
         List<PeerNode> nodes = ballots.isEmpty() ? List.of() : channel.nodes();
         for (Ballot ballot : ballots.values()) {
-            request(ballot, nodes);
-            Tally tally = count(ballot, nodes);
+            requestVotes(ballot, nodes);
+            Tally tally = countVotes(ballot, nodes);
             if (ballot.shouldReport(tally, clock.instant())) {
                 report(tally);
             }
         }
     }
 
-    private void request(Ballot ballot, List<PeerNode> nodes) {
+    private void requestVotes(Ballot ballot, List<PeerNode> nodes) {
         Instant now = clock.instant();
         for (PeerNode node : nodes) {
             if (!node.id().equals(channel.self()) && !node.isLegacy() && ballot.beginRequest(node.id(), now)) {
@@ -102,25 +104,25 @@ final class Voting implements Agreement {
                                 PeerCodec.encode(ballot.server()),
                                 settings.get().voteLifetime())
                         .thenApply(reply -> PeerCodec.decode(reply, Ballot.Answer.class))
-                        .exceptionally(failure -> Ballot.Answer.SILENT)
-                        .thenAccept(answer -> answered(ballot, node.id(), answer, now));
+                        .exceptionally(failure -> Ballot.Answer.NO_REPLY)
+                        .thenAccept(answer -> recordAnswer(ballot, node.id(), answer, now));
             }
         }
     }
 
-    private synchronized void answered(Ballot ballot, String node, Ballot.Answer answer, Instant askedAt) {
-        ballot.answered(node, answer, askedAt);
+    private synchronized void recordAnswer(Ballot ballot, String node, Ballot.Answer answer, Instant requestedAt) {
+        ballot.recordAnswer(node, answer, requestedAt);
     }
 
-    private Tally count(Ballot ballot, List<PeerNode> nodes) {
-        return ballot.count(nodes, impaired.get(), settings.get(), clock.instant());
+    private Tally countVotes(Ballot ballot, List<PeerNode> nodes) {
+        return ballot.countVotes(nodes, impairedNodes.get(), settings.get(), clock.instant());
     }
 
     private void report(Tally tally) {
         if (tally.isOverdue()) {
-            overdue++;
+            overdueCount++;
         } else {
-            refuted++;
+            refutedCount++;
         }
         LOG.warn("{}", tally.describe());
         audit.record(
@@ -131,18 +133,20 @@ final class Voting implements Agreement {
     }
 
     synchronized Optional<Tally> tally(InstanceKey server) {
-        return Optional.ofNullable(ballots.get(server)).map(ballot -> count(ballot, channel.nodes()));
+        return Optional.ofNullable(ballots.get(server)).map(ballot -> countVotes(ballot, channel.nodes()));
     }
 
     synchronized List<Tally> tallies(List<PeerNode> nodes) {
-        return ballots.values().stream().map(ballot -> count(ballot, nodes)).toList();
+        return ballots.values().stream()
+                .map(ballot -> countVotes(ballot, nodes))
+                .toList();
     }
 
-    synchronized long refuted() {
-        return refuted;
+    synchronized long refutedCount() {
+        return refutedCount;
     }
 
-    synchronized long overdue() {
-        return overdue;
+    synchronized long overdueCount() {
+        return overdueCount;
     }
 }

@@ -93,7 +93,8 @@ class InstanceJsonTest {
 
     @Test
     void hasZerosForAServerThatWasNeverReached() throws IOException {
-        Topology topology = SampleServers.topology("db1:3306", SampleServers.seen(SampleServers.replica("db2", "db1")));
+        Topology topology =
+                SampleServers.topology("db1:3306", SampleServers.successfulProbe(SampleServers.replica("db2", "db1")));
         JsonNode unreachedServer = json(topology, "db1");
         assertThat(unreachedServer.get("Version").asText()).isEmpty();
         assertThat(unreachedServer.get("LastSeenTimestamp").asText()).isEmpty();
@@ -114,7 +115,9 @@ class InstanceJsonTest {
                 new TreeMap<>(),
                 "vip");
         Topology topology = Topology.of(
-                "db2:3306", List.of(SampleServers.seen(SampleServers.primary("db2", ""))), k -> annotations);
+                "db2:3306",
+                List.of(SampleServers.successfulProbe(SampleServers.primary("db2", ""))),
+                serverKey -> annotations);
         JsonNode server = json(topology, "db2");
         assertThat(server.get("IsDowntimed").asBoolean()).isTrue();
         assertThat(server.get("DowntimeEndTimestamp").asText()).isEqualTo("2026-03-01 10:21:00");
@@ -125,17 +128,18 @@ class InstanceJsonTest {
     }
 
     @Test
-    void namesTheAncestorsFromTheTopDown() throws IOException {
+    void ancestryUuidListsServersFromThePrimaryDown() throws IOException {
         Topology chain = SampleServers.topology(
                 "db1:3306",
-                SampleServers.seen(SampleServers.primary("db1", "", "db2")),
-                SampleServers.seen(SampleServers.replica("db2", "db1", "db3")),
-                SampleServers.seen(SampleServers.replica("db3", "db2")));
-        String top = json(chain, "db1").get("ServerUUID").asText();
-        String middle = json(chain, "db2").get("ServerUUID").asText();
-        JsonNode bottom = json(chain, "db3");
-        assertThat(bottom.get("AncestryUUID").asText())
-                .isEqualTo(top + "," + middle + "," + bottom.get("ServerUUID").asText());
-        assertThat(bottom.get("ReplicationDepth").asInt()).isEqualTo(2);
+                SampleServers.successfulProbe(SampleServers.primary("db1", "", "db2")),
+                SampleServers.successfulProbe(SampleServers.replica("db2", "db1", "db3")),
+                SampleServers.successfulProbe(SampleServers.replica("db3", "db2")));
+        String primaryUuid = json(chain, "db1").get("ServerUUID").asText();
+        String intermediateUuid = json(chain, "db2").get("ServerUUID").asText();
+        JsonNode leafReplica = json(chain, "db3");
+        assertThat(leafReplica.get("AncestryUUID").asText())
+                .isEqualTo(primaryUuid + "," + intermediateUuid + ","
+                        + leafReplica.get("ServerUUID").asText());
+        assertThat(leafReplica.get("ReplicationDepth").asInt()).isEqualTo(2);
     }
 }

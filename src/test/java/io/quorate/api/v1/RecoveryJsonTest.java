@@ -62,12 +62,12 @@ class RecoveryJsonTest {
         return new RecoveryJson(
                 new RecoveryJson.AutoRecoveryFilter() {
                     @Override
-                    public boolean primary(String clusterName, String clusterAlias) {
+                    public boolean recoversPrimary(String clusterName, String clusterAlias) {
                         return clusterAlias.equals("shop");
                     }
 
                     @Override
-                    public boolean intermediate(String clusterName, String clusterAlias) {
+                    public boolean recoversIntermediate(String clusterName, String clusterAlias) {
                         return false;
                     }
                 },
@@ -79,7 +79,7 @@ class RecoveryJsonTest {
     }
 
     @Test
-    void writesAnEndedRecovery() {
+    void writesAFinishedRecovery() {
         RecoveryRecord.Result result = new RecoveryRecord.Result(
                 true,
                 Optional.of(key("db2")),
@@ -118,7 +118,7 @@ class RecoveryJsonTest {
     }
 
     @Test
-    void writesADetectionInTheShapeOfARecovery() {
+    void writesADetectionWithTheSameFieldsAsARecovery() {
         DetectionRecord detection =
                 new DetectionRecord(6, FAILURE, true, "node1", NOW, NOW.plusSeconds(3600), Optional.of("123:abc"));
         assertThat(text(json -> recoveryJson().write(json, detection, 7)))

@@ -84,12 +84,12 @@ class BackupIT {
                     .as("a backup does not overwrite an existing file")
                     .isOne();
         }
-        SandboxServer backend = TestServers.shared(ServerDistribution.MYSQL_8_0);
+        SandboxServer backend = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);
         String schema = SharedLogs.newSchemaName();
-        SharedLogs.grant(backend::execute, schema);
+        SharedLogs.createUserWithGrant(backend::execute, schema);
         Map<String, ?> raftSettings = Map.of(
-                "RaftEnabled", true, "RaftDataDir", folder.toString(), "RaftBind", "127.0.0.1:" + FreePort.take());
-        Map<String, ?> sharedSettings = Map.of(
+                "RaftEnabled", true, "RaftDataDir", folder.toString(), "RaftBind", "127.0.0.1:" + FreePort.allocate());
+        Map<String, ?> sharedBackendSettings = Map.of(
                 "BackendDB",
                 "mysql",
                 "MySQLOrchestratorHost",
@@ -104,8 +104,8 @@ class BackupIT {
                 SharedLogs.PASSWORD,
                 "BackendAllowUnsafeDurability",
                 true);
-        for (Map<String, ?> mode : List.<Map<String, ?>>of(raftSettings, sharedSettings, Map.of())) {
-            try (LocalNode node = startLeader(mode)) {
+        for (Map<String, ?> modeSettings : List.<Map<String, ?>>of(raftSettings, sharedBackendSettings, Map.of())) {
+            try (LocalNode node = startLeader(modeSettings)) {
                 byte[] backupBytes = Files.readAllBytes(backupFile());
                 assertThat(post(node, "/api/v2/restore", Arrays.copyOf(backupBytes, backupBytes.length - 1)))
                         .isEqualTo(400);
@@ -132,7 +132,7 @@ class BackupIT {
                 awaitCondition(() -> node.readModel()
                         .state()
                         .clusters()
-                        .named(oldPrimary.key().toString())
+                        .findByName(oldPrimary.key().toString())
                         .filter(cluster -> cluster.members().size() == 3)
                         .isPresent());
                 node.operator().command("set-cluster-alias/" + oldPrimary.key() + "?alias=shop");
@@ -143,7 +143,11 @@ class BackupIT {
             }
             try (LocalNode node = startLeader(settings)) {
                 assertThat(run(node, "restore")).isZero();
-                assertThat(node.readModel().state().recoveries().servers().isFenced(oldPrimary.key()))
+                assertThat(node.readModel()
+                                .state()
+                                .recoveries()
+                                .serverStatuses()
+                                .isFenced(oldPrimary.key()))
                         .isTrue();
                 oldPrimary.restart();
                 awaitCondition(
@@ -174,8 +178,8 @@ class BackupIT {
                         .isPresent());
                 ReplicatedState state = node.readModel().state();
                 assertThat(state.recoveries().recoveries()).hasSize(1);
-                assertThat(state.recoveries().servers().all()).isEmpty();
-                assertThat(state.notes().downtimes()).isEmpty();
+                assertThat(state.recoveries().serverStatuses().all()).isEmpty();
+                assertThat(state.metadata().downtimes()).isEmpty();
                 assertThat(oldPrimary.queryOne("SELECT @@read_only")).contains("0");
             }
         }

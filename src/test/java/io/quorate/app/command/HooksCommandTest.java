@@ -44,7 +44,7 @@ class HooksCommandTest {
     }
 
     @Test
-    void runsTheHooksOfASetAndTheCommonHooksThatItDoesNotOverride() {
+    void runsAHookSetTogetherWithTheCommonHooksThatItDoesNotOverride() {
         assertThat(runHooksTest("--set", "billing")).isZero();
         assertThat(out.toString()).contains("echo accounting", "echo everybody").doesNotContain("echo dba");
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LegacyArgumentsTest {
 
-    private static List<String> words(String line) {
+    private static List<String> splitArguments(String line) {
         return List.of(line.split(" "));
     }
 
@@ -23,19 +23,19 @@ class LegacyArgumentsTest {
         "-grab-election -enable-database-update=1 http, server --grab-election --enable-database-update=true",
         "--grab-election=f http, server --grab-election=false",
     })
-    void translatesTheArgumentsOfOrchestratorServiceScripts(String legacy, String expected) {
-        assertThat(LegacyArguments.translate(words(legacy))).isEqualTo(words(expected));
+    void translatesTheArgumentsOfOrchestratorServiceScripts(String legacyArguments, String expected) {
+        assertThat(LegacyArguments.translate(splitArguments(legacyArguments))).isEqualTo(splitArguments(expected));
     }
 
     @ParameterizedTest
     @CsvSource({"http", "http --config a", "server --config a", "-c clusters", "--verbose", "--config", "--wrong http"})
     void leavesOtherArgumentsUnchanged(String line) {
-        assertThat(LegacyArguments.translate(words(line))).isEqualTo(words(line));
+        assertThat(LegacyArguments.translate(splitArguments(line))).isEqualTo(splitArguments(line));
     }
 
     @Test
     void refusesToDisableDiscovery() {
-        assertThatThrownBy(() -> LegacyArguments.translate(words("-discovery=false http")))
+        assertThatThrownBy(() -> LegacyArguments.translate(splitArguments("-discovery=false http")))
                 .hasMessageContaining("discovery");
     }
 }

@@ -26,10 +26,10 @@ class ListenerCheckTest {
     private Path folder;
 
     private Configuration configuration(String jsonMembers) throws IOException {
-        Path base = Files.writeString(folder.resolve("a.json"), "{\"ListenAddress\": \"127.0.0.1:0\"}");
+        Path baseFile = Files.writeString(folder.resolve("a.json"), "{\"ListenAddress\": \"127.0.0.1:0\"}");
         Path file = Files.writeString(folder.resolve("b.json"), "{" + jsonMembers + "}");
         return new ConfigurationLoader(ConfigEnvironment.ofProcess())
-                .load(List.of(base, file))
+                .load(List.of(baseFile, file))
                 .configuration()
                 .orElseThrow();
     }
@@ -40,7 +40,7 @@ class ListenerCheckTest {
             RaftBind         | "RaftEnabled": true, "RaftDataDir": "raft"
             JmxListenAddress | "JmxUser": "jmx", "JmxPassword": "secret"
             """)
-    void aTakenPortIsRefusedAndAFreeOneIsReleased(String key, String otherSettings) throws IOException {
+    void refusesAPortInUseAndDoesNotKeepAFreePortBound(String key, String otherSettings) throws IOException {
         Configuration configuration;
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             configuration = configuration(

@@ -64,7 +64,7 @@ class LocalCommandTest {
     }
 
     @Test
-    void addsDefaultInstancePortToAHostWithoutAPort() throws IOException {
+    void usesDefaultInstancePortWhenTheHostHasNoPort() throws IOException {
         node.answer("instance/db1/3307", "{}");
         run(", \"DefaultInstancePort\": 3307", "-c", "which-instance", "-i", "db1");
         assertThat(node.paths()).containsExactly("instance/db1/3307");

@@ -13,7 +13,7 @@ class NodeClientTest {
     }
 
     @Test
-    void aPasswordInTheAddressIsSentAndNeverShown() {
+    void extractsCredentialsFromTheUrlAndRemovesThemFromTheBaseUrl() {
         NodeClient client = parse("--url", "https://ops:s%40cret@[::1]:3000/api/");
         assertThat(client.baseUrl()).isEqualTo("https://[::1]:3000");
         assertThat(client.credentials()).contains(Credentials.basic("ops", "s@cret"));

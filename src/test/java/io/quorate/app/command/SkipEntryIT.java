@@ -50,15 +50,15 @@ class SkipEntryIT {
     @TempDir
     private Path folder;
 
-    private Path file;
+    private Path configurationFile;
     private Configuration configuration;
 
     @BeforeEach
     void startWithASnapshot() throws IOException {
-        file = folder.resolve("node.json");
+        configurationFile = folder.resolve("node.json");
         new ObjectMapper()
                 .writeValue(
-                        file.toFile(),
+                        configurationFile.toFile(),
                         Map.of(
                                 "BackendDB",
                                 "sqlite",
@@ -69,14 +69,14 @@ class SkipEntryIT {
                                 "RaftDataDir",
                                 folder.toString(),
                                 "RaftBind",
-                                "127.0.0.1:" + FreePort.take()));
+                                "127.0.0.1:" + FreePort.allocate()));
         configuration = new ConfigurationLoader(ConfigEnvironment.ofProcess())
-                .load(file)
+                .load(configurationFile)
                 .configuration()
                 .orElseThrow();
         withRunningLog(log -> whenLeader(log)
                 .thenCompose(isLeader -> log.propose(put("before")))
-                .thenCompose(done -> log.snapshot()));
+                .thenCompose(ignored -> log.takeSnapshot()));
     }
 
     @Test
@@ -90,7 +90,7 @@ class SkipEntryIT {
         assertThat(runSkipEntry("--index=" + unreadableIndex)).isZero();
 
         ReplicatedState state = withRunningLog(log ->
-                whenLeader(log).thenCompose(isLeader -> log.propose(put("new"))).thenApply(done -> log.state()));
+                whenLeader(log).thenCompose(isLeader -> log.propose(put("new"))).thenApply(ignored -> log.state()));
         assertThat(state.keyValues().pairs()).containsOnlyKeys("before", "after", "new");
     }
 
@@ -100,7 +100,7 @@ class SkipEntryIT {
 
         assertThat(runSkipEntry("--index=" + newerFormatIndex)).isEqualTo(1);
         try (StoppedNode node = StoppedNode.open(configuration)) {
-            assertThat(UnreadableEntry.find(node.durable(), node.snapshot()))
+            assertThat(UnreadableEntry.find(node.durableState(), node.snapshot()))
                     .get()
                     .matches(UnreadableEntry::needsUpgrade);
         }
@@ -112,23 +112,24 @@ class SkipEntryIT {
 
     private int runSkipEntry(String... options) {
         return new CommandLine(new RaftCommand())
-                .execute(Stream.concat(Stream.of("skip-entry", "--config", file.toString()), Stream.of(options))
+                .execute(Stream.concat(
+                                Stream.of("skip-entry", "--config", configurationFile.toString()), Stream.of(options))
                         .toArray(String[]::new));
     }
 
     private long append(byte[] change) {
         // A leading zero marks a command for the state machine.
-        Bytes data = Bytes.owning(
+        Bytes data = Bytes.wrap(
                 ByteBuffer.allocate(1 + change.length).put((byte) 0).put(change).array());
         try (StoppedNode node = StoppedNode.open(configuration)) {
-            DurableState durable = node.durable();
-            long index = durable.log().lastIndex() + 1;
+            DurableState durableState = node.durableState();
+            long index = durableState.log().lastIndex() + 1;
             node.write(List.of(new Write.Splice(
                     index,
                     List.of(new Entry(
                             index,
-                            durable.term(),
-                            durable.lastStampMillis(),
+                            durableState.term(),
+                            durableState.lastStampMillis(),
                             new Entry.Command(Optional.empty(), data))))));
             return index;
         }
@@ -144,10 +145,10 @@ class SkipEntryIT {
         return becameLeader;
     }
 
-    private <T> T withRunningLog(Function<RaftLog, CompletionStage<T>> work) {
+    private <T> T withRunningLog(Function<RaftLog, CompletionStage<T>> action) {
         RaftNodeSettings settings = ToRaft.settings(configuration);
         RaftLog log = new RaftLog(settings);
-        CompletableFuture<T> result = work.apply(log).toCompletableFuture();
+        CompletableFuture<T> result = action.apply(log).toCompletableFuture();
         ActorSystem<Void> system = ActorSystem.create(
                 Behaviors.setup(context -> {
                     context.spawn(log.behavior(), RaftNode.NAME);

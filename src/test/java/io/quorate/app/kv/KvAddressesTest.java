@@ -28,9 +28,9 @@ class KvAddressesTest {
         "10.0.0.7:11001,  10.0.0.7:12001,  10.0.0.7:11001, 10.0.0.7:12001, 10.0.0.7:11001",
     })
     void derivesTheHttpAndRaftAddressesFromEachOther(
-            String http, String raft, String expectedHttp, String expectedRaft, String listen) {
-        KvAddresses addresses = KvAddresses.of(optional(http), optional(raft), LOCAL_IP);
-        assertThat(addresses).isEqualTo(new KvAddresses(expectedHttp, expectedRaft, listen));
+            String http, String raft, String expectedHttp, String expectedRaft, String expectedListenAddress) {
+        KvAddresses addresses = KvAddresses.of(dashAsEmpty(http), dashAsEmpty(raft), LOCAL_IP);
+        assertThat(addresses).isEqualTo(new KvAddresses(expectedHttp, expectedRaft, expectedListenAddress));
         assertThat(addresses.nodeId()).isEqualTo(expectedHttp + "," + expectedRaft);
     }
 
@@ -65,7 +65,7 @@ class KvAddressesTest {
     }
 
     @Test
-    void aNodeWithALogFromTheFirstReleaseKeepsItsName(@TempDir Path folder) throws IOException {
+    void aNodeKeepsTheIdThatTheFirstReleaseStored(@TempDir Path folder) throws IOException {
         KvOptions options = CommandLine.populateCommand(
                 new KvOptions(), "--haddr=127.0.0.1:11001", "--rmem=false", "--rdir=" + folder);
         assertThat(options.addresses(LOCAL_IP).nodeId()).isEqualTo("127.0.0.1:11001,127.0.0.1:12001");
@@ -75,7 +75,7 @@ class KvAddressesTest {
                 .isEqualTo(new KvAddresses("10.0.0.7:11001", "10.0.0.7:12001", "127.0.0.1:11001"));
     }
 
-    private static Optional<String> optional(String text) {
-        return Optional.of(text).filter(t -> !t.equals("-"));
+    private static Optional<String> dashAsEmpty(String text) {
+        return Optional.of(text).filter(value -> !value.equals("-"));
     }
 }

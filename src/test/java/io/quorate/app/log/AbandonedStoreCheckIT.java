@@ -62,13 +62,13 @@ class AbandonedStoreCheckIT {
 
     @BeforeEach
     void configureEveryBackend() {
-        SandboxServer backend = TestServers.shared(ServerDistribution.MYSQL_8_0);
+        SandboxServer backend = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);
         String schema = SharedLogs.newSchemaName();
-        SharedLogs.grant(backend::execute, schema);
+        SharedLogs.createUserWithGrant(backend::execute, schema);
         settings.put("ListenAddress", "127.0.0.1:0");
         settings.put("SQLite3DataFile", folder.resolve("quorate.db").toString());
         settings.put("RaftDataDir", folder.resolve("raft").toString());
-        settings.put("RaftBind", "127.0.0.1:" + FreePort.take());
+        settings.put("RaftBind", "127.0.0.1:" + FreePort.allocate());
         settings.put("MySQLOrchestratorHost", "127.0.0.1");
         settings.put("MySQLOrchestratorPort", backend.port());
         settings.put("MySQLOrchestratorDatabase", schema);
@@ -132,13 +132,13 @@ class AbandonedStoreCheckIT {
 
     private void writeState(Mode mode) throws IOException {
         try (Node node = Node.start(configuration(mode), NodeMode.KEYS_ONLY)) {
-            HttpRequest put = HttpRequest.newBuilder(
+            HttpRequest putRequest = HttpRequest.newBuilder(
                             URI.create("http://127.0.0.1:" + node.awaitAddress().getPort() + "/hraftd/key"))
                     .POST(HttpRequest.BodyPublishers.ofString("{\"k\": \"v\"}"))
                     .build();
             HttpClient client = HttpClient.newHttpClient();
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> client.send(put, HttpResponse.BodyHandlers.discarding())
+                    .until(() -> client.send(putRequest, HttpResponse.BodyHandlers.discarding())
                                     .statusCode()
                             == 200);
         }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackendSettingsIT {
 
     private final String schema = SharedLogs.newSchemaName();
-    private SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
+    private SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);
 
     @TempDir
     private Path folder;
@@ -46,7 +46,7 @@ class BackendSettingsIT {
     }
 
     private LocalNode startOnMysql(Map<String, ?> overrides) throws IOException {
-        SharedLogs.grant(server::execute, schema);
+        SharedLogs.createUserWithGrant(server::execute, schema);
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "MySQLOrchestratorPort",
                 server.port(),
@@ -65,21 +65,21 @@ class BackendSettingsIT {
         return node.operator();
     }
 
-    private static String recoverySwitch(LocalNode node) {
+    private static String globalRecoveriesStatus(LocalNode node) {
         return awaitLeader(node)
                 .command("check-global-recoveries")
                 .path("Details")
                 .asText();
     }
 
-    private void assertRefused(Map<String, ?> settings, String cause) throws IOException {
+    private void assertStartFails(Map<String, ?> settings, String cause) throws IOException {
         try (LocalNode node = startOnMysql(settings)) {
             assertThatThrownBy(node::operator).hasMessageContaining(cause).hasMessageNotContaining(SharedLogs.PASSWORD);
         }
     }
 
     @Test
-    void singleAndSharedModeOpenEachOthersJournal() throws IOException {
+    void stateSurvivesSwitchingBetweenSingleAndSharedMode() throws IOException {
         try (LocalNode node = startOnMysql(Map.of(
                 "LogMode",
                 "single",
@@ -89,20 +89,20 @@ class BackendSettingsIT {
                 1))) {
             awaitLeader(node).command("disable-global-recoveries");
             node.restart(Map.of("LogMode", "auto", "SkipOrchestratorDatabaseUpdate", true));
-            assertThat(recoverySwitch(node)).isEqualTo("disabled");
+            assertThat(globalRecoveriesStatus(node)).isEqualTo("disabled");
             awaitLeader(node).command("enable-global-recoveries");
             node.restart(Map.of("LogMode", "single"));
-            assertThat(recoverySwitch(node)).isEqualTo("enabled");
+            assertThat(globalRecoveriesStatus(node)).isEqualTo("enabled");
             awaitLeader(node).command("disable-global-recoveries");
             node.restart(Map.of("LogMode", "shared"));
-            assertThat(recoverySwitch(node)).isEqualTo("disabled");
+            assertThat(globalRecoveriesStatus(node)).isEqualTo("disabled");
         }
     }
 
     @Test
     void aNodeDoesNotLeadWhileOrchestratorIsActiveUnlessObserveOnlyIsSet() throws Exception {
         try (LocalNode node = startOnMysql(Map.of("LogMode", "single"))) {
-            OrchestratorWatchTest.assertLeadsOnlyWhileElectionRowIsFree(
+            OrchestratorWatchTest.assertLeadsOnlyWhileOrchestratorIsInactive(
                     node, server::execute, schema + ".active_node", "last_seen_active");
 
             server.execute("UPDATE " + schema + ".active_node SET last_seen_active = NOW() + INTERVAL 1 HOUR");
@@ -118,9 +118,9 @@ class BackendSettingsIT {
 
     @Test
     void everyNodeOfASharedBackendListsAllNodes() throws IOException {
-        try (LocalNode first = startOnMysql(Map.of("NodeId", "n1"));
-                LocalNode second = startOnMysql(Map.of("NodeId", "n2"))) {
-            for (LocalNode node : List.of(first, second)) {
+        try (LocalNode firstNode = startOnMysql(Map.of("NodeId", "n1"));
+                LocalNode secondNode = startOnMysql(Map.of("NodeId", "n2"))) {
+            for (LocalNode node : List.of(firstNode, secondNode)) {
                 waitUntil(() ->
                         node.operator().read("v2/nodes").findValuesAsText("id").equals(List.of("n1", "n2")));
             }
@@ -134,12 +134,12 @@ class BackendSettingsIT {
                 Map.entry("BackendAllowUnsafeDurability", false),
                 Map.entry("PanicIfDifferentDatabaseDeploy", true),
                 Map.entry("MySQLOrchestratorDatabase", ""))) {
-            assertRefused(Map.ofEntries(setting), setting.getKey());
+            assertStartFails(Map.ofEntries(setting), setting.getKey());
         }
     }
 
     @Test
-    void lostEntriesAreAudited() throws IOException {
+    void lostJournalEntriesAreReportedInTheAuditLog() throws IOException {
         try (LocalNode node = startOnMysql(Map.of())) {
             awaitLeader(node).command("disable-global-recoveries");
             server.execute(
@@ -150,7 +150,7 @@ class BackendSettingsIT {
                     "COMMIT");
             waitUntil(() ->
                     node.operator().read("audit").findValuesAsText("AuditType").contains("backend-rewound"));
-            assertThat(recoverySwitch(node)).isEqualTo("enabled");
+            assertThat(globalRecoveriesStatus(node)).isEqualTo("enabled");
         }
     }
 
@@ -159,18 +159,18 @@ class BackendSettingsIT {
         try (LocalNode node = startFromSample("sqlite", Map.of())) {
             awaitLeader(node).command("disable-global-recoveries");
             node.restart();
-            assertThat(recoverySwitch(node)).isEqualTo("disabled");
+            assertThat(globalRecoveriesStatus(node)).isEqualTo("disabled");
             node.restart(Map.of("SQLite3DataFile", ":memory:"));
             awaitLeader(node).command("disable-global-recoveries");
             node.restart();
-            assertThat(recoverySwitch(node)).isEqualTo("enabled");
+            assertThat(globalRecoveriesStatus(node)).isEqualTo("enabled");
             assertThat(Path.of("quorate-log.db")).doesNotExist();
         }
     }
 
     @Test
-    void theRaftSampleStarts() throws IOException {
-        String address = "127.0.0.1:" + FreePort.take();
+    void aNodeStartsFromTheSampleRaftConfiguration() throws IOException {
+        String address = "127.0.0.1:" + FreePort.allocate();
         try (LocalNode node = startFromSample(
                 "raft", Map.of("RaftDataDir", folder.toString(), "RaftBind", address, "RaftNodes", List.of(address)))) {
             assertThat(awaitLeader(node).read("raft-state").asText()).isEqualTo("Leader");
@@ -183,28 +183,29 @@ class BackendSettingsIT {
         Certificates certificates = new Certificates(folder);
         certificates.createAuthority("ca");
         Certificates.IssuedCertificate serverCertificate = certificates.issue("ca", "server", "IP:127.0.0.1");
-        Certificates.IssuedCertificate client = certificates.issue("ca", "client", "DNS:client");
-        try (SandboxServer secured = TestServers.sandbox()
+        Certificates.IssuedCertificate clientCertificate = certificates.issue("ca", "client", "DNS:client");
+        try (SandboxServer tlsServer = TestServers.sandbox()
                 .start(ServerSpec.of(ServerDistribution.MYSQL_8_0)
                         .with(
                                 "ssl-ca=" + serverCertificate.authority(),
                                 "ssl-cert=" + serverCertificate.chain(),
                                 "ssl-key=" + serverCertificate.key()))) {
-            server = secured;
-            SharedLogs.grant(server::execute, schema);
+            server = tlsServer;
+            SharedLogs.createUserWithGrant(server::execute, schema);
             server.execute(
                     "ALTER USER " + SharedLogs.USER + " REQUIRE X509", "GRANT SUPER ON *.* TO " + SharedLogs.USER);
-            assertRefused(Map.of(), "1045");
-            Map<String, Object> tls = new HashMap<>(Map.of(
+            assertStartFails(Map.of(), "1045");
+            Map<String, Object> tlsSettings = new HashMap<>(Map.of(
                     "MySQLOrchestratorUseMutualTLS",
                     true,
                     "MySQLOrchestratorSSLCertFile",
-                    client.chain().toString(),
+                    clientCertificate.chain().toString(),
                     "MySQLOrchestratorSSLPrivateKeyFile",
-                    client.key().toString()));
-            assertRefused(tls, "MySQLOrchestratorSSL");
-            tls.put("MySQLOrchestratorSSLCAFile", serverCertificate.authority().toString());
-            try (LocalNode node = startOnMysql(tls)) {
+                    clientCertificate.key().toString()));
+            assertStartFails(tlsSettings, "MySQLOrchestratorSSL");
+            tlsSettings.put(
+                    "MySQLOrchestratorSSLCAFile", serverCertificate.authority().toString());
+            try (LocalNode node = startOnMysql(tlsSettings)) {
                 awaitLeader(node);
                 server.execute("SET GLOBAL read_only = ON");
                 waitUntil(() -> node.readModel().node().problem().orElse("").contains("1290"));
@@ -213,7 +214,7 @@ class BackendSettingsIT {
                 node.restart(Map.of("MySQLOrchestratorHost", "localhost"));
                 assertThatThrownBy(node::operator).hasMessageContaining("MySQLOrchestratorSSL");
                 node.restart(Map.of("MySQLOrchestratorSSLSkipVerify", true, "LogMode", "single"));
-                assertThat(recoverySwitch(node)).isEqualTo("enabled");
+                assertThat(globalRecoveriesStatus(node)).isEqualTo("enabled");
             }
         }
     }

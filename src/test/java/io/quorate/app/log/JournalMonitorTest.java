@@ -34,7 +34,7 @@ class JournalMonitorTest {
     }
 
     private TestProbe<String> spawnMonitor(
-            CompletionStage<?> ready, Supplier<CompletionStage<Void>> check, Duration limit) {
+            CompletionStage<?> logLoaded, Supplier<CompletionStage<Void>> check, Duration outageLimit) {
         TestProbe<String> notifications = kit.createTestProbe();
         JournalMonitor.Listener listener = new JournalMonitor.Listener() {
             @Override
@@ -43,7 +43,7 @@ class JournalMonitorTest {
             }
 
             @Override
-            public void handOver() {
+            public void transferLeadership() {
                 notifications.getRef().tell("transfer leadership");
             }
 
@@ -52,12 +52,12 @@ class JournalMonitorTest {
                 notifications.getRef().tell("stop node: " + reason);
             }
         };
-        kit.spawn(JournalMonitor.startAfter(ready, JournalMonitor.create(check, limit, listener)));
+        kit.spawn(JournalMonitor.startAfter(logLoaded, JournalMonitor.create(check, outageLimit, listener)));
         return notifications;
     }
 
     @Test
-    void aFailingDatabaseCausesAHandoverAndThenStopsTheNodeWithTheReason() {
+    void aFailingDatabaseCausesALeadershipTransferAndThenStopsTheNode() {
         TestProbe<String> notifications = spawnMonitor(
                 () -> CompletableFuture.failedFuture(new IllegalStateException("The server at db:3306 is gone.")));
         notifications.fishForMessage(
@@ -88,10 +88,10 @@ class JournalMonitorTest {
     /** Loading may be slow if the log is large or the machine is busy. */
     @Test
     void monitoringStartsOnlyAfterTheLogIsLoaded() {
-        CompletableFuture<String> ready = new CompletableFuture<>();
-        TestProbe<String> notifications = spawnMonitor(ready, CompletableFuture::new, Duration.ofSeconds(1));
+        CompletableFuture<String> logLoaded = new CompletableFuture<>();
+        TestProbe<String> notifications = spawnMonitor(logLoaded, CompletableFuture::new, Duration.ofSeconds(1));
         notifications.expectNoMessage(Duration.ofSeconds(2));
-        ready.complete("read");
+        logLoaded.complete("read");
         notifications.fishForMessage(
                 Duration.ofSeconds(60), line -> line.startsWith("stop node: ") ? stopFishing() : keepFishing());
     }
@@ -102,8 +102,8 @@ class JournalMonitorTest {
      */
     @Test
     void aHealthyDatabaseCausesNoNotification() {
-        CompletableFuture<String> ready = CompletableFuture.completedFuture("read");
-        spawnMonitor(ready, () -> CompletableFuture.completedFuture(null), Duration.ofSeconds(6))
+        CompletableFuture<String> logLoaded = CompletableFuture.completedFuture("read");
+        spawnMonitor(logLoaded, () -> CompletableFuture.completedFuture(null), Duration.ofSeconds(6))
                 .expectNoMessage(Duration.ofSeconds(2));
     }
 

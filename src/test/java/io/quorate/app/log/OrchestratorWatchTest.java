@@ -27,16 +27,17 @@ class OrchestratorWatchTest {
 
     @ParameterizedTest
     @CsvSource({"active_node, last_seen_active", "ham_node_active, last_seen_active_timestamp"})
-    void leadsOnlyWhileTheElectionRowIsFree(String table, String column, @TempDir Path folder) throws SQLException {
+    void leadsOnlyWhileNoOrchestratorHoldsTheElectionRow(String table, String column, @TempDir Path folder)
+            throws SQLException {
         Path file = folder.resolve("orchestrator.db");
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=30000");
-                Statement sql = connection.createStatement();
+                Statement statement = connection.createStatement();
                 LocalNode node = LocalNode.withSeeds(List.of(), Map.of("SQLite3DataFile", file.toString()))) {
-            assertLeadsOnlyWhileElectionRowIsFree(node, sql::execute, table, column);
+            assertLeadsOnlyWhileOrchestratorIsInactive(node, statement::execute, table, column);
         }
     }
 
-    static void assertLeadsOnlyWhileElectionRowIsFree(LocalNode node, Backend backend, String table, String column)
+    static void assertLeadsOnlyWhileOrchestratorIsInactive(LocalNode node, Backend backend, String table, String column)
             throws SQLException {
         Leadership initialLeadership = node.readModel().leadership();
         assertThat(initialLeadership.isLeader()).isTrue();

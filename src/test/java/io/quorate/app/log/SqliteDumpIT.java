@@ -21,13 +21,13 @@ class SqliteDumpIT {
     @TempDir
     private Path folder;
 
-    private LocalNode start(String name) {
+    private LocalNode start(String fileName) {
         return LocalNode.withSeeds(
-                List.of(), Map.of("SQLite3DataFile", folder.resolve(name).toString()));
+                List.of(), Map.of("SQLite3DataFile", folder.resolve(fileName).toString()));
     }
 
     private static boolean areRecoveriesDisabled(LocalNode node) {
-        return node.readModel().state().recoveries().areDisabled();
+        return node.readModel().state().recoveries().areRecoveriesDisabled();
     }
 
     private static void awaitRecoveriesDisabled(LocalNode node) {
@@ -38,7 +38,7 @@ class SqliteDumpIT {
         try (LocalNode node = start("a.db")) {
             node.operator().disableRecoveries();
             String dump = SqliteShell.dumpWhen(
-                    folder.resolve("a.db"), state -> state.recoveries().areDisabled());
+                    folder.resolve("a.db"), state -> state.recoveries().areRecoveriesDisabled());
             node.operator().enableRecoveries();
             return dump;
         }
@@ -53,15 +53,15 @@ class SqliteDumpIT {
         assertThat(SqliteShell.run(file, ".dump node_health")).isEqualTo(otherTablesDump);
         assertThat(SqliteShell.run(file, "PRAGMA journal_mode").strip()).isEqualTo("delete");
 
-        for (String name : List.of("new.db", "a.db")) {
-            SqliteShell.load(dump, folder.resolve(name));
-            try (LocalNode node = start(name)) {
+        for (String fileName : List.of("new.db", "a.db")) {
+            SqliteShell.load(dump, folder.resolve(fileName));
+            try (LocalNode node = start(fileName)) {
                 awaitRecoveriesDisabled(node);
                 node.operator().enableRecoveries();
                 node.restart();
                 node.operator().command("ack-all-recoveries?comment=restarted");
                 SqliteShell.dumpWhen(
-                        folder.resolve(name),
+                        folder.resolve(fileName),
                         state -> state.audits().records().stream()
                                 .anyMatch(audit -> audit.type().equals("ack-all-recoveries")));
                 assertThat(areRecoveriesDisabled(node)).isFalse();
@@ -74,14 +74,14 @@ class SqliteDumpIT {
         Path file = folder.resolve("b.db");
         SqliteShell.load(dumpOfRunningNode(), file);
         SqliteShell.run(file, "UPDATE quorate_backup SET bytes = substr(bytes, 1, 100)");
-        byte[] damaged = Files.readAllBytes(file);
+        byte[] damagedBytes = Files.readAllBytes(file);
         try (LocalNode node = start("b.db")) {
             assertThat(CompletableFuture.supplyAsync(node::awaitTermination)
                             .get(1, TimeUnit.MINUTES)
                             .orElseThrow())
                     .contains(file.toString(), "truncated");
         }
-        assertThat(file).hasBinaryContent(damaged);
+        assertThat(file).hasBinaryContent(damagedBytes);
     }
 
     @Test
@@ -97,7 +97,7 @@ class SqliteDumpIT {
                         "RaftDataDir",
                         folder.resolve("raft").toString(),
                         "RaftBind",
-                        "127.0.0.1:" + FreePort.take()))) {
+                        "127.0.0.1:" + FreePort.allocate()))) {
             awaitRecoveriesDisabled(node);
         }
     }

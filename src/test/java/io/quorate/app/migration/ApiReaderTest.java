@@ -82,7 +82,7 @@ class ApiReaderTest {
     }
 
     @Test
-    void aRefusedPasswordIsNotShown() {
+    void theErrorForAWrongPasswordDoesNotRevealThePassword() {
         assertThatThrownBy(() -> read("wrong-secret"))
                 .isInstanceOf(SourceException.class)
                 .hasMessageContaining("ORCHESTRATOR_AUTH_USER")

@@ -62,7 +62,7 @@ class ImportIT {
     }
 
     @Test
-    void aDamagedBackendStopsTheNodeAndTheCommandImportsACopy() throws Exception {
+    void aDamagedBackendStopsTheNodeAndTheImportCommandLoadsAnIntactCopy() throws Exception {
         try (SampleBackend sample = SampleBackend.withUnreachableServers();
                 LocalNode node = LocalNode.withSeeds(
                         List.of(),
@@ -76,14 +76,14 @@ class ImportIT {
             List<FleetEvent> events = new CopyOnWriteArrayList<>();
             var unused = node.readModel().subscribe(events::add);
             // This makes the import request larger than the body limit that applies to other requests.
-            String copy = sample.writeSqliteFile(
+            String backendCopy = sample.writeSqliteFile(
                             folder, "orchestrator", "UPDATE topology_recovery_steps SET message = hex(zeroblob(50000))")
                     .toString();
 
-            importInto(node, copy, "--dry-run");
+            importInto(node, backendCopy, "--dry-run");
             assertThat(node.readModel().state().fleet().known()).isEmpty();
-            importInto(node, copy);
-            importInto(node, copy, "--replace");
+            importInto(node, backendCopy);
+            importInto(node, backendCopy, "--replace");
             sample.assertImported(node.readModel().state());
             assertThat(events)
                     .isNotEmpty()
@@ -95,9 +95,9 @@ class ImportIT {
     @ParameterizedTest
     @CsvSource({"shared, orchestrator", "single, ham4db"})
     void anObserveOnlyNodeImportsAMysqlSchemaWhileOrchestratorIsActive(String mode, String program) throws Exception {
-        SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
+        SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);
         String schema = SharedLogs.newSchemaName();
-        SharedLogs.grant(server::execute, schema);
+        SharedLogs.createUserWithGrant(server::execute, schema);
         try (SampleBackend sample = SampleBackend.withUnreachableServers();
                 Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {

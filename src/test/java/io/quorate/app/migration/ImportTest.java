@@ -41,8 +41,8 @@ class ImportTest {
     @TempDir
     private Path folder;
 
-    private ImportRequest readSample(String... edits) throws Exception {
-        return BackendSource.sqlite(sample.writeSqliteFile(folder, "orchestrator", edits))
+    private ImportRequest readSample(String... extraStatements) throws Exception {
+        return BackendSource.readSqlite(sample.writeSqliteFile(folder, "orchestrator", extraStatements))
                 .orElseThrow();
     }
 
@@ -65,16 +65,16 @@ class ImportTest {
     @ValueSource(strings = {"orchestrator", "ham4db"})
     void importsEverythingOnceAndLeavesTheSourceUnchanged(String program) throws Exception {
         Path file = sample.writeSqliteFile(folder, program);
-        byte[] before = Files.readAllBytes(file);
-        ImportRequest request = BackendSource.sqlite(file).orElseThrow();
+        byte[] originalBytes = Files.readAllBytes(file);
+        ImportRequest request = BackendSource.readSqlite(file).orElseThrow();
         commit(DocumentCodec.read(DocumentCodec.toBytes(request), ImportRequest.class), false);
 
         sample.assertImported(log.state());
         assertThat(log.state().fleet().known()).hasSize(3);
-        assertThat(log.state().notes().unresolved()).isEqualTo(Map.of(db1, "vip1"));
+        assertThat(log.state().metadata().hostnameOverrides()).isEqualTo(Map.of(db1, "vip1"));
         assertThat(plan(request, false).batches()).isEmpty();
         assertThat(plan(request, true).batches()).isEmpty();
-        assertThat(file).hasBinaryContent(before);
+        assertThat(file).hasBinaryContent(originalBytes);
         assertThat(folder.toFile().list()).hasSize(1);
     }
 
@@ -84,15 +84,15 @@ class ImportTest {
         try (Connection writer = DriverManager.getConnection("jdbc:sqlite:" + file);
                 Statement statement = writer.createStatement()) {
             statement.execute("DELETE FROM global_recovery_disable");
-            assertThat(BackendSource.sqlite(file).orElseThrow().recoveriesDisabled())
+            assertThat(BackendSource.readSqlite(file).orElseThrow().recoveriesDisabled())
                     .isFalse();
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anImportNeverChangesAFenceOrLeavesAResumableRecovery(boolean hasTypedStatuses) throws Exception {
-        if (hasTypedStatuses) {
+    void anImportNeverChangesAFenceOrLeavesAResumableRecovery(boolean areServerStatusesMigrated) throws Exception {
+        if (areServerStatusesMigrated) {
             log.propose(new RecoveryChange.MigrateServerStatuses(sample.now));
         }
         FailureSummary failure =
@@ -111,12 +111,12 @@ class ImportTest {
                         List.of(),
                         List.of()),
                 sample.now));
-        ServerStatuses before = log.state().recoveries().servers();
-        assertThat(before.isFenced(db1)).isTrue();
+        ServerStatuses statusesBefore = log.state().recoveries().serverStatuses();
+        assertThat(statusesBefore.isFenced(db1)).isTrue();
 
         plan(readSample(), true).batches().stream().flatMap(List::stream).forEach(change -> {
             log.propose(change);
-            assertThat(log.state().recoveries().servers()).isEqualTo(before);
+            assertThat(log.state().recoveries().serverStatuses()).isEqualTo(statusesBefore);
             assertThat(log.state().recoveries().running()).allMatch(recovery -> recovery.isImported());
         });
         assertThat(log.state().recoveries().recovery("second")).isPresent();
@@ -124,7 +124,7 @@ class ImportTest {
     }
 
     @Test
-    void existingDataAndTheRecoverySwitchChangeOnlyWithTheReplaceOption() throws Exception {
+    void overwritesExistingDataAndTheRecoverySwitchOnlyWithReplace() throws Exception {
         commit(readSample(), false);
         ImportRequest laterRequest = readSample(
                 "DELETE FROM global_recovery_disable",
@@ -135,13 +135,13 @@ class ImportTest {
         sample.assertImported(log.state());
 
         assertThat(commit(laterRequest, true).recoveriesDisabled()).isFalse();
-        assertThat(log.state().notes().downtimes()).isEmpty();
-        assertThat(log.state().notes().candidates()).isEmpty();
-        assertThat(log.state().notes().tags().get(sample.servers.get(2))).containsEntry("role", "etl");
+        assertThat(log.state().metadata().downtimes()).isEmpty();
+        assertThat(log.state().metadata().candidates()).isEmpty();
+        assertThat(log.state().metadata().tags().get(sample.servers.get(2))).containsEntry("role", "etl");
     }
 
     @Test
-    void anUnfinishedRecoveryBlocksUntilItsResultIsImported() throws Exception {
+    void anUnfinishedRecoveryBlocksNewRecoveriesUntilItsResultIsImported() throws Exception {
         commit(
                 readSample("UPDATE topology_recovery SET end_recovery = NULL, is_successful = 0 WHERE uid = 'second'"),
                 false);
@@ -158,15 +158,15 @@ class ImportTest {
     @Test
     void aReplacedPrimaryGetsNoAlias() throws Exception {
         commit(readSample("UPDATE database_instance_downtime SET reason = 'lost-in-recovery'"), false);
-        assertThat(log.state().notes().aliasOverrides()).isEmpty();
+        assertThat(log.state().metadata().aliasOverrides()).isEmpty();
     }
 
     @Test
-    void withAnAliasQueryOnlyOverridesAreStored() throws Exception {
+    void importsOnlyAliasOverridesWhenAnAliasQueryIsConfigured() throws Exception {
         Configuration settings =
                 StartupImportTest.configuration(folder, Map.of("DetectClusterAliasQuery", "SELECT 'shop'"));
         ImportPlan.of(readSample(), false, log.state(), settings, sample.now).commit(log);
-        assertThat(log.state().notes().aliasOverrides()).isEmpty();
+        assertThat(log.state().metadata().aliasOverrides()).isEmpty();
         ImportPlan.of(
                         readSample("INSERT INTO cluster_alias_override VALUES ('db1:3306', 'shop')"),
                         false,
@@ -174,7 +174,7 @@ class ImportTest {
                         settings,
                         sample.now)
                 .commit(log);
-        assertThat(log.state().notes().aliasOverrides()).containsEntry("db1:3306", "shop");
+        assertThat(log.state().metadata().aliasOverrides()).containsEntry("db1:3306", "shop");
     }
 
     @ParameterizedTest
@@ -187,8 +187,8 @@ class ImportTest {
                         "UPDATE %s SET promotion_rule = 'never' | candidate_database_instance",
                         "UPDATE %s SET port = 'x' | database_instance"
             })
-    void theErrorNamesADamagedTable(String damage, String table) {
-        assertThatThrownBy(() -> readSample(damage.formatted(table)))
+    void theErrorNamesADamagedTable(String damagingStatement, String table) {
+        assertThatThrownBy(() -> readSample(damagingStatement.formatted(table)))
                 .isInstanceOf(SourceException.class)
                 .hasMessageContaining("table " + table);
     }
@@ -196,10 +196,11 @@ class ImportTest {
     @Test
     void theErrorNamesADamagedFile() throws Exception {
         Path file = sample.writeSqliteFile(folder, "orchestrator");
-        byte[] intact = Files.readAllBytes(file);
-        for (byte[] damaged : List.of(Arrays.copyOf(intact, intact.length / 2), Arrays.copyOfRange(intact, 1, 5000))) {
-            Files.write(file, damaged);
-            assertThatThrownBy(() -> BackendSource.sqlite(file))
+        byte[] intactBytes = Files.readAllBytes(file);
+        for (byte[] damagedBytes :
+                List.of(Arrays.copyOf(intactBytes, intactBytes.length / 2), Arrays.copyOfRange(intactBytes, 1, 5000))) {
+            Files.write(file, damagedBytes);
+            assertThatThrownBy(() -> BackendSource.readSqlite(file))
                     .isInstanceOf(SourceException.class)
                     .hasMessageContaining(file.toString());
         }

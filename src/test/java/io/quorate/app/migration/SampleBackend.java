@@ -60,11 +60,11 @@ public final class SampleBackend implements AutoCloseable {
         return sample;
     }
 
-    static String timestamp(Instant at) {
-        return at.toString().replace('T', ' ').replace("Z", "");
+    static String timestamp(Instant instant) {
+        return instant.toString().replace('T', ' ').replace("Z", "");
     }
 
-    void write(Connection connection, String program, String... edits) throws IOException, SQLException {
+    void write(Connection connection, String program, String... extraStatements) throws IOException, SQLException {
         String script = Files.readString(Path.of("src/test/resources/migration", program + ".sql"))
                 .replace("{cluster}", servers.get(0).toString())
                 .replace("{past}", "'" + timestamp(past) + "'")
@@ -76,7 +76,7 @@ public final class SampleBackend implements AutoCloseable {
         }
         connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
-            for (String sql : (script + String.join(";", edits)).split(";", -1)) {
+            for (String sql : (script + String.join(";", extraStatements)).split(";", -1)) {
                 if (!sql.isBlank()) {
                     statement.execute(sql);
                 }
@@ -86,17 +86,18 @@ public final class SampleBackend implements AutoCloseable {
     }
 
     /** Writes the sample to a new SQLite file in WAL mode, the mode that orchestrator uses. */
-    public Path writeSqliteFile(Path folder, String program, String... edits) throws IOException, SQLException {
+    public Path writeSqliteFile(Path folder, String program, String... extraStatements)
+            throws IOException, SQLException {
         Path file = Files.createTempFile(folder, program + " ", ".db");
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file + "?journal_mode=WAL")) {
-            write(connection, program, edits);
+            write(connection, program, extraStatements);
         }
         return file;
     }
 
     void assertImported(ReplicatedState state) {
         InstanceKey primary = servers.get(0);
-        ServerMetadata serverMetadata = state.notes();
+        ServerMetadata serverMetadata = state.metadata();
         assertThat(state.fleet().known()).containsAll(servers);
         assertThat(serverMetadata.aliasOverrides()).isEqualTo(Map.of(primary.toString(), "shop"));
         assertThat(serverMetadata.downtimes().values())
@@ -109,11 +110,11 @@ public final class SampleBackend implements AutoCloseable {
                 .hasEntrySatisfying(
                         "readers", pool -> assertThat(pool.members()).hasSameElementsAs(servers.subList(1, 3)));
         RecoveryHistory history = state.recoveries();
-        assertThat(history.areDisabled()).isTrue();
-        assertThat(history.servers().all()).isEmpty();
+        assertThat(history.areRecoveriesDisabled()).isTrue();
+        assertThat(history.serverStatuses().all()).isEmpty();
         assertThat(history.recoveries())
-                .noneMatch(r -> r.isRunning() || r.owesHooks())
-                .extracting(r -> r.reportedSuccessor().orElseThrow())
+                .noneMatch(recovery -> recovery.isRunning() || recovery.hasPendingHooks())
+                .extracting(recovery -> recovery.reportedSuccessor().orElseThrow())
                 .containsExactly(servers.get(2), primary);
         assertThat(history.recoveries().get(0).acknowledgement())
                 .contains(new RecoveryRecord.Acknowledgement("dba", "seen", past));

@@ -66,7 +66,7 @@ class StartupImportTest {
     }
 
     /** Wraps the log so that proposals fail after the given number of changes, as if the leader had died. */
-    private static ReplicatedLog failingAfter(int changes, FakeLog log) {
+    private static ReplicatedLog logFailingAfter(int changeCount, FakeLog log) {
         return (ReplicatedLog) java.lang.reflect.Proxy.newProxyInstance(
                 FakeLog.class.getClassLoader(),
                 new Class<?>[] {ReplicatedLog.class},
@@ -76,61 +76,62 @@ class StartupImportTest {
                                                         .recoveries()
                                                         .steps()
                                                         .size()
-                                        >= changes
+                                        >= changeCount
                         ? CompletableFuture.failedFuture(new LogUnavailable("no leader"))
                         : method.invoke(log, arguments));
     }
 
     @Test
-    void theNextLeaderCompletesAnImportThatWasInterruptedAnywhere() throws Exception {
+    void theNextLeaderCompletesAnImportInterruptedAtAnyPoint() throws Exception {
         Configuration configuration = configurationWithSource();
         FakeLog uninterruptedLog = new FakeLog();
         assertThat(startupImport(configuration, uninterruptedLog).run()).isCompleted();
         sample.assertImported(uninterruptedLog.state());
-        for (int changes = 0; changes <= uninterruptedLog.changeTypes().size(); changes++) {
+        for (int changeCount = 0; changeCount <= uninterruptedLog.changeTypes().size(); changeCount++) {
             FakeLog log = new FakeLog();
-            assertThat(startupImport(configuration, failingAfter(changes, log)).run())
+            assertThat(startupImport(configuration, logFailingAfter(changeCount, log))
+                            .run())
                     .isCompletedExceptionally();
             if (!log.state().fleet().known().isEmpty()) {
                 sample.assertImported(log.state());
             }
             assertThat(startupImport(configuration, log).run()).isCompleted();
-            assertThat(log.state()).as("after %d changes", changes).isEqualTo(uninterruptedLog.state());
+            assertThat(log.state()).as("after %d changes", changeCount).isEqualTo(uninterruptedLog.state());
         }
     }
 
     @Test
     void aLeaderThatCannotCompleteTheImportDisablesRecoveries() throws Exception {
         FakeLog log = new FakeLog();
-        startupImport(configurationWithSource(), failingAfter(1, log)).run();
-        assertThat(log.state().recoveries().areDisabled()).isFalse();
+        startupImport(configurationWithSource(), logFailingAfter(1, log)).run();
+        assertThat(log.state().recoveries().areRecoveriesDisabled()).isFalse();
         assertThat(startupImport(configuration(folder, Map.of()), log).run()).isCompleted();
-        assertThat(log.state().recoveries().areDisabled()).isTrue();
+        assertThat(log.state().recoveries().areRecoveriesDisabled()).isTrue();
     }
 
     @Test
     void anEarlyDiscoveryWaitsForTheImport() throws Exception {
         FakeLog log = new FakeLog();
         assertThat(startupImport(configurationWithSource(), log)
-                        .guardedLog()
+                        .logWithDeferredDiscovery()
                         .propose(new FleetChange.Discover(new TreeSet<>(sample.servers))))
                 .isCompleted();
         sample.assertImported(log.state());
     }
 
     @Test
-    void skipsTheImportIfTheStoreIsInUseOrWasImported() throws Exception {
+    void skipsTheImportIfTheStoreHasDataOrAnImportAlreadyRan() throws Exception {
         FakeLog usedLog = new FakeLog();
         usedLog.propose(new FleetChange.Discover(new TreeSet<>(sample.servers)));
         FakeLog emptiedLog = new FakeLog();
         startupImport(configurationWithSource(), emptiedLog).run();
         Instant later = sample.now.plus(Duration.ofDays(30));
         emptiedLog.propose(new FleetChange.Forget(sample.servers, sample.now));
-        emptiedLog.propose(new HousekeepingChange.RemoveLapsed(later, later, later));
+        emptiedLog.propose(new HousekeepingChange.RemoveExpired(later, later, later));
         for (FakeLog log : List.of(usedLog, emptiedLog)) {
-            ReplicatedState before = log.state();
+            ReplicatedState stateBefore = log.state();
             assertThat(startupImport(configurationWithSource(), log).run()).isCompleted();
-            assertThat(log.state()).isSameAs(before);
+            assertThat(log.state()).isSameAs(stateBefore);
         }
     }
 }

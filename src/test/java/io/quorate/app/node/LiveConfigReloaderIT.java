@@ -25,9 +25,9 @@ class LiveConfigReloaderIT {
     private static final ServerDistribution DISTRIBUTION = ServerDistribution.MYSQL_8_0;
 
     @Test
-    void aReloadAppliesANewPasswordAndFiltersAndIgnoresAnInvalidFile() throws IOException {
+    void aReloadAppliesValidChangesAndRejectsAnInvalidFile() throws IOException {
         try (Sandbox sandbox = Sandbox.open(message -> {})) {
-            sandbox.whyUnavailable(DISTRIBUTION).ifPresent(Assumptions::abort);
+            sandbox.unavailabilityReason(DISTRIBUTION).ifPresent(Assumptions::abort);
             SandboxServer server = sandbox.start(ServerSpec.of(DISTRIBUTION));
             try (LocalNode node = LocalNode.withSeeds(List.of(server.key()))) {
                 awaitReachability(node, server, true);
@@ -90,7 +90,7 @@ class LiveConfigReloaderIT {
                     .until(() -> node.readModel()
                             .view()
                             .member(replica.key())
-                            .filter(member -> member.place().dataCenter().equals("east"))
+                            .filter(member -> member.location().dataCenter().equals("east"))
                             .isPresent());
         }
     }

@@ -19,40 +19,40 @@ import org.junit.jupiter.api.Test;
 
 class PolicyAccountsTest {
 
-    private static final Account COMMON = new Account("quorate", Secret.of("a"));
-    private static final Account BILLING = new Account("billing", Secret.of("b"));
+    private static final Account COMMON_ACCOUNT = new Account("quorate", Secret.of("a"));
+    private static final Account BILLING_ACCOUNT = new Account("billing", Secret.of("b"));
 
     private final FakeLog log = new FakeLog();
     private final LiveReadModel readModel = SampleServers.readModel(log);
     private final PolicyAccounts accounts = new PolicyAccounts(
-            () -> COMMON,
-            () -> Map.of("billing", BILLING),
+            () -> COMMON_ACCOUNT,
+            () -> Map.of("billing", BILLING_ACCOUNT),
             new ReplicatedPolicies(
                     () -> ConfiguredPolicy.DEFAULT, () -> log.state().clusters()),
             readModel);
 
-    private void setCredentialSet(String set) {
-        log.propose(new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(Map.of("credentialSet", set))));
+    private void setCredentialSet(String credentialSet) {
+        log.propose(new ClusterChange.SetPolicy("c-1", true, new TreeMap<>(Map.of("credentialSet", credentialSet))));
     }
 
     @Test
-    void aClustersAccountIsTriedFirstAndOnlyOnItsOwnServers() {
+    void aClusterSpecificAccountIsTriedFirstAndOnlyWithinThatCluster() {
         readModel.publish(SampleServers.topology(
-                "db1:3306", SampleServers.seen(SampleServers.primary("db1", "shop", "db2", "db3"))));
+                "db1:3306", SampleServers.successfulProbe(SampleServers.primary("db1", "shop", "db2", "db3"))));
         readModel.publish(SampleServers.payments());
-        log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
-        assertThat(accounts.forServer(key("db1"))).containsExactly(COMMON);
+        log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>(List.of(key("db1")))));
+        assertThat(accounts.forServer(key("db1"))).containsExactly(COMMON_ACCOUNT);
 
         setCredentialSet("billing");
-        assertThat(accounts.forServer(key("db1"))).containsExactly(BILLING, COMMON);
+        assertThat(accounts.forServer(key("db1"))).containsExactly(BILLING_ACCOUNT, COMMON_ACCOUNT);
         assertThat(accounts.forServer(key("db3")))
                 .as("db3 was never probed, but db1 lists it as a replica")
-                .containsExactly(BILLING, COMMON);
-        assertThat(accounts.forServer(key("pay1"))).containsExactly(COMMON);
-        assertThat(accounts.forServer(key("stranger"))).containsExactly(COMMON);
+                .containsExactly(BILLING_ACCOUNT, COMMON_ACCOUNT);
+        assertThat(accounts.forServer(key("pay1"))).containsExactly(COMMON_ACCOUNT);
+        assertThat(accounts.forServer(key("stranger"))).containsExactly(COMMON_ACCOUNT);
 
         // This credential set is not defined in this node's configuration.
         setCredentialSet("of another node");
-        assertThat(accounts.forServer(key("db1"))).containsExactly(COMMON);
+        assertThat(accounts.forServer(key("db1"))).containsExactly(COMMON_ACCOUNT);
     }
 }

@@ -14,24 +14,25 @@ class QueuedOutputTest {
 
     @Test
     void aBlockedDestinationDropsOnlyTheLinesThatExceedTheQueue() throws IOException, InterruptedException {
-        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        CompletableFuture<Void> unblockSignal = new CompletableFuture<>();
         ByteArrayOutputStream destination = new ByteArrayOutputStream() {
             @Override
             public void flush() {
-                unblocked.join();
+                unblockSignal.join();
             }
         };
         QueuedOutput output = QueuedOutput.start("test-output", destination, 4);
         output.write("a\n".getBytes(UTF_8));
-        await().atMost(Duration.ofMinutes(1)).until(() -> !output.blockedFor().isZero());
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> !output.currentWriteDuration().isZero());
         for (String line : new String[] {"b\n", "c\n", "d\n", "e\n"}) {
             output.write(line.getBytes(UTF_8));
         }
         output.drain(Duration.ofMillis(10));
 
-        unblocked.complete(null);
+        unblockSignal.complete(null);
         output.drain(Duration.ofMinutes(1));
         assertThat(destination.toString(UTF_8)).matches("a\nb\nc\n.*dropped 4 bytes.*\n");
-        assertThat(output.blockedFor()).isZero();
+        assertThat(output.currentWriteDuration()).isZero();
     }
 }

@@ -17,23 +17,23 @@ class SyslogAppenderTest {
 
     @Test
     void sendsEachLineWithThePriorityOfItsLevel() throws IOException {
-        try (DatagramSocket daemon = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            daemon.setSoTimeout(60_000);
+        try (DatagramSocket syslogDaemon = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            syslogDaemon.setSoTimeout(60_000);
             Logger logger = new LoggerContext().getLogger("test");
-            Runnable remove = SyslogAppender.install(
-                    logger, List.of("logger", "-d", "-n", "127.0.0.1", "-P", "" + daemon.getLocalPort()));
+            Runnable removeAppender = SyslogAppender.install(
+                    logger, List.of("logger", "-d", "-n", "127.0.0.1", "-P", "" + syslogDaemon.getLocalPort()));
             logger.debug("hidden");
             logger.info("two\nlines");
             logger.error("broken");
-            remove.run();
+            removeAppender.run();
 
-            List<String> received = new ArrayList<>();
-            while (received.size() < 2) {
+            List<String> receivedLines = new ArrayList<>();
+            while (receivedLines.size() < 2) {
                 DatagramPacket packet = new DatagramPacket(new byte[2048], 2048);
-                daemon.receive(packet);
-                received.add(new String(packet.getData(), 0, packet.getLength(), StandardCharsets.UTF_8));
+                syslogDaemon.receive(packet);
+                receivedLines.add(new String(packet.getData(), 0, packet.getLength(), StandardCharsets.UTF_8));
             }
-            assertThat(received)
+            assertThat(receivedLines)
                     .anyMatch(line -> line.matches("<14>.* quorate.*two.+lines"))
                     .anyMatch(line -> line.matches("<11>.*broken"));
         }

@@ -15,7 +15,7 @@ class TopologySnapshotScheduleTest {
     private static final Duration DAY = Duration.ofDays(1);
 
     @Test
-    void isDueAtOnceAndThenEachTimeTheIntervalHasPassed() {
+    void aSnapshotIsDueImmediatelyAndThenOncePerInterval() {
         assertThat(TopologySnapshotSchedule.isDue(TopologyHistory.EMPTY, START, DAY))
                 .isTrue();
         TopologyHistory historyWithSnapshot = new TopologyHistory(List.of(new TopologySnapshot(START, List.of())));

@@ -89,7 +89,7 @@ enum ReleasedStore {
             settings.put("RaftEnabled", true)
                     .put("NodeId", "n1")
                     .put("RaftAdvertise", address)
-                    .put("RaftBind", "127.0.0.1:" + FreePort.take())
+                    .put("RaftBind", "127.0.0.1:" + FreePort.allocate())
                     .put("RaftDataDir", folder.resolve("data").toString())
                     .put("RaftKeepEntries", 0);
         }

@@ -46,12 +46,12 @@ class ReleasedStoresTest {
             throws Exception {
 
         // The audit record of the new write would change the state at an unknown time.
-        Path noAudit = Files.writeString(folder.resolve("no-audit.json"), "{\"AuditToBackendDB\": false}");
+        Path noAuditConfigFile = Files.writeString(folder.resolve("no-audit.json"), "{\"AuditToBackendDB\": false}");
         Configuration configuration = new ConfigurationLoader(ConfigEnvironment.ofProcess())
-                .load(List.of(store.configure(folder, backend), noAudit))
+                .load(List.of(store.configure(folder, backend), noAuditConfigFile))
                 .configuration()
                 .orElseThrow();
-        JsonNode releasedState = restore(store, folder.resolve("data"), backend);
+        JsonNode releasedState = extractArchive(store, folder.resolve("data"), backend);
         assertThat(releasedState.at("/recoveries/recoveries")).isNotEmpty();
         JsonNode stateAfterWrite;
         try (Node node = Node.start(configuration, NodeMode.KEYS_ONLY)) {
@@ -72,7 +72,7 @@ class ReleasedStoresTest {
 
     /** One fenced primary and one policy setting come from the snapshot; the others come from later log entries. */
     private static void assertFencesAndPolicy(ReplicatedState state) {
-        assertThat(state.recoveries().servers().all())
+        assertThat(state.recoveries().serverStatuses().all())
                 .filteredOn(status -> status.role() == ServerStatus.Role.PRIMARY)
                 .extracting(ServerStatus::state)
                 .containsExactly(ServerStatus.State.FENCE_PENDING, ServerStatus.State.FENCE_PENDING);
@@ -81,19 +81,19 @@ class ReleasedStoresTest {
                         .isEqualTo(Map.of("recoverPrimary", "true", "neverPromote", "^backup")));
     }
 
-    private static JsonNode restore(ReleasedStore store, Path data, Optional<SandboxServer> backend)
+    private static JsonNode extractArchive(ReleasedStore store, Path dataDirectory, Optional<SandboxServer> backend)
             throws IOException {
         try (FileSystem zip = FileSystems.newFileSystem(store.archive())) {
-            for (Path entry : StoreRecorder.list(zip.getPath("/"))) {
-                Files.copy(entry, data.resolve(entry.getFileName().toString()));
+            for (Path entry : StoreRecorder.listFiles(zip.getPath("/"))) {
+                Files.copy(entry, dataDirectory.resolve(entry.getFileName().toString()));
             }
         }
         if (store.isMysql()) {
             backend.orElseThrow()
-                    .execute(Files.readAllLines(data.resolve(ReleasedStore.DUMP_FILE))
+                    .execute(Files.readAllLines(dataDirectory.resolve(ReleasedStore.DUMP_FILE))
                             .toArray(String[]::new));
         }
-        return decodeState(Files.readAllBytes(data.resolve(ReleasedStore.STATE_FILE)));
+        return decodeState(Files.readAllBytes(dataDirectory.resolve(ReleasedStore.STATE_FILE)));
     }
 
     private static void awaitState(Node node, JsonNode expected) {

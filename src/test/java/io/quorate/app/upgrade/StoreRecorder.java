@@ -50,7 +50,7 @@ public final class StoreRecorder {
     public static void main(String[] arguments) throws Exception {
         List<URL> jars = new ArrayList<>(
                 List.of(Path.of(arguments[0], "quorate.jar").toUri().toURL()));
-        for (Path library : list(Path.of(arguments[0], "lib"))) {
+        for (Path library : listFiles(Path.of(arguments[0], "lib"))) {
             jars.add(library.toUri().toURL());
         }
         StoreRecorder recorder =
@@ -69,27 +69,28 @@ public final class StoreRecorder {
 
     private void record(ReleasedStore store, SandboxTopology servers) throws Exception {
         Path folder = Files.createTempDirectory("store");
-        Path file = store.configure(folder, Optional.of(backend));
+        Path configurationFile = store.configure(folder, Optional.of(backend));
         Thread.currentThread().setContextClassLoader(releaseClassLoader);
         Class.forName("org.sqlite.JDBC", true, releaseClassLoader);
         Class.forName("com.mysql.cj.jdbc.Driver", true, releaseClassLoader);
-        Object environment = call(releasedClass("config.Surroundings"), "ofProcess");
+        Object environment = invoke(releasedClass("config.Surroundings"), "ofProcess");
         Object loader =
                 releasedClass("config.ConfigurationLoader").getConstructors()[0].newInstance(environment);
-        Object configuration = call(call(call(loader, "load", file), "configuration"), "orElseThrow");
+        Object configuration =
+                invoke(invoke(invoke(loader, "load", configurationFile), "configuration"), "orElseThrow");
         Object readModel;
-        try (AutoCloseable node = (AutoCloseable) call(releasedClass("app.node.Node"), "start", configuration)) {
-            populate(store, (InetSocketAddress) call(node, "awaitAddress"), servers);
-            readModel = call(node, "readModel");
+        try (AutoCloseable node = (AutoCloseable) invoke(releasedClass("app.node.Node"), "start", configuration)) {
+            populate(store, (InetSocketAddress) invoke(node, "awaitAddress"), servers);
+            readModel = invoke(node, "readModel");
         }
-        Path data = folder.resolve("data");
-        Files.write(data.resolve(ReleasedStore.STATE_FILE), (byte[])
-                call(releasedClass("statemachine.StateCodec"), "encode", call(readModel, "state")));
+        Path dataDirectory = folder.resolve("data");
+        Files.write(dataDirectory.resolve(ReleasedStore.STATE_FILE), (byte[])
+                invoke(releasedClass("statemachine.StateCodec"), "encode", invoke(readModel, "state")));
         if (store.isMysql()) {
-            Files.write(data.resolve(ReleasedStore.DUMP_FILE), dump(store.schema()));
+            Files.write(dataDirectory.resolve(ReleasedStore.DUMP_FILE), dump(store.schema()));
         }
         try (FileSystem zip = FileSystems.newFileSystem(store.archive(), Map.of("create", true))) {
-            for (Path entry : list(data)) {
+            for (Path entry : listFiles(dataDirectory)) {
                 Files.copy(entry, zip.getPath(entry.getFileName().toString()));
             }
         }
@@ -100,10 +101,10 @@ public final class StoreRecorder {
         String primary = "127.0.0.1/" + servers.primary().port();
         String replica = "127.0.0.1/" + servers.replicas().get(0).port();
         String cluster = servers.primary().key().toString();
-        String survivor = "127.0.0.1/" + servers.replicas().get(1).port();
-        get(node, "discover/" + primary, "discover/" + replica, "discover/" + survivor);
+        String survivingReplica = "127.0.0.1/" + servers.replicas().get(1).port();
+        sendCommands(node, "discover/" + primary, "discover/" + replica, "discover/" + survivingReplica);
         setPolicy(node, cluster, "\"recoverPrimary\": \"true\"");
-        get(
+        sendCommands(
                 node,
                 "set-cluster-alias/" + cluster + "?alias=shop",
                 "tag/" + replica + "/role/backup",
@@ -118,16 +119,16 @@ public final class StoreRecorder {
             ReleasedStore.send(node, "POST", "/hraftd/key", "{\"counter\": \"" + i + "\"}");
         }
         if (store.isRaft()) {
-            get(node, "raft-snapshot");
+            sendCommands(node, "raft-snapshot");
         }
-        get(node, "ack-all-recoveries?comment=seen");
+        sendCommands(node, "ack-all-recoveries?comment=seen");
         setPolicy(node, "shop", "\"recoverPrimary\": \"true\", \"neverPromote\": \"^backup\"");
         failOver(node, servers.replicas().get(0), 2);
-        get(
+        sendCommands(
                 node,
-                "begin-downtime/" + survivor + "/dba/upgrade/1h",
-                "begin-maintenance/" + survivor + "/dba/upgrade",
-                "register-hostname-unresolve/" + survivor + "/localhost",
+                "begin-downtime/" + survivingReplica + "/dba/upgrade/1h",
+                "begin-maintenance/" + survivingReplica + "/dba/upgrade",
+                "register-hostname-unresolve/" + survivingReplica + "/localhost",
                 "disable-global-recoveries");
         ReleasedStore.send(node, "POST", "/hraftd/key", "{\"last\": \"größe\"}");
     }
@@ -138,24 +139,24 @@ public final class StoreRecorder {
                         node, "PUT", "/api/v2/clusters/" + cluster + "/policy", "{\"settings\": {" + settings + "}}"));
     }
 
-    private static void failOver(InetSocketAddress node, SandboxServer primary, int recoveries) {
+    private static void failOver(InetSocketAddress node, SandboxServer primary, int expectedRecoveries) {
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> read(node, "/api/v2/clusters/" + primary.key() + "/why")
+                .until(() -> readJson(node, "/api/v2/clusters/" + primary.key() + "/why")
                         .at("/primary/isRepaired")
                         .asBoolean());
         primary.kill();
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> read(node, "/api/audit-recovery").findValues("IsSuccessful").stream()
+                .until(() -> readJson(node, "/api/audit-recovery").findValues("IsSuccessful").stream()
                                 .filter(JsonNode::asBoolean)
                                 .count()
-                        == recoveries);
+                        == expectedRecoveries);
     }
 
-    private static JsonNode read(InetSocketAddress node, String path) throws Exception {
+    private static JsonNode readJson(InetSocketAddress node, String path) throws Exception {
         return new ObjectMapper().readTree(ReleasedStore.send(node, "GET", path, ""));
     }
 
-    private static void get(InetSocketAddress node, String... paths) {
+    private static void sendCommands(InetSocketAddress node, String... paths) {
         for (String path : paths) {
             await().atMost(Duration.ofSeconds(20))
                     .untilAsserted(() -> ReleasedStore.send(node, "GET", "/api/" + path, ""));
@@ -170,7 +171,7 @@ public final class StoreRecorder {
             lines.add(
                     query("SHOW CREATE TABLE " + name).get(0).get(1).toString().replace('\n', ' '));
             String rows = query("SELECT * FROM " + name).stream()
-                    .map(row -> row.stream().map(StoreRecorder::literal).collect(Collectors.joining(",", "(", ")")))
+                    .map(row -> row.stream().map(StoreRecorder::sqlLiteral).collect(Collectors.joining(",", "(", ")")))
                     .collect(Collectors.joining(","));
             if (!rows.isEmpty()) {
                 lines.add("INSERT INTO " + name + " VALUES " + rows);
@@ -179,9 +180,9 @@ public final class StoreRecorder {
         return lines;
     }
 
-    private static String literal(Object value) {
+    private static String sqlLiteral(Object value) {
         if (value instanceof String text) {
-            return literal(text.getBytes(StandardCharsets.UTF_8));
+            return sqlLiteral(text.getBytes(StandardCharsets.UTF_8));
         }
         if (value instanceof Temporal || value instanceof Timestamp) {
             return "'" + value + "'";
@@ -205,7 +206,7 @@ public final class StoreRecorder {
         }
     }
 
-    static List<Path> list(Path folder) throws IOException {
+    static List<Path> listFiles(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.toList();
         }
@@ -216,7 +217,7 @@ public final class StoreRecorder {
     }
 
     /** @param target an object, or a class for a static method */
-    private static Object call(Object target, String name, Object... arguments) throws ReflectiveOperationException {
+    private static Object invoke(Object target, String name, Object... arguments) throws ReflectiveOperationException {
         return Stream.of((target instanceof Class<?> type ? type : target.getClass()).getMethods())
                 .filter(method -> method.getName().equals(name) && method.getParameterCount() == arguments.length)
                 .filter(method -> arguments.length == 0 || method.getParameterTypes()[0].isInstance(arguments[0]))

@@ -22,68 +22,73 @@ final class Packets {
     private static final byte VAR_STRING = (byte) 253;
 
     private final ByteBuffer out = ByteBuffer.allocate(1 << 17).order(ByteOrder.LITTLE_ENDIAN);
-    private final Map<String, byte[]> definitions = new HashMap<>();
-    private int sequence;
-    private int start;
+    private final Map<String, byte[]> columnDefinitions = new HashMap<>();
+    private int sequenceId;
+    private int packetStart;
     private int status;
 
-    void reset(int firstSequence) {
+    void reset(int firstSequenceId) {
         out.clear();
-        sequence = firstSequence;
+        sequenceId = firstSequenceId;
         status = AUTOCOMMIT;
     }
 
     /** Sets whether the result that is written next is followed by another result. */
-    void setMoreResults(boolean follows) {
-        status = AUTOCOMMIT | (follows ? MORE_RESULTS : 0);
+    void setMoreResults(boolean hasMoreResults) {
+        status = AUTOCOMMIT | (hasMoreResults ? MORE_RESULTS : 0);
     }
 
     ByteBuffer bytes() {
         return out.flip();
     }
 
-    void greeting(int connectionId) {
-        begin().put((byte) 10)
+    void writeHandshake(int connectionId) {
+        beginPacket()
+                .put((byte) 10)
                 .put(utf8(SimulatedServer.VERSION + "\0"))
                 .putInt(connectionId)
                 .put(utf8("saltsalt\0"));
         out.putShort((short) CAPABILITIES).put(UTF8MB4).putShort((short) status).putShort((short)
                 (CAPABILITIES >>> 16));
         out.put((byte) 21).put(new byte[10]).put(utf8("saltsaltsalt\0mysql_native_password\0"));
-        end();
+        endPacket();
     }
 
-    void ok() {
+    void writeOk() {
         writeStatusPacket(0);
     }
 
     private void writeStatusPacket(int header) {
-        begin().put((byte) header).putShort((short) 0).putShort((short) status).putShort((short) 0);
-        end();
+        beginPacket()
+                .put((byte) header)
+                .putShort((short) 0)
+                .putShort((short) status)
+                .putShort((short) 0);
+        endPacket();
     }
 
-    void error(int number, String message) {
-        begin().put((byte) 0xFF).putShort((short) number).put(utf8("#HY000" + message));
-        end();
+    void writeError(int errorCode, String message) {
+        beginPacket().put((byte) 0xFF).putShort((short) errorCode).put(utf8("#HY000" + message));
+        endPacket();
     }
 
-    void table(List<String> columns, List<List<String>> rows) {
-        begin().put((byte) columns.size());
-        end();
-        columns.forEach(this::column);
+    void writeResultSet(List<String> columns, List<List<String>> rows) {
+        beginPacket().put((byte) columns.size());
+        endPacket();
+        columns.forEach(this::writeColumnDefinition);
         for (List<String> row : rows) {
-            begin();
+            beginPacket();
             row.forEach(this::writeLengthEncoded);
-            end();
+            endPacket();
         }
         writeStatusPacket(0xFE);
     }
 
-    private void column(String name) {
-        begin();
-        byte[] known = definitions.get(name);
-        if (known != null) {
-            out.put(known);
+    private void writeColumnDefinition(String name) {
+        beginPacket();
+        byte[] cachedDefinition = columnDefinitions.get(name);
+        if (cachedDefinition != null) {
+            out.put(cachedDefinition);
         } else {
             List.of("def", "", "", "", name, "").forEach(this::writeLengthEncoded);
             out.put((byte) 12)
@@ -92,9 +97,9 @@ final class Packets {
                     .putInt(1024)
                     .put(VAR_STRING)
                     .put(new byte[5]);
-            definitions.put(name, Arrays.copyOfRange(out.array(), start + 4, out.position()));
+            columnDefinitions.put(name, Arrays.copyOfRange(out.array(), packetStart + 4, out.position()));
         }
-        end();
+        endPacket();
     }
 
     private void writeLengthEncoded(String value) {
@@ -107,14 +112,14 @@ final class Packets {
         out.put(bytes);
     }
 
-    private ByteBuffer begin() {
-        start = out.position();
+    private ByteBuffer beginPacket() {
+        packetStart = out.position();
         return out.putInt(0);
     }
 
-    private void end() {
-        out.putInt(start, (out.position() - start - 4) | (sequence << 24));
-        sequence++;
+    private void endPacket() {
+        out.putInt(packetStart, (out.position() - packetStart - 4) | (sequenceId << 24));
+        sequenceId++;
     }
 
     private static byte[] utf8(String text) {

@@ -20,13 +20,13 @@ public final class SimulatedFleet implements AutoCloseable {
     /** Limited by file descriptors: each server needs one, plus one per connection. */
     private static final int CLUSTERS_PER_PROCESS = 850;
 
-    private final int port = FreePort.take();
+    private final int port = FreePort.allocate();
     private final int clusters;
     private final List<Process> processes = new ArrayList<>();
 
     public SimulatedFleet(int clusters) throws IOException {
         this.clusters = clusters;
-        for (int first = 0; first < clusters; first += CLUSTERS_PER_PROCESS) {
+        for (int firstCluster = 0; firstCluster < clusters; firstCluster += CLUSTERS_PER_PROCESS) {
             processes.add(new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
@@ -37,8 +37,8 @@ public final class SimulatedFleet implements AutoCloseable {
                             System.getProperty("java.class.path"),
                             Simulator.class.getName(),
                             Integer.toString(port),
-                            Integer.toString(first),
-                            Integer.toString(Math.min(CLUSTERS_PER_PROCESS, clusters - first)))
+                            Integer.toString(firstCluster),
+                            Integer.toString(Math.min(CLUSTERS_PER_PROCESS, clusters - firstCluster)))
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start());
         }
@@ -46,18 +46,18 @@ public final class SimulatedFleet implements AutoCloseable {
     }
 
     /** The servers of the chosen clusters, each primary before its replicas. */
-    public List<InstanceKey> servers(IntPredicate cluster) {
-        return keys(id -> cluster.test(id / CLUSTER_SIZE));
+    public List<InstanceKey> servers(IntPredicate clusterFilter) {
+        return keys(id -> clusterFilter.test(id / CLUSTER_SIZE));
     }
 
     /** The original primaries of the chosen clusters. */
-    public List<InstanceKey> primaries(IntPredicate cluster) {
-        return keys(id -> id % CLUSTER_SIZE == 0 && cluster.test(id / CLUSTER_SIZE));
+    public List<InstanceKey> primaries(IntPredicate clusterFilter) {
+        return keys(id -> id % CLUSTER_SIZE == 0 && clusterFilter.test(id / CLUSTER_SIZE));
     }
 
-    private List<InstanceKey> keys(IntPredicate ids) {
+    private List<InstanceKey> keys(IntPredicate idFilter) {
         return IntStream.range(0, clusters * CLUSTER_SIZE)
-                .filter(ids)
+                .filter(idFilter)
                 .mapToObj(id -> Simulator.key(id, port))
                 .toList();
     }
@@ -75,60 +75,60 @@ public final class SimulatedFleet implements AutoCloseable {
     }
 
     /** The number of live servers that were probed since the counters were reset. */
-    public long probed() {
+    public long probedServerCount() {
         return sendCommand("probed").getSum();
     }
 
-    public long probes() {
+    public long probeCount() {
         return sendCommand("probes").getSum();
     }
 
-    public long pings() {
+    public long pingCount() {
         return sendCommand("pings").getSum();
     }
 
     /** The longest time that a live server went without a probe since the reset. */
-    public Duration longestGap() {
+    public Duration longestProbeGap() {
         return Duration.ofNanos(sendCommand("gap").getMax());
     }
 
     /** The number of former replicas that are writable. */
-    public long promoted() {
+    public long promotedCount() {
         return sendCommand("promoted").getSum();
     }
 
     /** The number of replicas that replicate from a promoted server. */
-    public long repointed() {
+    public long repointedCount() {
         return sendCommand("repointed").getSum();
     }
 
-    public long writable() {
+    public long writableCount() {
         return sendCommand("writable").getSum();
     }
 
-    public Duration cpu() {
+    public Duration cpuTime() {
         return processes.stream()
                 .map(process -> process.info().totalCpuDuration().orElseThrow())
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
     private LongSummaryStatistics sendCommand(String command) {
-        LongSummaryStatistics answers = new LongSummaryStatistics();
+        LongSummaryStatistics responses = new LongSummaryStatistics();
         try {
             for (Process process : processes) {
                 process.outputWriter().append(command).append('\n').flush();
             }
             for (Process process : processes) {
-                String answer = process.inputReader().readLine();
-                if (answer == null) {
+                String response = process.inputReader().readLine();
+                if (response == null) {
                     throw new IOException("The simulator has exited; see its error above, and check ulimit -n");
                 }
-                answers.accept(Long.parseLong(answer));
+                responses.accept(Long.parseLong(response));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return answers;
+        return responses;
     }
 
     @Override

@@ -17,14 +17,14 @@ final class SimulatedServer {
 
     enum Health {
         UP,
-        SILENT,
+        UNRESPONSIVE,
         DEAD
     }
 
     final InstanceKey key;
     final List<SimulatedServer> cluster;
     final Map<String, String> variables = new HashMap<>();
-    private final Map<String, Long> executed = new TreeMap<>();
+    private final Map<String, Long> executedCountByUuid = new TreeMap<>();
     Health health = Health.UP;
 
     @Nullable
@@ -36,9 +36,9 @@ final class SimulatedServer {
     /** An I/O thread notices an unresponsive source only when it is restarted. */
     boolean hasFailedToConnect;
 
-    long probes;
-    long probedAt;
-    long longestGap;
+    long probeCount;
+    long lastProbeNanos;
+    long longestProbeGapNanos;
 
     /** Creates a server and adds it to the cluster. The first server of a cluster is the primary. */
     SimulatedServer(InstanceKey key, int id, List<SimulatedServer> cluster) {
@@ -86,7 +86,7 @@ transaction_isolation=REPEATABLE-READ
                 new UUID(1, id).toString(),
                 "read_only",
                 source == null ? "0" : "1"));
-        advance();
+        advanceOneSecond();
     }
 
     String variable(String name) {
@@ -105,32 +105,34 @@ transaction_isolation=REPEATABLE-READ
         return other.equals(source) && isConnected() && isSqlStarted;
     }
 
-    String position() {
-        return Long.toString(
-                300 * executed.values().stream().mapToLong(count -> count).sum());
+    String binlogPosition() {
+        return Long.toString(300
+                * executedCountByUuid.values().stream()
+                        .mapToLong(count -> count)
+                        .sum());
     }
 
     /** Simulates one second. */
-    void advance() {
+    void advanceOneSecond() {
         if (isWritable()) {
-            executed.merge(variable("server_uuid"), 1L, Long::sum);
+            executedCountByUuid.merge(variable("server_uuid"), 1L, Long::sum);
         }
         if (source != null && replicatesFrom(source)) {
-            executed.putAll(source.executed);
+            executedCountByUuid.putAll(source.executedCountByUuid);
         }
-        StringJoiner set = new StringJoiner(",\n");
-        executed.forEach((uuid, count) -> set.add(uuid + ":1-" + count));
-        variables.put("gtid_executed", set.toString());
+        StringJoiner gtidSet = new StringJoiner(",\n");
+        executedCountByUuid.forEach((uuid, count) -> gtidSet.add(uuid + ":1-" + count));
+        variables.put("gtid_executed", gtidSet.toString());
     }
 
-    void probed(long now) {
-        probes++;
-        longestGap = Math.max(longestGap, now - probedAt);
-        probedAt = now;
+    void recordProbe(long now) {
+        probeCount++;
+        longestProbeGapNanos = Math.max(longestProbeGapNanos, now - lastProbeNanos);
+        lastProbeNanos = now;
     }
 
     /** Returns the value of the given {@code SHOW REPLICA STATUS} column. */
-    String status(String column) {
+    String replicaStatusValue(String column) {
         SimulatedServer currentSource = Objects.requireNonNull(source);
         boolean hasError = currentSource.health == Health.DEAD || hasFailedToConnect;
         return switch (column) {
@@ -141,7 +143,7 @@ transaction_isolation=REPEATABLE-READ
             case "Source_Server_Id" -> currentSource.variable("server_id");
             case "Source_Log_File", "Relay_Source_Log_File" -> BINLOG;
             case "Relay_Log_File" -> "relay.000002";
-            case "Read_Source_Log_Pos", "Exec_Source_Log_Pos", "Relay_Log_Pos", "Relay_Log_Space" -> position();
+            case "Read_Source_Log_Pos", "Exec_Source_Log_Pos", "Relay_Log_Pos", "Relay_Log_Space" -> binlogPosition();
             case "Replica_IO_Running" -> isConnected() ? "Yes" : isIoStarted ? "Connecting" : "No";
             case "Replica_SQL_Running" -> isSqlStarted ? "Yes" : "No";
             case "Last_IO_Errno" -> hasError ? "2003" : "0";

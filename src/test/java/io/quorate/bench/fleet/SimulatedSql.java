@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 final class SimulatedSql {
     /** The full column list, because the driver's cost grows with the number of columns. */
-    private static final List<String> REPLICA_STATUS = List.of("""
+    private static final List<String> REPLICA_STATUS_COLUMNS = List.of("""
 Replica_IO_State Source_Host Source_User Source_Port Connect_Retry Source_Log_File Read_Source_Log_Pos
 Relay_Log_File Relay_Log_Pos Relay_Source_Log_File Replica_IO_Running Replica_SQL_Running Replicate_Do_DB
 Replicate_Ignore_DB Replicate_Do_Table Replicate_Ignore_Table Replicate_Wild_Do_Table
@@ -34,7 +34,7 @@ Source_public_key_path Get_Source_public_key Network_Namespace
     }
 
     private final Packets out;
-    private final Map<String, List<Statement>> parsed = new HashMap<>();
+    private final Map<String, List<Statement>> parsedBatches = new HashMap<>();
 
     SimulatedSql(Packets out) {
         this.out = out;
@@ -42,7 +42,7 @@ Source_public_key_path Get_Source_public_key Network_Namespace
 
     void execute(SimulatedServer server, String batch) {
         try {
-            List<Statement> statements = parsed.computeIfAbsent(
+            List<Statement> statements = parsedBatches.computeIfAbsent(
                     batch,
                     text -> Stream.of(text.split("\n;\n")).map(this::parse).toList());
             for (int i = 0; i < statements.size(); i++) {
@@ -51,29 +51,29 @@ Source_public_key_path Get_Source_public_key Network_Namespace
             }
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
-            out.error(1064, String.valueOf(e.getMessage()));
+            out.writeError(1064, String.valueOf(e.getMessage()));
         }
     }
 
     private Statement parse(String text) {
         String sql = text.replaceFirst("^/\\*.*?\\*/", "").strip();
         if (sql.startsWith("SHOW")) {
-            return show(sql);
+            return parseShow(sql);
         }
         if (sql.startsWith("SELECT")) {
-            return select(sql);
+            return parseSelect(sql);
         }
         Statement change = parseChange(sql);
         return server -> {
             change.run(server);
-            out.ok();
+            out.writeOk();
         };
     }
 
-    private Statement show(String sql) {
+    private Statement parseShow(String sql) {
         if (sql.contains(" VARIABLES ")) {
-            List<String> names = matches("'(\\w+)'", sql);
-            return server -> out.table(
+            List<String> names = findAll("'(\\w+)'", sql);
+            return server -> out.writeResultSet(
                     NAME_AND_VALUE,
                     names.stream()
                             .filter(server.variables::containsKey)
@@ -82,27 +82,27 @@ Source_public_key_path Get_Source_public_key Network_Namespace
         }
         return switch (sql) {
             case "SHOW REPLICA STATUS" ->
-                server -> out.table(
-                        REPLICA_STATUS,
+                server -> out.writeResultSet(
+                        REPLICA_STATUS_COLUMNS,
                         server.source == null
                                 ? List.of()
-                                : List.of(REPLICA_STATUS.stream()
-                                        .map(server::status)
+                                : List.of(REPLICA_STATUS_COLUMNS.stream()
+                                        .map(server::replicaStatusValue)
                                         .toList()));
             case "SHOW MASTER STATUS" ->
                 server -> {
-                    server.probed(System.nanoTime());
-                    out.table(
+                    server.recordProbe(System.nanoTime());
+                    out.writeResultSet(
                             List.of("File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB", "Executed_Gtid_Set"),
                             List.of(List.of(
                                     SimulatedServer.BINLOG,
-                                    server.position(),
+                                    server.binlogPosition(),
                                     "",
                                     "",
                                     server.variable("gtid_executed"))));
                 };
             case "SHOW REPLICAS" ->
-                replicas(
+                oneRowPerReplica(
                         List.of("Server_Id", "Host", "Port"),
                         replica -> List.of(
                                 replica.variable("server_id"),
@@ -121,14 +121,14 @@ Source_public_key_path Get_Source_public_key Network_Namespace
         };
     }
 
-    private Statement select(String sql) {
+    private Statement parseSelect(String sql) {
         if (sql.matches("SELECT\\s+@@.*")) {
-            List<String> names = matches("@@(?:\\w+\\.)?(\\w+)", sql);
-            return server -> out.table(
+            List<String> names = findAll("@@(?:\\w+\\.)?(\\w+)", sql);
+            return server -> out.writeResultSet(
                     names, List.of(names.stream().map(server::variable).toList()));
         }
         if (sql.contains("LIKE 'Binlog Dump")) {
-            return replicas(List.of("host"), replica -> List.of(replica.key.host() + ":40000"));
+            return oneRowPerReplica(List.of("host"), replica -> List.of(replica.key.host() + ":40000"));
         }
         if (sql.startsWith("SELECT COUNT(*)")) {
             return row(List.of("available", "able"), "1", "1");
@@ -141,23 +141,23 @@ Source_public_key_path Get_Source_public_key Network_Namespace
         }
         if (sql.contains("_schema.")) {
             // No locks, events or other sessions.
-            return server -> out.table(List.of("id"), List.of());
+            return server -> out.writeResultSet(List.of("id"), List.of());
         }
         throw unsupported(sql);
     }
 
     private static Statement parseChange(String sql) {
         if (sql.startsWith("STOP REPLICA") || sql.startsWith("START REPLICA")) {
-            return server -> switchThreads(server, sql);
+            return server -> startOrStopThreads(server, sql);
         }
         if (sql.startsWith("RESET REPLICA ALL")) {
             return server -> server.source = null;
         }
         if (sql.startsWith("CHANGE REPLICATION SOURCE")) {
-            List<String> hosts = matches("SOURCE_HOST = '([^']+)'", sql);
+            List<String> hosts = findAll("SOURCE_HOST = '([^']+)'", sql);
             return server -> server.cluster.stream()
-                    .filter(other -> hosts.contains(other.key.host()))
-                    .forEach(other -> server.source = other);
+                    .filter(otherServer -> hosts.contains(otherServer.key.host()))
+                    .forEach(otherServer -> server.source = otherServer);
         }
         if (sql.matches("SET GLOBAL \\w*read_only = [01]")) {
             String[] words = sql.split(" ");
@@ -174,31 +174,31 @@ Source_public_key_path Get_Source_public_key Network_Namespace
         throw unsupported(sql);
     }
 
-    private static void switchThreads(SimulatedServer server, String sql) {
-        boolean starts = sql.startsWith("START");
+    private static void startOrStopThreads(SimulatedServer server, String sql) {
+        boolean isStart = sql.startsWith("START");
         if (!sql.contains("IO_THREAD")) {
-            server.isSqlStarted = starts;
+            server.isSqlStarted = isStart;
         }
         if (!sql.contains("SQL_THREAD")) {
-            server.isIoStarted = starts;
+            server.isIoStarted = isStart;
             server.hasFailedToConnect = server.source != null && server.source.health != SimulatedServer.Health.UP;
         }
     }
 
-    private Statement replicas(List<String> columns, Function<SimulatedServer, List<String>> row) {
-        return server -> out.table(
+    private Statement oneRowPerReplica(List<String> columns, Function<SimulatedServer, List<String>> row) {
+        return server -> out.writeResultSet(
                 columns,
                 server.cluster.stream()
-                        .filter(other -> other.replicatesFrom(server))
+                        .filter(otherServer -> otherServer.replicatesFrom(server))
                         .map(row)
                         .toList());
     }
 
     private Statement row(List<String> columns, String... values) {
-        return server -> out.table(columns, List.of(List.of(values)));
+        return server -> out.writeResultSet(columns, List.of(List.of(values)));
     }
 
-    private static List<String> matches(String regex, String sql) {
+    private static List<String> findAll(String regex, String sql) {
         return Pattern.compile(regex)
                 .matcher(sql)
                 .results()

@@ -43,14 +43,14 @@ public final class Simulator {
     private final ByteBuffer input = ByteBuffer.allocate(1 << 16).order(ByteOrder.LITTLE_ENDIAN);
     private final Packets out = new Packets();
     private final SimulatedSql sql = new SimulatedSql(out);
-    private final Map<SelectionKey, byte[]> incomplete = new HashMap<>();
-    private int connections;
-    private long pings;
+    private final Map<SelectionKey, byte[]> partialPackets = new HashMap<>();
+    private int connectionCount;
+    private long pingCount;
 
-    private Simulator(int port, int first, int clusters) throws IOException {
-        for (int number = first; number < first + clusters; number++) {
+    private Simulator(int port, int firstCluster, int clusters) throws IOException {
+        for (int clusterNumber = firstCluster; clusterNumber < firstCluster + clusters; clusterNumber++) {
             List<SimulatedServer> cluster = new ArrayList<>();
-            for (int id = number * CLUSTER_SIZE; cluster.size() < CLUSTER_SIZE; id++) {
+            for (int id = clusterNumber * CLUSTER_SIZE; cluster.size() < CLUSTER_SIZE; id++) {
                 SimulatedServer server = new SimulatedServer(key(id, port), 100_000 + id, cluster);
                 servers.add(server);
                 ServerSocketChannel.open()
@@ -83,47 +83,50 @@ public final class Simulator {
     }
 
     private void run() throws IOException {
-        long second = 0;
+        long currentSecond = 0;
         while (selector.isOpen()) {
             selector.select(this::serve, 1000);
             while (!commands.isEmpty()) {
                 System.out.println(execute(commands.remove().split(" ")));
             }
-            if (second != System.currentTimeMillis() / 1000) {
-                second = System.currentTimeMillis() / 1000;
-                servers.forEach(SimulatedServer::advance);
+            if (currentSecond != System.currentTimeMillis() / 1000) {
+                currentSecond = System.currentTimeMillis() / 1000;
+                servers.forEach(SimulatedServer::advanceOneSecond);
             }
         }
     }
 
     private long execute(String[] words) {
         long now = System.nanoTime();
-        Stream<SimulatedServer> up = servers.stream().filter(server -> server.health == SimulatedServer.Health.UP);
+        Stream<SimulatedServer> liveServers =
+                servers.stream().filter(server -> server.health == SimulatedServer.Health.UP);
         return switch (words[0]) {
             case "reset" -> {
-                up.forEach(server -> {
-                    server.probes = 0;
-                    server.longestGap = 0;
-                    server.probedAt = now;
+                liveServers.forEach(server -> {
+                    server.probeCount = 0;
+                    server.longestProbeGapNanos = 0;
+                    server.lastProbeNanos = now;
                 });
-                pings = 0;
+                pingCount = 0;
                 yield 0;
             }
-            case "probed" -> up.filter(server -> server.probes > 0).count();
-            case "probes" -> up.mapToLong(server -> server.probes).sum();
-            case "pings" -> pings;
+            case "probed" -> liveServers.filter(server -> server.probeCount > 0).count();
+            case "probes" -> liveServers.mapToLong(server -> server.probeCount).sum();
+            case "pings" -> pingCount;
             case "gap" ->
-                up.mapToLong(server -> Math.max(server.longestGap, now - server.probedAt))
+                liveServers
+                        .mapToLong(server -> Math.max(server.longestProbeGapNanos, now - server.lastProbeNanos))
                         .max()
                         .orElse(0);
-            case "promoted" -> up.filter(Simulator::isPromoted).count();
+            case "promoted" -> liveServers.filter(Simulator::isPromoted).count();
             case "repointed" ->
-                up.filter(server -> server.source != null
+                liveServers
+                        .filter(server -> server.source != null
                                 && isPromoted(server.source)
                                 && server.replicatesFrom(server.source))
                         .count();
-            case "writable" -> up.filter(SimulatedServer::isWritable).count();
-            default -> fail(SimulatedServer.Health.valueOf(words[0]), new HashSet<>(List.of(words)));
+            case "writable" -> liveServers.filter(SimulatedServer::isWritable).count();
+            default -> injectFailure(SimulatedServer.Health.valueOf(words[0]), new HashSet<>(List.of(words)));
         };
     }
 
@@ -132,7 +135,7 @@ public final class Simulator {
     }
 
     /** As with SIGSTOP, the kernel still accepts connections to an unresponsive server. */
-    private long fail(SimulatedServer.Health health, Set<String> hosts) {
+    private long injectFailure(SimulatedServer.Health health, Set<String> hosts) {
         for (SelectionKey key : selector.keys()) {
             SimulatedServer server = (SimulatedServer) key.attachment();
             if (key.isValid() && hosts.contains(server.key.host())) {
@@ -168,7 +171,7 @@ public final class Simulator {
                     .configureBlocking(false)
                     .register(selector, SelectionKey.OP_READ, server);
             out.reset(0);
-            out.greeting(++connections);
+            out.writeHandshake(++connectionCount);
             send(client);
         }
     }
@@ -177,27 +180,27 @@ public final class Simulator {
     private void read(SelectionKey key) throws IOException {
         SocketChannel client = (SocketChannel) key.channel();
         input.clear();
-        Optional.ofNullable(incomplete.remove(key)).ifPresent(input::put);
+        Optional.ofNullable(partialPackets.remove(key)).ifPresent(input::put);
         if (client.read(input) < 0) {
             close(key);
             return;
         }
         int length = input.getInt(0) & 0xFFFFFF;
         if (input.position() < 4 + length) {
-            incomplete.put(key, Arrays.copyOf(input.array(), input.position()));
+            partialPackets.put(key, Arrays.copyOf(input.array(), input.position()));
             return;
         }
         out.reset(input.get(3) + 1);
         boolean isLogin = input.get(3) > 0;
         if (isLogin) {
-            out.ok();
+            out.writeOk();
         } else if (input.get(4) == COM_QUERY) {
             sql.execute(
                     (SimulatedServer) key.attachment(),
                     new String(input.array(), 5, length - 1, StandardCharsets.UTF_8));
         } else if (input.get(4) != COM_QUIT) {
-            pings++;
-            out.ok();
+            pingCount++;
+            out.writeOk();
         }
         send(client);
     }

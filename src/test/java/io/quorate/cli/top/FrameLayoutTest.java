@@ -44,7 +44,7 @@ class FrameLayoutTest {
     private Frame frameAfterKeys(Snapshot snapshot, Object... keys) {
         for (Object key : keys) {
             layout.frame(snapshot, Optional.empty(), 80, 12);
-            navigation.press(
+            navigation.handleKey(
                     key instanceof KeyType type ? new KeyStroke(type) : new KeyStroke((Character) key, false, false));
         }
         return layout.frame(snapshot, Optional.empty(), 80, 12);
@@ -54,7 +54,7 @@ class FrameLayoutTest {
         return frame.body().stream().skip(1).map(line -> line.split(" ")[0]).toList();
     }
 
-    private static String selected(Frame frame) {
+    private static String selectedAlias(Frame frame) {
         return aliases(frame).get(frame.cursor().orElseThrow() - 1);
     }
 
@@ -72,13 +72,13 @@ class FrameLayoutTest {
 
     @Test
     void keepsTheSelectionWhenOrderAliasAndPrimaryChange() throws IOException {
-        assertThat(selected(frameAfterKeys(fleet(cluster("x", "healthy"), cluster("y", "healthy")), 'j')))
+        assertThat(selectedAlias(frameAfterKeys(fleet(cluster("x", "healthy"), cluster("y", "healthy")), 'j')))
                 .isEqualTo("y");
 
         Snapshot updatedFleet =
                 fleet(cluster("w", "failing"), cluster("x", "failing"), cluster("y", "renamed", "new:3306", "healthy"));
 
-        assertThat(selected(frameAfterKeys(updatedFleet))).isEqualTo("renamed");
+        assertThat(selectedAlias(frameAfterKeys(updatedFleet))).isEqualTo("renamed");
         assertThat(frameAfterKeys(updatedFleet, KeyType.Enter).body().get(1)).startsWith("new:3306");
     }
 
@@ -103,7 +103,7 @@ class FrameLayoutTest {
     }
 
     @Test
-    void escapesControlCharactersAndAlignsWideOnes() throws IOException {
+    void escapesControlCharactersAndAlignsWideCharacters() throws IOException {
         List<String> body = frameAfterKeys(fleet(cluster("x\\u001b[2J\\n", "healthy"), cluster("注文", "healthy")))
                 .body();
 
@@ -112,7 +112,7 @@ class FrameLayoutTest {
     }
 
     @Test
-    void fitsTheScreenWithTheCursorVisibleAfterAnyKeys() throws IOException {
+    void frameFitsTheScreenAndShowsTheCursorAfterRandomKeyPresses() throws IOException {
         List<Snapshot> fleets = List.of(
                 fleet(),
                 fleet(cluster("c7", "failing")),

@@ -53,19 +53,19 @@ class SnapshotSourceTest {
         assertThat(firstNode.address()).endsWith(source.read().address());
 
         stubNode(firstNode, "g", false);
-        firstNode.answer("v2/fleet", Reply.broken());
+        firstNode.answer("v2/fleet", Reply.droppedConnection());
         assertThat(secondNode.address())
                 .endsWith(source.read().address())
                 .endsWith(source.read().address());
     }
 
     @Test
-    void fallsBackToAnAdvertisedMemberOfTheSameRaftClusterOnly() {
+    void fallsBackToAnotherNodeOnlyWithinTheSameRaftCluster() {
         stubNode(firstNode, "g", true);
         stubNode(secondNode, "other", true);
         SnapshotSource source = source(firstNode.address());
         source.read();
-        firstNode.answer("v2/fleet", Reply.broken());
+        firstNode.answer("v2/fleet", Reply.droppedConnection());
         assertThatThrownBy(source::read).isInstanceOf(QuorateException.class);
 
         stubNode(secondNode, "g", true);
@@ -78,7 +78,7 @@ class SnapshotSourceTest {
                 {"leader": "a", "nodes": [{"id": "b", "voter": true, "active": true, "dataCenter": "west", "logLag": 4}]}""");
 
         assertThat(new FleetText(new Style(false))
-                        .nodes(source(firstNode.address()).read())
+                        .nodeTable(source(firstNode.address()).read())
                         .get(1))
                 .matches("b +follower +up +west +4 .*");
     }
@@ -88,15 +88,15 @@ class SnapshotSourceTest {
         firstNode.answer("v2/fleet", "{}");
         SnapshotSource source = source(firstNode.address());
         Poller poller = new Poller(source.read(), source::read, Duration.ofSeconds(1));
-        assertThat(poller.staleness(Instant.EPOCH.plusSeconds(2))).isEmpty();
-        assertThat(poller.staleness(Instant.EPOCH.plusSeconds(5))).isPresent();
+        assertThat(poller.stalenessWarning(Instant.EPOCH.plusSeconds(2))).isEmpty();
+        assertThat(poller.stalenessWarning(Instant.EPOCH.plusSeconds(5))).isPresent();
 
-        firstNode.answer("v2/fleet", Reply.broken());
+        firstNode.answer("v2/fleet", Reply.droppedConnection());
         poller.poll();
-        assertThat(poller.staleness(Instant.EPOCH)).isPresent();
+        assertThat(poller.stalenessWarning(Instant.EPOCH)).isPresent();
 
         firstNode.answer("v2/fleet", "{}");
         poller.poll();
-        assertThat(poller.staleness(Instant.EPOCH)).isEmpty();
+        assertThat(poller.stalenessWarning(Instant.EPOCH)).isEmpty();
     }
 }

@@ -39,25 +39,25 @@ public final class TmuxConsole implements AutoCloseable {
                 sleep 120
                 """.formatted(
                         System.getProperty("java.home"), System.getProperty("java.class.path")));
-        tmux(List.of("new-session", "-d", "-x", "" + COLUMNS, "-y", "40", "sh", script.toString()), variables);
+        runTmux(List.of("new-session", "-d", "-x", "" + COLUMNS, "-y", "40", "sh", script.toString()), variables);
     }
 
     /** Sends keys, written in tmux's notation: {@code Enter}, {@code C-c}, or text. */
     public void press(String... keys) {
-        tmux(List.of("send-keys"), keys);
+        runTmux(List.of("send-keys"), keys);
     }
 
     public void resize(int columns, int rows) {
-        tmux(List.of("resize-window", "-x", "" + columns, "-y", "" + rows));
+        runTmux(List.of("resize-window", "-x", "" + columns, "-y", "" + rows));
     }
 
     public String screen() {
-        return tmux(List.of("capture-pane", "-p"));
+        return runTmux(List.of("capture-pane", "-p"));
     }
 
     public boolean hasColor() {
         return Pattern.compile("\\e\\[(\\d+;)*[34][0-8][;m]")
-                .matcher(tmux(List.of("capture-pane", "-p", "-e")))
+                .matcher(runTmux(List.of("capture-pane", "-p", "-e")))
                 .find();
     }
 
@@ -69,12 +69,13 @@ public final class TmuxConsole implements AutoCloseable {
         });
     }
 
-    private String tmux(List<String> command, String... arguments) {
-        List<String> line = new ArrayList<>(List.of("tmux", "-u", "-f", "/dev/null", "-S", socket.toString()));
-        line.addAll(command);
-        line.addAll(List.of(arguments));
+    private String runTmux(List<String> command, String... arguments) {
+        List<String> commandLine = new ArrayList<>(List.of("tmux", "-u", "-f", "/dev/null", "-S", socket.toString()));
+        commandLine.addAll(command);
+        commandLine.addAll(List.of(arguments));
         try {
-            Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
+            Process process =
+                    new ProcessBuilder(commandLine).redirectErrorStream(true).start();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(process.onExit().join().exitValue()).as(output).isZero();
             return output;
@@ -85,6 +86,6 @@ public final class TmuxConsole implements AutoCloseable {
 
     @Override
     public void close() {
-        tmux(List.of("kill-server"));
+        runTmux(List.of("kill-server"));
     }
 }

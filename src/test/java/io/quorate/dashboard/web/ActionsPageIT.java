@@ -83,14 +83,14 @@ class ActionsPageIT {
 
     @Test
     void refusesAnInvalidPolicyAndAcceptsItsCorrection() {
-        node.apply(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>()));
+        node.apply(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
         user.click("a[href$='/policy']");
         user.click("[data-setting=confirmationSeconds] button");
         user.fill("confirmationSeconds", "soon");
         user.submit();
         user.sees("[data-phase=refused] [data-problem=invalid-body]", "soon");
         user.assertAccessible("refused");
-        assertThat(node.log.proposed()).hasSize(1);
+        assertThat(node.log.proposedChanges()).hasSize(1);
         user.click("[data-close] + button");
         user.fill("confirmationSeconds", "7");
         user.save();
@@ -107,31 +107,31 @@ class ActionsPageIT {
         user.fill("confirmation", "db3:3306" + Keys.ENTER);
         user.assertAccessible("confirmation");
         user.sees("dialog [type=submit]:disabled");
-        assertThat(node.log.proposed()).isEmpty();
+        assertThat(node.log.proposedChanges()).isEmpty();
         user.fill("confirmation", "db2:3306");
         user.save();
-        assertThat(node.log.proposed()).singleElement().asString().contains("db2");
+        assertThat(node.log.proposedChanges()).singleElement().asString().contains("db2");
     }
 
     @Test
-    void reportsAnUnknownOutcomeAndRetries() {
+    void reportsAnUnknownOutcomeWhenTheNodeIsDownAndAllowsARetry() {
         user.click("[data-command=switch-recoveries]");
         node.stopServer();
         user.submit();
         user.awaitPhase("unknown");
         node.startServerAgain();
         user.save();
-        assertThat(node.log.state().recoveries().areDisabled()).isTrue();
+        assertThat(node.log.state().recoveries().areRecoveriesDisabled()).isTrue();
         user.sees(".notices [data-command=switch-recoveries]");
     }
 
     @Test
-    void neverSendsANameThatResolvesToTheParentResource() {
+    void refusesToSendARequestWithDotDotAsAPathSegment() {
         assertThat(
                         browser.evaluateAsync(
                                 "import('/web/js/api.js').then(m => m.send({method: 'DELETE', path: m.path`instances/db2/tags/${'..'}`})).then(r => r.problem.status)"))
                 .isEqualTo("400");
-        assertThat(node.log.proposed()).isEmpty();
+        assertThat(node.log.proposedChanges()).isEmpty();
     }
 
     @Test
@@ -164,9 +164,9 @@ class ActionsPageIT {
                         "table[aria-label=recoveries]",
                         "discover",
                         ".welcome")
-                .forEach((page, content) -> {
+                .forEach((page, contentSelector) -> {
                     browser.navigateTo(node.address() + "#/" + page);
-                    user.sees(content);
+                    user.sees(contentSelector);
                     assertThat(browser.texts("[data-command], [data-menu]"))
                             .as(page)
                             .isEmpty();

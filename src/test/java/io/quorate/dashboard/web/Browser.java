@@ -29,9 +29,9 @@ import org.openqa.selenium.logging.LoggingPreferences;
 /** A local headless Chromium with a temporary profile. It can reach only this machine, so any other request fails. */
 public final class Browser implements AutoCloseable {
 
-    private static final List<String> BROWSERS =
+    private static final List<String> BROWSER_PATHS =
             List.of("/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome", "/snap/bin/chromium");
-    private static final List<String> DRIVERS = List.of(
+    private static final List<String> DRIVER_PATHS = List.of(
             "/usr/bin/chromedriver", "/usr/lib/chromium-browser/chromedriver", "/snap/bin/chromium.chromedriver");
 
     /**
@@ -50,9 +50,9 @@ public final class Browser implements AutoCloseable {
 
     /** Aborts the test when this machine has no Chromium, or no driver for it. */
     public static Browser open() {
-        Path binary = findExecutable("CHROMIUM", BROWSERS);
-        Path driverBinary = findExecutable("CHROMEDRIVER", DRIVERS);
-        Path profile = temporaryFolder();
+        Path binary = findExecutable("CHROMIUM", BROWSER_PATHS);
+        Path driverBinary = findExecutable("CHROMEDRIVER", DRIVER_PATHS);
+        Path profile = createProfileFolder();
         PROTOCOL_LOGGER.setLevel(Level.SEVERE);
         LoggingPreferences logs = new LoggingPreferences();
         logs.enable(LogType.BROWSER, Level.ALL);
@@ -77,24 +77,24 @@ public final class Browser implements AutoCloseable {
         options.setCapability("goog:loggingPrefs", logs);
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(driverBinary.toFile())
-                .usingPort(FreePort.take())
+                .usingPort(FreePort.allocate())
                 .build();
         return new Browser(profile, new ChromeDriver(service, options));
     }
 
-    private static Path findExecutable(String variable, List<String> paths) {
-        Optional<Path> executable = Stream.concat(Stream.ofNullable(System.getenv(variable)), paths.stream())
+    private static Path findExecutable(String environmentVariable, List<String> paths) {
+        Optional<Path> executable = Stream.concat(Stream.ofNullable(System.getenv(environmentVariable)), paths.stream())
                 .map(Path::of)
                 .filter(Files::isExecutable)
                 .findFirst();
         if (executable.isEmpty()) {
-            Assumptions.abort("no browser for the web UI tests: none of " + paths + " exists, and $" + variable
-                    + " does not name an executable (Debian: chromium and chromium-driver)");
+            Assumptions.abort("no browser for the web UI tests: none of " + paths + " exists, and $"
+                    + environmentVariable + " does not name an executable (Debian: chromium and chromium-driver)");
         }
         return executable.orElseThrow();
     }
 
-    private static Path temporaryFolder() {
+    private static Path createProfileFolder() {
         try {
             return Files.createTempDirectory("quorate-browser");
         } catch (IOException e) {
@@ -116,8 +116,8 @@ public final class Browser implements AutoCloseable {
     }
 
     private List<String> texts(String script, String selector) {
-        return driver.executeScript(script, selector) instanceof List<?> found
-                ? found.stream().map(String::valueOf).toList()
+        return driver.executeScript(script, selector) instanceof List<?> elementTexts
+                ? elementTexts.stream().map(String::valueOf).toList()
                 : List.of();
     }
 
@@ -185,7 +185,7 @@ public final class Browser implements AutoCloseable {
         return driver.findElement(By.cssSelector(selector));
     }
 
-    void run(String script) {
+    void runScript(String script) {
         driver.executeScript(script);
     }
 

@@ -20,22 +20,22 @@ class CrossSitePageIT {
                     + " image.onerror = image.onload = done; image.src = '%s'; })";
 
     @Test
-    void onlyTheNodesOwnPageChangesState() throws IOException {
-        HttpServer site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        site.createContext("/", exchange -> {
+    void onlySameOriginRequestsCanChangeState() throws IOException {
+        HttpServer otherSite = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        otherSite.createContext("/", exchange -> {
             exchange.getResponseHeaders().add("Content-Type", "text/html");
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write("<p>Another site".getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
-        site.start();
+        otherSite.start();
         try (WebUiNode node = new WebUiNode();
                 Browser browser = Browser.open()) {
             // Chromium sends Sec-Fetch-Site to 127.0.0.1, but not to a host name over plain HTTP.
             for (String address : List.of(node.address(), node.address().replace("127.0.0.1", "node.test"))) {
                 String mutatingUrl = address + "api/disable-global-recoveries";
-                int proposedBefore = node.log.proposed().size();
-                browser.navigateTo("http://other.test:" + site.getAddress().getPort() + "/");
+                int proposalCountBefore = node.log.proposedChanges().size();
+                browser.navigateTo("http://other.test:" + otherSite.getAddress().getPort() + "/");
                 browser.evaluateAsync(LOAD_IMAGE_SCRIPT.formatted("origin", address + "api/stop-replica/db2/3306"));
                 browser.evaluateAsync(LOAD_IMAGE_SCRIPT.formatted("origin", mutatingUrl + "?1"));
                 browser.evaluateAsync(LOAD_IMAGE_SCRIPT.formatted("no-referrer", mutatingUrl + "?2"));
@@ -45,7 +45,7 @@ class CrossSitePageIT {
                         mutatingUrl,
                         "referrerPolicy: 'no-referrer', headers: {'Accept-Language': '', 'User-Agent': 'curl'}");
                 fetch(browser, address + "hraftd/key", "method: 'POST', body: '{\"k\":\"v\"}'");
-                assertThat(node.log.proposed()).as(address).hasSize(proposedBefore);
+                assertThat(node.log.proposedChanges()).as(address).hasSize(proposalCountBefore);
 
                 browser.evaluate("location.href = '" + address + "api/stop-replica/db2/3306'");
                 Awaitility.await()
@@ -58,10 +58,10 @@ class CrossSitePageIT {
                 browser.navigateTo(address);
                 assertThat(browser.evaluateAsync("fetch('" + mutatingUrl + "', {method: 'POST'}).then(r => r.status)"))
                         .isEqualTo("200");
-                assertThat(node.log.proposed()).hasSize(proposedBefore + 1);
+                assertThat(node.log.proposedChanges()).hasSize(proposalCountBefore + 1);
             }
         } finally {
-            site.stop(0);
+            otherSite.stop(0);
         }
     }
 

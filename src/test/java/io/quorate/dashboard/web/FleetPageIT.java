@@ -1,10 +1,10 @@
 package io.quorate.dashboard.web;
 
 import static io.quorate.readmodel.SampleServers.brokenReplica;
-import static io.quorate.readmodel.SampleServers.failed;
+import static io.quorate.readmodel.SampleServers.failedProbe;
 import static io.quorate.readmodel.SampleServers.primary;
 import static io.quorate.readmodel.SampleServers.replica;
-import static io.quorate.readmodel.SampleServers.seen;
+import static io.quorate.readmodel.SampleServers.successfulProbe;
 import static io.quorate.readmodel.SampleServers.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -61,8 +61,8 @@ class FleetPageIT {
         node.close();
     }
 
-    private void open(String hash) {
-        browser.navigateTo(node.address() + hash);
+    private void open(String urlFragment) {
+        browser.navigateTo(node.address() + urlFragment);
         eventually(() -> assertThat(browser.text(".connection")).startsWith("Live"));
     }
 
@@ -76,7 +76,7 @@ class FleetPageIT {
         assertThat(browser.consoleMessages()).isEmpty();
     }
 
-    private String row(String key) {
+    private String serverRowText(String key) {
         return browser.text(".server[data-key='" + key + "']");
     }
 
@@ -108,10 +108,12 @@ class FleetPageIT {
 
     @Test
     void warnsWhenTwoClustersClaimOneAlias() {
-        node.apply(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>()));
-        node.apply(new ClusterChange.Identify("out1:3306", "c-2", "out1:3306", new TreeSet<>()));
-        node.readModel.publish(
-                topology("out1:3306", seen(primary("out1", "shop", "out2")), seen(replica("out2", "out1"))));
+        node.apply(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
+        node.apply(new ClusterChange.RegisterCluster("out1:3306", "c-2", "out1:3306", new TreeSet<>()));
+        node.readModel.publish(topology(
+                "out1:3306",
+                successfulProbe(primary("out1", "shop", "out2")),
+                successfulProbe(replica("out2", "out1"))));
         open("");
 
         assertThat(browser.texts(".cluster-title")).contains("shop", "out1:3306");
@@ -136,26 +138,26 @@ class FleetPageIT {
         open("#/cluster/shop");
 
         assertThat(browser.text("h1")).isEqualTo("shop");
-        assertThat(row("db1:3306")).contains("Primary", "writable", "8.0.31", "dc1");
-        assertThat(row("db2:3306")).contains("Replica", "replicating", "0 s");
+        assertThat(serverRowText("db1:3306")).contains("Primary", "writable", "8.0.31", "dc1");
+        assertThat(serverRowText("db2:3306")).contains("Replica", "replicating", "0 s");
         assertThat(browser.evaluate("[...document.querySelectorAll('.server')].map(r => r.ariaLevel)"))
                 .isEqualTo("1,2,2");
         assertNoConsoleMessages();
     }
 
     @Test
-    void showsAPrimaryFailureWithoutAReload() {
+    void showsAPrimaryFailureWithoutAPageReload() {
         open("#/cluster/shop");
 
         node.readModel.publish(topology(
                 "db1:3306",
-                failed(primary("db1", "shop", "db2", "db3")),
-                seen(brokenReplica("db2", "db1")),
-                seen(replica("db3", "db1"))));
+                failedProbe(primary("db1", "shop", "db2", "db3")),
+                successfulProbe(brokenReplica("db2", "db1")),
+                successfulProbe(replica("db3", "db1"))));
 
-        eventually(() -> assertThat(row("db1:3306")).contains("Unreachable", "writable when last seen"));
+        eventually(() -> assertThat(serverRowText("db1:3306")).contains("Unreachable", "writable when last seen"));
         assertThat(browser.text(".verdict")).contains("Failing", "The primary db1:3306 is unreachable");
-        assertThat(row("db2:3306")).contains("stopped", "Duplicate entry '1' & more");
+        assertThat(serverRowText("db2:3306")).contains("stopped", "Duplicate entry '1' & more");
         browser.click(".log-toggle");
         new WebUser(browser).sees(".log-lines", "db1:3306 is unreachable: connection refused");
         assertNoConsoleMessages();
@@ -166,13 +168,14 @@ class FleetPageIT {
         open("#/cluster/shop");
         node.beginRecovery("connection refused");
 
-        node.readModel.publish(topology("db2:3306", seen(primary("db2", "shop", "db3")), seen(replica("db3", "db2"))));
-        node.readModel.publish(topology("db1:3306", failed(primary("db1", ""))));
+        node.readModel.publish(topology(
+                "db2:3306", successfulProbe(primary("db2", "shop", "db3")), successfulProbe(replica("db3", "db2"))));
+        node.readModel.publish(topology("db1:3306", failedProbe(primary("db1", ""))));
         node.endRecovery(612, "db2", "db1");
 
         eventually(() -> assertThat(browser.texts(".server-cell .server-name"))
                 .containsExactly("db2:3306", "db3:3306", "db1:3306"));
-        eventually(() -> assertThat(row("db1:3306")).contains("Former primary", "Unreachable"));
+        eventually(() -> assertThat(serverRowText("db1:3306")).contains("Former primary", "Unreachable"));
         assertThat(browser.texts(".cluster-title")).containsExactly("pay1:3306", "shop");
         assertNoConsoleMessages();
     }
@@ -210,8 +213,10 @@ class FleetPageIT {
 
     @Test
     void escapesHtmlInAliasesDowntimesAndRecoverySteps() {
-        node.readModel.publish(
-                topology("odd1:3306", seen(primary("odd1", HTML_INJECTION, "odd2")), seen(replica("odd2", "odd1"))));
+        node.readModel.publish(topology(
+                "odd1:3306",
+                successfulProbe(primary("odd1", HTML_INJECTION, "odd2")),
+                successfulProbe(replica("odd2", "odd1"))));
         node.apply(new MetadataChange.BeginDowntime(new Downtime(
                 SampleServers.key("odd2"),
                 HTML_INJECTION,
@@ -223,7 +228,7 @@ class FleetPageIT {
         open("#/cluster/odd1%3A3306");
 
         assertThat(browser.text("h1")).isEqualTo(HTML_INJECTION);
-        assertThat(row("odd2:3306")).contains("downtime: " + HTML_INJECTION);
+        assertThat(serverRowText("odd2:3306")).contains("downtime: " + HTML_INJECTION);
         browser.navigateTo(node.address() + "#/cluster/shop");
         eventually(() -> assertThat(browser.text(".step-message")).isEqualTo(HTML_INJECTION));
         assertThat(browser.evaluate("window.broken")).isEqualTo("undefined");
@@ -234,21 +239,21 @@ class FleetPageIT {
     @Test
     void followsTheSystemThemeUntilTheUserChoosesOne() {
         open("");
-        String light = backgroundColor();
+        String lightBackground = backgroundColor();
         browser.emulateColorScheme("dark");
-        String dark = backgroundColor();
-        assertThat(dark).isNotEqualTo(light);
+        String darkBackground = backgroundColor();
+        assertThat(darkBackground).isNotEqualTo(lightBackground);
 
         browser.click(".bar button.theme");
-        eventually(() -> assertThat(backgroundColor()).isEqualTo(light));
+        eventually(() -> assertThat(backgroundColor()).isEqualTo(lightBackground));
         browser.reload();
-        assertThat(backgroundColor()).isEqualTo(light);
+        assertThat(backgroundColor()).isEqualTo(lightBackground);
 
         eventually(() -> assertThat(browser.evaluate("document.querySelector('.bar button.theme') !== null"))
                 .isEqualTo("true"));
         browser.click(".bar button.theme");
         browser.emulateColorScheme("light");
-        eventually(() -> assertThat(backgroundColor()).isEqualTo(dark));
+        eventually(() -> assertThat(backgroundColor()).isEqualTo(darkBackground));
         browser.evaluate("localStorage.clear()");
         assertNoConsoleMessages();
     }
@@ -263,12 +268,12 @@ class FleetPageIT {
 
         browser.evaluate("document.querySelector('.server').focus()");
         browser.press(Keys.ARROW_DOWN);
-        eventually(() -> assertThat(focusedRow()).isEqualTo("db2:3306"));
+        eventually(() -> assertThat(focusedServerKey()).isEqualTo("db2:3306"));
         browser.press(Keys.ARROW_LEFT);
-        eventually(() -> assertThat(focusedRow()).isEqualTo("db1:3306"));
+        eventually(() -> assertThat(focusedServerKey()).isEqualTo("db1:3306"));
         browser.press(Keys.ARROW_LEFT);
         eventually(() -> assertThat(browser.texts(".server")).hasSize(1));
-        assertThat(row("db1:3306")).contains("2 servers");
+        assertThat(serverRowText("db1:3306")).contains("2 servers");
         browser.press(Keys.ARROW_RIGHT);
         eventually(() -> assertThat(browser.texts(".server")).hasSize(3));
         browser.press(Keys.ENTER);
@@ -276,7 +281,7 @@ class FleetPageIT {
         assertNoConsoleMessages();
     }
 
-    private String focusedRow() {
+    private String focusedServerKey() {
         return browser.evaluate("document.activeElement.dataset.key");
     }
 
@@ -303,7 +308,7 @@ class FleetPageIT {
         node.stopServer();
         eventually(() -> assertThat(browser.text(".connection")).startsWith("Disconnected"));
         eventually(() -> assertThat(browser.text(".notices")).contains("may be out of date"));
-        node.readModel.publish(topology("db1:3306", seen(primary("db1", "shop"))));
+        node.readModel.publish(topology("db1:3306", successfulProbe(primary("db1", "shop"))));
         node.startServerAgain();
 
         eventually(() -> assertThat(browser.text(".connection")).startsWith("Live"));

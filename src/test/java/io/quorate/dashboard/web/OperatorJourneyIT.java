@@ -66,7 +66,7 @@ class OperatorJourneyIT {
         browser.navigateTo(node.operator().uri() + "/" + path);
     }
 
-    private static String card(SandboxServer server) {
+    private static String cardSelector(SandboxServer server) {
         return WebUser.cardSelector(server.key());
     }
 
@@ -97,7 +97,7 @@ class OperatorJourneyIT {
         node.reload();
         open("web/cluster/" + originalPrimary.key());
         user.sees(".notices", "<b>Freeze</b>");
-        user.eventually(() -> assertThat(browser.text(card(originalPrimary) + " .server-name bdi"))
+        user.eventually(() -> assertThat(browser.text(cardSelector(originalPrimary) + " .server-name bdi"))
                 .isEqualTo("0.1"));
     }
 
@@ -111,7 +111,7 @@ class OperatorJourneyIT {
     private void relocateByDragging() {
         user.sees(".readiness[data-state]");
         user.sees("[data-menu]");
-        user.drag(card(replica2), card(replica1));
+        user.drag(cardSelector(replica2), cardSelector(replica1));
         browser.drop();
         user.sees(".plan", "SOURCE_PORT = " + replica1.port());
         user.assertAccessible("plan");
@@ -121,11 +121,11 @@ class OperatorJourneyIT {
         user.assertAccessible("progress");
         user.closeDialog();
         assertThat(replica2.replication().source()).contains(replica1.key());
-        user.sees(card(replica1) + ".source");
+        user.sees(cardSelector(replica1) + ".source");
     }
 
     private void assertCycleIsRefused() {
-        browser.run("document.querySelector(\"" + card(replica1) + " a\").focus()");
+        browser.runScript("document.querySelector(\"" + cardSelector(replica1) + " a\").focus()");
         browser.press("m");
         user.fill("target", replica2.key().toString());
         user.submit();
@@ -136,16 +136,16 @@ class OperatorJourneyIT {
     }
 
     private void takeOverByDragging() {
-        user.drag(card(replica1), ".takeover-target");
+        user.drag(cardSelector(replica1), ".takeover-target");
         browser.drop();
         user.awaitPhase("review");
         user.assertAccessible("takeover");
         user.runPlan();
         user.sees(".progress", replica1.key().toString());
         user.closeDialog();
-        user.sees(card(replica1) + ".primary.ok");
-        user.sees(card(originalPrimary) + ".replica.ok");
-        assertThat(replica1.isSeenReadOnly()).isFalse();
+        user.sees(cardSelector(replica1) + ".primary.ok");
+        user.sees(cardSelector(originalPrimary) + ".replica.ok");
+        assertThat(replica1.reportsReadOnly()).isFalse();
         assertThat(originalPrimary.replication().source()).contains(replica1.key());
     }
 
@@ -153,55 +153,55 @@ class OperatorJourneyIT {
         node.operator().acknowledgeAllRecoveries();
         user.sees(".readiness[data-state=ready]");
         replica1.kill();
-        user.sees(card(replica1) + ".former.failing");
+        user.sees(cardSelector(replica1) + ".former.failing");
         user.eventually(() -> assertThat(browser.texts(".recovery.ok")).hasSize(2));
-        SandboxServer promoted = originalPrimary.isSeenReadOnly() ? replica2 : originalPrimary;
-        user.sees(card(promoted) + ".primary.ok");
+        SandboxServer newPrimary = originalPrimary.reportsReadOnly() ? replica2 : originalPrimary;
+        user.sees(cardSelector(newPrimary) + ".primary.ok");
         user.seesNo(".clusters");
         user.sees("h1", "shop.eu");
         user.assertAccessible("failover");
-        return promoted;
+        return newPrimary;
     }
 
-    private void rejoin(SandboxServer promoted) {
+    private void rejoin(SandboxServer newPrimary) {
         replica1.start();
-        user.sees(card(replica1), "read-only");
+        user.sees(cardSelector(replica1), "read-only");
         user.click("[data-command=rejoin]");
         user.submit();
         user.runPlan();
         user.closeDialog();
-        user.sees(card(replica1) + ".replica.ok");
+        user.sees(cardSelector(replica1) + ".replica.ok");
         user.sees(".verdict.ok");
-        assertThat(replica1.replication().source()).contains(promoted.key());
+        assertThat(replica1.replication().source()).contains(newPrimary.key());
         assertThat(replica1.replication().isRunning()).isTrue();
     }
 
     private void visitTheOtherPages() {
-        String failed = replica1.key().toString();
-        node.operator().command("submit-pool-instances/readers?instances=" + failed + "," + replica2.key());
+        String failedServerKey = replica1.key().toString();
+        node.operator().command("submit-pool-instances/readers?instances=" + failedServerKey + "," + replica2.key());
         visit("readiness", "#/cluster/shop.eu/readiness", "[data-gate]");
         visit("policy", "#/cluster/shop.eu/policy", "[data-setting]");
         visit("servers", "#/servers?state=primary", "table[aria-label=servers]");
         visit(
                 "server",
-                "#/server/" + failed,
+                "#/server/" + failedServerKey,
                 ".columns .facts",
                 replica1.queryOne("SELECT @@server_uuid").orElseThrow());
-        visit("recoveries", "#/recoveries?cluster=shop.eu", "table[aria-label=recoveries]", failed);
-        visit("detections", "#/detections", "table[aria-label=detections]", failed);
-        visit("pools", "#/pools", "table[aria-label=pools]", "readers", failed);
+        visit("recoveries", "#/recoveries?cluster=shop.eu", "table[aria-label=recoveries]", failedServerKey);
+        visit("detections", "#/detections", "table[aria-label=detections]", failedServerKey);
+        visit("pools", "#/pools", "table[aria-label=pools]", "readers", failedServerKey);
         visit("audit", "#/audit?limit=5", "table[aria-label='audit entries']", "readers");
         user.click(".pager a");
         user.eventually(() -> assertThat(browser.text("table")).isNotEmpty().doesNotContain("readers"));
         long id = node.readModel().state().recoveries().recoveries().get(1).id();
-        visit("recovery", "web/audit-recovery/id/" + id, ".steps", failed);
+        visit("recovery", "web/audit-recovery/id/" + id, ".steps", failedServerKey);
         visit("node", "#/nodes", ".nodes", "Leader");
     }
 
-    private void visit(String name, String path, String selector, String... texts) {
+    private void visit(String pageName, String path, String selector, String... texts) {
         open(path);
         user.sees(selector, texts);
-        user.assertAccessible(name);
+        user.assertAccessible(pageName);
     }
 
     @Test
@@ -228,38 +228,38 @@ class OperatorJourneyIT {
         replica2.replication().start();
 
         open("#/cluster/" + originalPrimary.key());
-        user.sees(card(replica2) + ".ok");
+        user.sees(cardSelector(replica2) + ".ok");
         user.chooseMenuCommand(originalPrimary.key(), "failover");
         user.fill("target", replica1.key().toString());
         user.submit();
         user.confirm(originalPrimary.key());
-        assertThat(replica1.isSeenReadOnly()).isFalse();
+        assertThat(replica1.reportsReadOnly()).isFalse();
         recoverManually();
     }
 
     private void repairErrantTransactions() {
         runWithConfirmation(replica2, "set-writable");
-        assertThat(replica2.isSeenReadOnly()).isFalse();
+        assertThat(replica2.reportsReadOnly()).isFalse();
         replica2.execute("CREATE DATABASE errant");
-        user.sees(card(replica2), "errant");
+        user.sees(cardSelector(replica2), "errant");
         runWithConfirmation(replica2, "forget-errant");
         String uuid = replica2.queryOne("SELECT @@server_uuid").orElseThrow();
         assertThat(replica2.queryOne("SELECT @@gtid_executed").orElse("")).doesNotContain(uuid);
 
         originalPrimary.execute("CREATE DATABASE errant");
-        user.sees(card(replica2), "SQL stopped");
+        user.sees(cardSelector(replica2), "SQL stopped");
         runWithConfirmation(replica2, "skip-query");
         assertThat(replica2.replication().isRunning()).isTrue();
 
         replica2.execute("CREATE DATABASE injected");
-        user.sees(card(replica2), "errant");
+        user.sees(cardSelector(replica2), "errant");
         user.chooseMenuCommand(replica2.key(), "inject-errant");
         user.submit();
         user.confirm(replica2.key());
         assertThat(originalPrimary.queryOne("SELECT @@gtid_executed").orElse(""))
                 .contains(uuid);
         user.runMenuCommand(replica2.key(), "set-read-only");
-        assertThat(replica2.isSeenReadOnly()).isTrue();
+        assertThat(replica2.reportsReadOnly()).isTrue();
     }
 
     private void assertOutdatedPlanIsRefused() {
@@ -278,8 +278,8 @@ class OperatorJourneyIT {
     private void recoverManually() {
         user.click(".bar [data-command=switch-recoveries]");
         user.save();
-        user.sees(card(replica1) + ".primary.ok");
-        user.sees(card(replica2) + ".replica.ok");
+        user.sees(cardSelector(replica1) + ".primary.ok");
+        user.sees(cardSelector(replica2) + ".replica.ok");
         replica1.kill();
         user.sees(".verdict.failing");
         user.assertAccessible("failing");
@@ -290,7 +290,7 @@ class OperatorJourneyIT {
         user.sees(".plan", replica2.key().toString());
         user.assertAccessible("recover");
         user.confirm(replica1.key());
-        assertThat(replica2.isSeenReadOnly()).isFalse();
+        assertThat(replica2.reportsReadOnly()).isFalse();
     }
 
     private void runWithConfirmation(SandboxServer server, String command) {

@@ -36,7 +36,7 @@ class PageModulesIT {
     }
 
     /** @param servers space-separated {@code name<source} entries; a name alone has no source */
-    private String tree(String primary, String servers, String folded) {
+    private String renderTree(String primary, String servers, String collapsedServers) {
         return evaluate("topology", """
                 const servers = '%s'.split(' ').map((text) => {
                   const [key, above] = text.split('<');
@@ -45,27 +45,27 @@ class PageModulesIT {
                 const rows = m.treeRows({ primary: '%s', servers }, new Set('%s'.split(' ')));
                 return rows.map((r) => '+'.repeat(r.level) + r.server.key + (r.hidden ? '(' + r.hidden + ')' : ''))
                   .join(' ');
-                """.formatted(servers, primary, folded));
+                """.formatted(servers, primary, collapsedServers));
     }
 
     @Test
-    void drawsIntermediateSourcesBeforeTheirSiblingsAndNumbersInOrder() {
-        assertThat(tree("a", "a db10<a db9<a mid<a x<mid", "")).isEqualTo("a +mid ++x +db9 +db10");
+    void drawsIntermediateSourcesFirstAndSortsOtherReplicasNumerically() {
+        assertThat(renderTree("a", "a db10<a db9<a mid<a x<mid", "")).isEqualTo("a +mid ++x +db9 +db10");
     }
 
     @Test
-    void drawsEveryServerOfARingOnceFromItsPrimary() {
-        assertThat(tree("b", "a<c b<a c<b r<c", "")).isEqualTo("b +c ++a ++r");
+    void drawsEachServerOfAReplicationRingOnceStartingAtThePrimary() {
+        assertThat(renderTree("b", "a<c b<a c<b r<c", "")).isEqualTo("b +c ++a ++r");
     }
 
     @Test
     void drawsAServerWhoseSourceIsMissingAsARoot() {
-        assertThat(tree("a", "a r<a lost<gone", "")).isEqualTo("a +r lost");
+        assertThat(renderTree("a", "a r<a lost<gone", "")).isEqualTo("a +r lost");
     }
 
     @Test
-    void countsTheReplicasHiddenBelowAFoldedServer() {
-        assertThat(tree("a", "a mid<a x<mid y<mid z<y r<a", "mid")).isEqualTo("a +mid(3) +r");
+    void countsTheReplicasHiddenBelowACollapsedServer() {
+        assertThat(renderTree("a", "a mid<a x<mid y<mid z<y r<a", "mid")).isEqualTo("a +mid(3) +r");
     }
 
     @Test

@@ -31,11 +31,12 @@ public final class SampleFleet implements AutoCloseable {
         return cluster("orders", 200);
     }
 
-    private static Topology cluster(String alias, int replicas) {
+    private static Topology cluster(String alias, int replicaCount) {
         return SampleServers.topology(
                 alias + "-0:3306",
-                IntStream.rangeClosed(0, replicas)
-                        .mapToObj(i -> SampleServers.seen(inDataCenter(DATA_CENTERS.get(i % 3), server(alias, i))))
+                IntStream.rangeClosed(0, replicaCount)
+                        .mapToObj(i ->
+                                SampleServers.successfulProbe(inDataCenter(DATA_CENTERS.get(i % 3), server(alias, i))))
                         .toArray(Observation[]::new));
     }
 
@@ -72,7 +73,7 @@ public final class SampleFleet implements AutoCloseable {
                 instance.clusterDomain(),
                 instance.usesPseudoGtid(),
                 instance.replicationCredentialsAvailable(),
-                instance.hindrances(),
+                instance.impairments(),
                 ScheduledEvents.NONE,
                 ServerSettings.NONE);
     }

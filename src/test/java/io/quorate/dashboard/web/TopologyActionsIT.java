@@ -98,10 +98,10 @@ class TopologyActionsIT {
     }
 
     @Test
-    void clonesOneFormerPrimaryAndReleasesAnother() {
-        kill(originalPrimary);
-        SandboxServer promoted = replica1.isSeenReadOnly() ? replica2 : replica1;
-        inspectHistory();
+    void rejoinsOneFormerPrimaryByCloningAndReleasesTheFenceOfAnother() {
+        killPrimaryAndAwaitFailover(originalPrimary);
+        SandboxServer newPrimary = replica1.reportsReadOnly() ? replica2 : replica1;
+        checkRecoveryPoolAndDetectionPages();
         originalPrimary.start();
         open("cluster/shop");
         user.sees(cardSelector(originalPrimary.key()), "read-only");
@@ -115,28 +115,28 @@ class TopologyActionsIT {
         originalPrimary.start();
         user.awaitPhase("done");
         user.closeDialog();
-        assertThat(originalPrimary.replication().source()).contains(promoted.key());
+        assertThat(originalPrimary.replication().source()).contains(newPrimary.key());
         user.sees(".verdict.ok");
 
         node.operator().acknowledgeAllRecoveries();
-        kill(promoted);
-        user.chooseMenuCommand(promoted.key(), "release-fence");
-        user.fill("confirmation", promoted.key().toString());
+        killPrimaryAndAwaitFailover(newPrimary);
+        user.chooseMenuCommand(newPrimary.key(), "release-fence");
+        user.fill("confirmation", newPrimary.key().toString());
         user.save();
         assertThat(node.operator().read("v2/fences").path("items")).isEmpty();
-        assertThat(node.operator().read("v2/clusters/" + promoted.key()).findValuesAsText("health"))
+        assertThat(node.operator().read("v2/clusters/" + newPrimary.key()).findValuesAsText("health"))
                 .containsExactly("degraded");
-        user.seesNo(cardSelector(promoted.key()));
+        user.seesNo(cardSelector(newPrimary.key()));
     }
 
-    private void kill(SandboxServer primary) {
+    private void killPrimaryAndAwaitFailover(SandboxServer primary) {
         user.sees(".readiness[data-state=ready]");
         primary.kill();
         user.sees(cardSelector(primary.key()) + ".former");
         user.sees(".verdict.warning");
     }
 
-    private void inspectHistory() {
+    private void checkRecoveryPoolAndDetectionPages() {
         node.operator().command("submit-pool-instances/readers?instances=" + replica1.key() + "," + replica2.key());
         open("cluster/shop/recoveries");
         user.sees("table[aria-label=recoveries]", originalPrimary.key().toString());

@@ -117,12 +117,12 @@ final class WebUiNode implements AutoCloseable {
                 RECOVERY_UID, RecoveryKind.PRIMARY, failure, "node1", 1, 0, false, NOW, Duration.ofHours(1)));
     }
 
-    void recordStep(int millis, String message) {
+    void recordStep(int millisAfterStart, String message) {
         apply(new RecoveryChange.RecordSteps(
-                RECOVERY_UID, List.of(new RecoveryChange.RecordSteps.Step(NOW.plusMillis(millis), message))));
+                RECOVERY_UID, List.of(new RecoveryChange.RecordSteps.Step(NOW.plusMillis(millisAfterStart), message))));
     }
 
-    void endRecovery(int millis, String successor, String lost) {
+    void endRecovery(int millisAfterStart, String successor, String lostReplica) {
         RecoveryRecord.Result result = new RecoveryRecord.Result(
                 true,
                 Optional.of(SampleServers.key(successor)),
@@ -130,9 +130,9 @@ final class WebUiNode implements AutoCloseable {
                 "MasterRecoveryGTID",
                 BinlogCoordinates.NONE,
                 List.of(SampleServers.key(successor)),
-                List.of(SampleServers.key(lost)),
+                List.of(SampleServers.key(lostReplica)),
                 List.of());
-        apply(new RecoveryChange.ResolveRecovery(RECOVERY_UID, result, NOW.plusMillis(millis)));
+        apply(new RecoveryChange.ResolveRecovery(RECOVERY_UID, result, NOW.plusMillis(millisAfterStart)));
     }
 
     private static <T> T await(CompletionStage<T> stage) {
@@ -180,7 +180,7 @@ final class WebUiNode implements AutoCloseable {
     private record StubRecovery(ReadinessQueries readinessQueries) implements RecoveryCommands {
         @Override
         public CompletionStage<Recovered> recover(
-                InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
+                InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
             return unsupported();
         }
     }

@@ -127,7 +127,7 @@ public record WebUser(Browser browser) {
         seesNo(".loading");
         try (InputStream axe = Objects.requireNonNull(WebUser.class.getResourceAsStream("/axe.min.js"))) {
             if (browser.evaluate("typeof axe").equals("undefined")) {
-                browser.run(new String(axe.readAllBytes(), StandardCharsets.UTF_8));
+                browser.runScript(new String(axe.readAllBytes(), StandardCharsets.UTF_8));
             }
             assertAccessible(name + "-narrow", "dark", 390);
             if (!SCREENSHOT_FOLDER.isEmpty()) {

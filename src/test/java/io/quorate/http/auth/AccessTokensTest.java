@@ -61,7 +61,7 @@ class AccessTokensTest {
         return response.getHeader("Set-Cookie").map(HttpHeader::value).orElse("");
     }
 
-    private int writeStatusWithCookies(String cookies) {
+    private int statusOfWriteWithCookies(String cookies) {
         return node.send(HttpRequest.GET(WRITE_PATH).addHeader(RawHeader.create("Cookie", cookies)))
                 .status();
     }
@@ -83,10 +83,10 @@ class AccessTokensTest {
                 .contains("/");
         assertThat(cookie(exchangeResponse))
                 .matches("access-token=" + token + ":[0-9a-f]{64}; Path=/; HttpOnly; SameSite=Strict");
-        String value =
+        String accessCookie =
                 cookie(exchangeResponse).substring(0, cookie(exchangeResponse).indexOf(';'));
-        assertThat(writeStatusWithCookies(value)).isEqualTo(200);
-        assertThat(writeStatusWithCookies("theme=dark; " + value)).isEqualTo(200);
+        assertThat(statusOfWriteWithCookies(accessCookie)).isEqualTo(200);
+        assertThat(statusOfWriteWithCookies("theme=dark; " + accessCookie)).isEqualTo(200);
         assertThat(node.send(asOperator("/api/audit"))
                         .json()
                         .get(0)

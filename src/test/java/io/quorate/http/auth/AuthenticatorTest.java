@@ -29,12 +29,12 @@ public class AuthenticatorTest {
     private static final HttpRequest ANONYMOUS_REQUEST = HttpRequest.GET("/api/clusters");
 
     @TempDir
-    Path etc;
+    Path etcDirectory;
 
     @BeforeEach
-    void writeGroups() throws IOException {
-        Files.writeString(etc.resolve("passwd"), "root:x:0:0::/:\nann:x:1000:50::/:\nbob:x:1001:60::/:\n");
-        Files.writeString(etc.resolve("group"), "dba:x:50:\nops:x:70:carl,bob\n");
+    void writePasswdAndGroupFiles() throws IOException {
+        Files.writeString(etcDirectory.resolve("passwd"), "root:x:0:0::/:\nann:x:1000:50::/:\nbob:x:1001:60::/:\n");
+        Files.writeString(etcDirectory.resolve("group"), "dba:x:50:\nops:x:70:carl,bob\n");
     }
 
     private Authenticator authenticator(
@@ -43,7 +43,7 @@ public class AuthenticatorTest {
                 new Authentication(method, readOnly, "dba", "se:cret", "x-forwarded-user", users, groups);
         return new Authenticator(
                 authentication,
-                new UnixGroups(etc),
+                new UnixGroups(etcDirectory),
                 new AccessTokens(
                         new FakeLog(),
                         InstantSource.fixed(TestNode.NOW),
@@ -109,7 +109,7 @@ public class AuthenticatorTest {
     }
 
     @Test
-    void proxyMethodAllowsAllWritesWithAWildcardUser() {
+    void proxyMethodLetsAnyCallerWriteIfTheUserListHasAWildcard() {
         Authenticator authenticator = authenticator(Authentication.Method.PROXY, false, List.of("*"), List.of());
         assertThat(authenticator.caller(ANONYMOUS_REQUEST)).contains(new Caller("", true));
     }
@@ -147,9 +147,9 @@ public class AuthenticatorTest {
 
     @Test
     void multiMethodRefusesWritesByTheReadonlyUser() {
-        Authentication multi =
+        Authentication multiAuthentication =
                 new Authentication(Authentication.Method.MULTI, false, "dba", "secret", "", List.of(), List.of());
-        try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(multi))) {
+        try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(multiAuthentication))) {
             HttpRequest readerRequest = withBasicAuth("readonly", "anything");
             assertThat(node.send(readerRequest).status()).isEqualTo(200);
             assertThat(node.send(readerRequest.withUri("/api/tag/db1/3306?tag=x"))
@@ -164,9 +164,9 @@ public class AuthenticatorTest {
     /** These resources require write permission, because transactions and binlog events contain row data. */
     @Test
     void readonlyUserCannotReadBinlogContents() {
-        Authentication multi =
+        Authentication multiAuthentication =
                 new Authentication(Authentication.Method.MULTI, false, "dba", "secret", "", List.of(), List.of());
-        try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(multi))) {
+        try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(multiAuthentication))) {
             for (String resource : List.of("own-transactions", "last-executed-event", "log-event?text=x")) {
                 HttpRequest readerRequest =
                         withBasicAuth("readonly", "anything").withUri("/api/v2/instances/db1:3306/" + resource);
@@ -205,19 +205,21 @@ public class AuthenticatorTest {
 
     @Test
     void returns401WithoutCredentialsAnd500WithoutWritePermission() {
-        Authentication basic =
+        Authentication basicAuthentication =
                 new Authentication(Authentication.Method.BASIC, true, "dba", "secret", "", List.of(), List.of());
-        HttpSettings settings = HttpSettings.onLoopback(0).with(basic).withUrlPrefix("/orc");
+        HttpSettings settings =
+                HttpSettings.onLoopback(0).with(basicAuthentication).withUrlPrefix("/orc");
         try (TestNode node = new TestNode(settings)) {
-            TestNode.Response anonymous = node.get("/orc/api/clusters");
-            assertThat(anonymous.status()).isEqualTo(401);
-            assertThat(anonymous.contentType()).isEqualTo("text/plain; charset=UTF-8");
+            TestNode.Response anonymousResponse = node.get("/orc/api/clusters");
+            assertThat(anonymousResponse.status()).isEqualTo(401);
+            assertThat(anonymousResponse.contentType()).isEqualTo("text/plain; charset=UTF-8");
             HttpRequest request = withBasicAuth("dba", "secret");
             assertThat(node.send(request.withUri("/orc/api/clusters")).status()).isEqualTo(200);
             assertThat(node.send(request.withUri("/api/clusters")).status()).isEqualTo(404);
-            TestNode.Response refused = node.send(request.withUri("/orc/api/disable-global-recoveries"));
-            assertThat(refused.status()).isEqualTo(500);
-            assertThat(refused.body()).isEqualTo("{\"Code\":\"ERROR\",\"Message\":\"Unauthorized\",\"Details\":null}");
+            TestNode.Response refusedResponse = node.send(request.withUri("/orc/api/disable-global-recoveries"));
+            assertThat(refusedResponse.status()).isEqualTo(500);
+            assertThat(refusedResponse.body())
+                    .isEqualTo("{\"Code\":\"ERROR\",\"Message\":\"Unauthorized\",\"Details\":null}");
         }
     }
 }

@@ -59,11 +59,11 @@ class HraftdHandlerTest {
     @Test
     void keysInOneBodyAreWrittenAtomically() {
         post("/hraftd/key", "{\"a\":\"1\",\"b\":\"2\"}");
-        assertThat(node.log.proposed()).hasSize(1);
+        assertThat(node.log.proposedChanges()).hasSize(1);
         assertThat(node.log.state().keyValues().version("a"))
                 .isEqualTo(node.log.state().keyValues().version("b"));
         assertThat(post("/hraftd/key", "{}").status()).isEqualTo(200);
-        assertThat(node.log.proposed()).hasSize(1);
+        assertThat(node.log.proposedChanges()).hasSize(1);
     }
 
     @Test
@@ -132,18 +132,19 @@ class HraftdHandlerTest {
                         "the keys and values in the body total 1566003 bytes, but at most 1048576 are allowed; split the request");
         assertThat(post("/hraftd/key", "x".repeat(5_000_000)).status()).isEqualTo(413);
         assertThat(node.send(HttpRequest.PUT("/hraftd/key/k")).status()).isEqualTo(405);
-        assertThat(node.log.proposed()).isEmpty();
+        assertThat(node.log.proposedChanges()).isEmpty();
     }
 
     @Test
     void conditionalWritesApplyOnlyIfTheConditionHolds() {
         assertThat(post("/hraftd/key?ifAbsent=true", "{\"k\":\"1\"}").status()).isEqualTo(200);
-        TestNode.Response conflict = post("/hraftd/key?ifAbsent=true", "{\"k\":\"2\"}");
-        assertThat(conflict.status()).isEqualTo(409);
-        assertThat(conflict.body())
+        TestNode.Response conflictResponse = post("/hraftd/key?ifAbsent=true", "{\"k\":\"2\"}");
+        assertThat(conflictResponse.status()).isEqualTo(409);
+        assertThat(conflictResponse.body())
                 .isEqualTo("{\"ok\":false,\"msg\":\"key 'k' has version 1, expected it to be absent\"}");
-        HttpResponse read = node.sendRaw(HttpRequest.GET("/hraftd/key/k"));
-        assertThat(read.getHeader("X-Quorate-Version").orElseThrow().value()).isEqualTo("1");
+        HttpResponse readResponse = node.sendRaw(HttpRequest.GET("/hraftd/key/k"));
+        assertThat(readResponse.getHeader("X-Quorate-Version").orElseThrow().value())
+                .isEqualTo("1");
         assertThat(post("/hraftd/key?ifVersion=1", "{\"k\":\"2\"}").status()).isEqualTo(200);
         assertThat(post("/hraftd/key?ifVersion=1", "{\"k\":\"3\"}").status()).isEqualTo(409);
         assertThat(post("/hraftd/key?ifValue=2", "{\"k\":\"3\"}").status()).isEqualTo(200);
@@ -157,13 +158,13 @@ class HraftdHandlerTest {
     }
 
     @Test
-    void writeRepeatedWithTheSameIdTakesEffectOnce() {
-        HttpRequest write = HttpRequest.POST("/hraftd/key")
+    void writeRepeatedWithTheSameRequestIdTakesEffectOnce() {
+        HttpRequest writeRequest = HttpRequest.POST("/hraftd/key")
                 .withEntity("{\"k\":\"1\"}")
                 .addHeader(RawHeader.create("X-Request-Id", "w1"));
-        node.send(write);
+        node.send(writeRequest);
         post("/hraftd/key", "{\"k\":\"2\"}");
-        assertThat(node.sendRaw(write)
+        assertThat(node.sendRaw(writeRequest)
                         .getHeader("X-Quorate-Version")
                         .orElseThrow()
                         .value())
@@ -186,16 +187,17 @@ class HraftdHandlerTest {
         node.log.loseQuorum();
         raftCluster.withoutLeader();
         raftCluster.failWith(new LogUnavailable("no leader is known"));
-        HttpResponse refused = node.sendRaw(HttpRequest.POST("/hraftd/key").withEntity("{\"k\":\"2\"}"));
-        assertThat(refused.status().intValue()).isEqualTo(503);
-        assertThat(refused.getHeader("Retry-After")).isPresent();
+        HttpResponse refusedResponse =
+                node.sendRaw(HttpRequest.POST("/hraftd/key").withEntity("{\"k\":\"2\"}"));
+        assertThat(refusedResponse.status().intValue()).isEqualTo(503);
+        assertThat(refusedResponse.getHeader("Retry-After")).isPresent();
         assertThat(node.get("/hraftd/key/k").body()).isEqualTo("{\"k\":1}");
         assertThat(node.get("/hraftd/key/k?consistency=leader").status()).isEqualTo(503);
         assertThat(node.get("/hraftd/key/k?consistency=linearizable").status()).isEqualTo(503);
     }
 
     @Test
-    void unknownOutcomeReturns500WithTheRequestId() {
+    void writeWithAnUnknownOutcomeReturns500WithTheRequestId() {
         node.log.makeOutcomesUnknown();
         HttpResponse response = node.sendRaw(HttpRequest.POST("/hraftd/key")
                 .withEntity("{\"k\":\"1\"}")
@@ -254,10 +256,10 @@ class HraftdHandlerTest {
 
     @Test
     void joinWithoutAHostUsesTheRemoteAddress() throws UnknownHostException {
-        HttpRequest join = HttpRequest.POST("/hraftd/raft/join")
+        HttpRequest joinRequest = HttpRequest.POST("/hraftd/raft/join")
                 .withEntity("{\"addr\":\":12001\",\"id\":\":11001,:12001\"}")
                 .addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName("10.0.0.9")));
-        assertThat(node.send(join).body()).isEqualTo("{\"ok\":true,\"msg\":\"OK\"}");
+        assertThat(node.send(joinRequest).body()).isEqualTo("{\"ok\":true,\"msg\":\"OK\"}");
         assertThat(raftCluster.calls)
                 .containsExactly("add 10.0.0.9:11001,10.0.0.9:12001 at 10.0.0.9:12001 {httpUri=http://10.0.0.9:11001}");
         assertThat(node.get("/hraftd/key/raft/cluster")
@@ -294,14 +296,15 @@ class HraftdHandlerTest {
     }
 
     @Test
-    void refusesJobs() {
+    void refusesARequestToRunAJob() {
         assertThat(post("/hraftd/dojob/myjob", "{}").body())
-                .isEqualTo("{\"ok\":false,\"msg\":\"no job is registered as '/myjob': Quorate does not support jobs\"}");
+                .isEqualTo(
+                        "{\"ok\":false,\"msg\":\"no job is registered as '/myjob': Quorate does not support jobs\"}");
         assertThat(node.get("/hraftd/dojob/myjob").status()).isEqualTo(405);
     }
 
     @Test
-    void barePathsGetThePrefixAndKeepTheirEncoding() {
+    void addsTheHraftdPrefixToAPathWithoutChangingItsEncoding() {
         assertThat(List.of("/key/a%2Fb%2541%20%C3%A4?x=%26", "/key", "/raft/remove", "/keys"))
                 .map(path ->
                         HraftdHandler.withPrefix(HttpRequest.GET(path)).getUri().toString())

@@ -14,7 +14,7 @@ class KeyAuditTest {
         List<String> records = new ArrayList<>();
         List<Runnable> windowEndTasks = new ArrayList<>();
         KeyAudit audit = new KeyAudit(
-                (type, key, by, message) -> records.add(type + " " + by + " " + message),
+                (type, key, user, message) -> records.add(type + " " + user + " " + message),
                 "mysql/master/",
                 windowEndTasks::add);
         for (int i = 0; i < KeyAudit.RECORDS_PER_WINDOW + 500; i++) {

@@ -47,8 +47,8 @@ class KeyWatchTest {
     }
 
     @Test
-    void aWatcherSeesWritesOfItsPrefixInOrder() {
-        long before = revision();
+    void aWatcherReceivesTheWritesUnderItsPrefixInOrder() {
+        long initialRevision = revision();
         try (RawClient client = watch("?prefix=w/", "")) {
             assertThat(client.readUntil(text -> text.contains("event: hello")))
                     .contains("Content-Type: text/event-stream");
@@ -60,10 +60,10 @@ class KeyWatchTest {
             assertThat(events)
                     .doesNotContain("other")
                     .containsSubsequence(
-                            "event: put\nid: " + (before + 1) + "\ndata: {\"key\":\"w/a\",\"value\":\"1\"",
+                            "event: put\nid: " + (initialRevision + 1) + "\ndata: {\"key\":\"w/a\",\"value\":\"1\"",
                             "event: put\ndata: {\"key\":\"w/b\"",
-                            "event: put\nid: " + (before + 3) + "\ndata: {\"key\":\"w/c\"",
-                            "event: delete\nid: " + (before + 4) + "\ndata: {\"key\":\"w/a\",\"version\":");
+                            "event: put\nid: " + (initialRevision + 3) + "\ndata: {\"key\":\"w/c\"",
+                            "event: delete\nid: " + (initialRevision + 4) + "\ndata: {\"key\":\"w/a\",\"version\":");
         }
     }
 
@@ -94,12 +94,12 @@ class KeyWatchTest {
     @Test
     void aWatcherThatStopsReadingIsDropped() {
         String value = "v".repeat(100_000);
-        try (RawClient stalled = watch("?prefix=slow", "Connection: close\r\n")) {
-            stalled.readUntil(text -> text.contains("event: hello"));
+        try (RawClient stalledClient = watch("?prefix=slow", "Connection: close\r\n")) {
+            stalledClient.readUntil(text -> text.contains("event: hello"));
             for (int i = 0; i < 2_500; i++) {
                 node.log.propose(new PutKeyValues(new TreeMap<>(Map.of("slow", value))));
             }
-            assertThat(stalled.closesWithinBytes(50_000_000)).isTrue();
+            assertThat(stalledClient.closesWithinBytes(50_000_000)).isTrue();
         }
         try (RawClient reconnectedClient = watch("?prefix=slow&from=" + (revision() - 1), "")) {
             assertThat(reconnectedClient.readUntil(text -> text.contains("\"version\"")))

@@ -69,12 +69,12 @@ class ApiHandlerTest {
     }
 
     @Test
-    void doesNotChangeAnythingOnHead() {
-        int proposalCountBefore = node.log.proposed().size();
+    void headRequestChangesNothing() {
+        int proposalCountBefore = node.log.proposedChanges().size();
         HttpResponse response = node.sendRaw(
                 HttpRequest.create("/api/disable-global-recoveries").withMethod(HttpMethods.HEAD));
         assertThat(response.status().intValue()).isEqualTo(404);
-        assertThat(node.log.proposed()).hasSize(proposalCountBefore);
+        assertThat(node.log.proposedChanges()).hasSize(proposalCountBefore);
     }
 
     @ParameterizedTest
@@ -84,11 +84,11 @@ class ApiHandlerTest {
         "/api/submit-masters-to-kv-stores?x=1&dryRun=true",
     })
     void refusesDryRunWhereItIsUnsupported(String path) {
-        int proposalCountBefore = node.log.proposed().size();
+        int proposalCountBefore = node.log.proposedChanges().size();
         TestNode.Response response = node.get(path);
         assertThat(response.status()).isEqualTo(500);
         assertThat(response.json().path("Message").asText()).endsWith("nothing was done");
-        assertThat(node.log.proposed()).hasSize(proposalCountBefore);
+        assertThat(node.log.proposedChanges()).hasSize(proposalCountBefore);
     }
 
     @ParameterizedTest
@@ -127,12 +127,12 @@ class ApiHandlerTest {
                 HttpSettings.onLoopback(0).with(new HttpSettings.Transport(Optional.empty(), Optional.empty(), false));
         try (TestNode postOnlyNode = new TestNode(settings)) {
             HttpRequest tagRequest = HttpRequest.GET("/api/tag/db1/3306?tag=x");
-            HttpResponse refused = postOnlyNode.sendRaw(tagRequest);
-            assertThat(refused.status().intValue()).isEqualTo(405);
-            assertThat(refused.getHeader("Allow").map(Object::toString)).contains("Allow: POST");
+            HttpResponse refusedResponse = postOnlyNode.sendRaw(tagRequest);
+            assertThat(refusedResponse.status().intValue()).isEqualTo(405);
+            assertThat(refusedResponse.getHeader("Allow").map(Object::toString)).contains("Allow: POST");
             assertThat(postOnlyNode.send(tagRequest).json().get("Message").asText())
                     .isEqualTo("Changes require POST: HTTPMutationsByGet is off on this node");
-            assertThat(postOnlyNode.log.proposed()).isEmpty();
+            assertThat(postOnlyNode.log.proposedChanges()).isEmpty();
             assertThat(postOnlyNode
                             .send(tagRequest.withMethod(HttpMethods.POST))
                             .status())
@@ -145,8 +145,9 @@ class ApiHandlerTest {
     void compressesWhenTheClientAcceptsGzip() {
         HttpRequest request = HttpRequest.GET("/api/all-instances");
         assertThat(node.sendRaw(request).getHeader("Content-Encoding")).isEmpty();
-        HttpResponse compressed = node.sendRaw(request.addHeader(RawHeader.create("Accept-Encoding", "deflate, gzip")));
-        assertThat(compressed.getHeader("Content-Encoding"))
+        HttpResponse compressedResponse =
+                node.sendRaw(request.addHeader(RawHeader.create("Accept-Encoding", "deflate, gzip")));
+        assertThat(compressedResponse.getHeader("Content-Encoding"))
                 .map(Object::toString)
                 .contains("Content-Encoding: gzip");
     }

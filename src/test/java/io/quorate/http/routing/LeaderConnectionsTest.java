@@ -19,43 +19,43 @@ import org.junit.jupiter.api.Test;
 class LeaderConnectionsTest {
 
     private static final String FORWARDED_PATH = "/api/clusters?consistency=leader";
-    private static final int REQUESTS = 20;
+    private static final int REQUEST_COUNT = 20;
 
     @Test
     void connectionsAreReusedUntilTheLeaderIsLost() throws IOException {
         HttpServer leader = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         leader.createContext("/", exchange -> {
-            byte[] port =
+            byte[] clientPortBytes =
                     Integer.toString(exchange.getRemoteAddress().getPort()).getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, port.length);
-            exchange.getResponseBody().write(port);
+            exchange.sendResponseHeaders(200, clientPortBytes.length);
+            exchange.getResponseBody().write(clientPortBytes);
             exchange.close();
         });
         leader.start();
         FakeNodeCluster raftCluster = FakeNodeCluster.ofThree();
-        raftCluster.put(
+        raftCluster.putMember(
                 "n2",
                 "10.0.0.2:10008",
                 "http://127.0.0.1:" + leader.getAddress().getPort(),
                 true);
         try (TestNode follower = new TestNode(raftCluster.ledBy("n2"))) {
             follower.log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
-            Set<String> portsBeforeLeaderLoss = clientPorts(follower);
-            assertThat(portsBeforeLeaderLoss).hasSizeLessThan(REQUESTS);
+            Set<String> portsBeforeLeaderLoss = sendRequestsAndCollectClientPorts(follower);
+            assertThat(portsBeforeLeaderLoss).hasSizeLessThan(REQUEST_COUNT);
 
             raftCluster.withoutLeader();
             assertThat(follower.get(FORWARDED_PATH).status()).isGreaterThanOrEqualTo(500);
             raftCluster.ledBy("n2");
 
-            assertThat(clientPorts(follower)).doesNotContainAnyElementsOf(portsBeforeLeaderLoss);
+            assertThat(sendRequestsAndCollectClientPorts(follower)).doesNotContainAnyElementsOf(portsBeforeLeaderLoss);
         } finally {
             leader.stop(0);
         }
     }
 
-    private static Set<String> clientPorts(TestNode follower) {
+    private static Set<String> sendRequestsAndCollectClientPorts(TestNode follower) {
         Set<String> ports = new HashSet<>();
-        for (int i = 0; i < REQUESTS; i++) {
+        for (int i = 0; i < REQUEST_COUNT; i++) {
             ports.add(follower.get(FORWARDED_PATH).body());
         }
         return ports;

@@ -67,7 +67,7 @@ class LeaderProxyTest {
     }
 
     private static void setLeaderPort(int port) {
-        FOLLOWER_RAFT_VIEW.put("n2", "10.0.0.2:10008", "http://127.0.0.1:" + port, true);
+        FOLLOWER_RAFT_VIEW.putMember("n2", "10.0.0.2:10008", "http://127.0.0.1:" + port, true);
         FOLLOWER_RAFT_VIEW.ledBy("n2");
     }
 
@@ -108,7 +108,7 @@ class LeaderProxyTest {
     }
 
     @Test
-    void newNodeForwardsReadsToAReachableLeaderUntilAllServersAreProbed() {
+    void newlyStartedNodeForwardsReadsUntilItHasProbedAllServers() {
         leader.get("/api/tag/pay1/3306?tag=only=there");
         try (TestNode newlyStartedNode = TestNode.justStarted(FOLLOWER_RAFT_VIEW)) {
             InstanceKey unprobedServer = SampleServers.key("db9");
@@ -171,7 +171,7 @@ class LeaderProxyTest {
 
     @Test
     void forwardsAChunkedBody() {
-        String chunked = lines(
+        String chunkedRequest = lines(
                 "POST /hraftd/key?consistency=leader HTTP/1.1",
                 "Host: x",
                 "Connection: close",
@@ -184,8 +184,9 @@ class LeaderProxyTest {
                 "0",
                 "",
                 "");
-        assertThat(sendToFollower(chunked)).startsWith("HTTP/1.1 200");
-        assertThat(sendToFollower(chunked.replace("/hraftd/key?consistency=leader", "/api/tag/db2/3306?tag=b=2")))
+        assertThat(sendToFollower(chunkedRequest)).startsWith("HTTP/1.1 200");
+        assertThat(sendToFollower(
+                        chunkedRequest.replace("/hraftd/key?consistency=leader", "/api/tag/db2/3306?tag=b=2")))
                 .startsWith("HTTP/1.1 200");
         assertThat(leader.get("/api/tags/db2/3306").body()).isEqualTo("[\"b=2\"]");
     }
@@ -245,7 +246,7 @@ class LeaderProxyTest {
     }
 
     @Test
-    void failedLeaderReadDoesNotMentionAChange() {
+    void errorForAFailedLeaderReadDoesNotSayThatNothingWasChanged() {
         FOLLOWER_RAFT_VIEW.withoutLeader();
         follower.log.setLeadership(Leadership.NONE);
         for (String path : List.of("/api/clusters", "/hraftd/key/k")) {
@@ -276,14 +277,14 @@ class LeaderProxyTest {
     void brokenConnectionReportsAnUnknownOutcome() throws IOException {
         try (ServerSocket silentServer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             setLeaderPort(silentServer.getLocalPort());
-            Thread closer = new Thread(() -> {
-                try (var accepted = silentServer.accept()) {
-                    accepted.getInputStream().read();
+            Thread connectionCloser = new Thread(() -> {
+                try (var acceptedConnection = silentServer.accept()) {
+                    acceptedConnection.getInputStream().read();
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
             });
-            closer.start();
+            connectionCloser.start();
             assertThat(get("/api/tag/db1/3306?tag=x=1"))
                     .startsWith("HTTP/1.1 500")
                     .contains("It is not known whether this took effect", "X-Request-Id: ");
@@ -297,7 +298,7 @@ class LeaderProxyTest {
             setLeaderPort(silentServer.getLocalPort());
             client.send(lines("GET /api/tag/db1/3306?tag=x=1 HTTP/1.1", "Host: x", "Connection: close", "", ""));
             try (var unansweredConnection = silentServer.accept()) {
-                FOLLOWER_RAFT_VIEW.put(
+                FOLLOWER_RAFT_VIEW.putMember(
                         "n2", "10.0.0.2:10008", "http://127.0.0.1:" + silentServer.getLocalPort(), false);
                 FOLLOWER_RAFT_VIEW.ledBy("n3");
                 assertThat(client.readAll()).startsWith("HTTP/1.1 500");
@@ -306,15 +307,16 @@ class LeaderProxyTest {
     }
 
     @Test
-    void waitsForAFormerLeaderThatIsStillActive() throws IOException, InterruptedException {
+    void keepsWaitingForTheResponseOfAFormerLeaderThatIsStillReachable() throws IOException, InterruptedException {
         try (ServerSocket slowLeader = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 RawClient client = new RawClient(followerServer.address())) {
             setLeaderPort(slowLeader.getLocalPort());
             client.send(lines("GET /api/tag/db1/3306?tag=x=1 HTTP/1.1", "Host: x", "Connection: close", "", ""));
-            try (var accepted = slowLeader.accept()) {
+            try (var acceptedConnection = slowLeader.accept()) {
                 FOLLOWER_RAFT_VIEW.ledBy("n3");
                 Thread.sleep(6_000);
-                accepted.getOutputStream()
+                acceptedConnection
+                        .getOutputStream()
                         .write(lines("HTTP/1.1 200 OK", "Content-Length: 0", "", "")
                                 .getBytes(StandardCharsets.UTF_8));
                 assertThat(client.readAll()).startsWith("HTTP/1.1 200");
@@ -323,6 +325,6 @@ class LeaderProxyTest {
     }
 
     private static int unusedPort() {
-        return FreePort.take();
+        return FreePort.allocate();
     }
 }

@@ -71,9 +71,12 @@ class HttpServerTest {
 
     @Test
     void servesWebUiFilesWithAnEtag() {
-        String first = get("/web/sample-for-tests.html");
-        assertThat(first).startsWith("HTTP/1.1 200 OK").contains("Cache-Control: no-cache", "text/html; charset=UTF-8");
-        String etag = first.substring(first.indexOf("ETag: ") + 6, first.indexOf("\r\n", first.indexOf("ETag: ")));
+        String firstResponse = get("/web/sample-for-tests.html");
+        assertThat(firstResponse)
+                .startsWith("HTTP/1.1 200 OK")
+                .contains("Cache-Control: no-cache", "text/html; charset=UTF-8");
+        String etag = firstResponse.substring(
+                firstResponse.indexOf("ETag: ") + 6, firstResponse.indexOf("\r\n", firstResponse.indexOf("ETag: ")));
         try (RawClient client = client()) {
             String conditionalResponse = client.send(
                             "GET /web/sample-for-tests.html HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
@@ -126,7 +129,7 @@ class HttpServerTest {
     }
 
     @Test
-    void answersHostileKeysWithoutAnInternalError() {
+    void answersMalformedHraftdRequestsWithoutAnInternalError() {
         for (String target : List.of(
                 "/hraftd/key/%zz",
                 "/hraftd/key/%",
@@ -154,8 +157,8 @@ class HttpServerTest {
             client.send("GET /api/v2/events HTTP/1.1\r\nHost: x\r\n\r\n");
             String greeting = client.readUntil(text -> text.contains("event: hello"));
             assertThat(greeting).contains("Content-Type: text/event-stream");
-            node.readModel.publish(
-                    SampleServers.topology("new1:3306", SampleServers.seen(SampleServers.primary("new1", "fresh"))));
+            node.readModel.publish(SampleServers.topology(
+                    "new1:3306", SampleServers.successfulProbe(SampleServers.primary("new1", "fresh"))));
             recordRecovery();
             String events = client.readUntil(text -> text.contains("event: recovery-ended"));
             assertThat(events)
@@ -184,13 +187,13 @@ class HttpServerTest {
     }
 
     @Test
-    void disconnectedWatcherFreesItsSlot() {
+    void disconnectedWatchersDoNotCountAgainstTheLimit() {
         for (int i = 0; i < 600; i++) {
-            HttpResponse events = node.sendRaw(HttpRequest.GET("/api/v2/events"));
-            assertThat(events.status().intValue())
+            HttpResponse eventsResponse = node.sendRaw(HttpRequest.GET("/api/v2/events"));
+            assertThat(eventsResponse.status().intValue())
                     .as("watcher %s, connected after the previous watcher disconnected", i)
                     .isEqualTo(200);
-            TestNode.await(events.entity().getDataBytes().take(1).runWith(Sink.ignore(), node.system));
+            TestNode.await(eventsResponse.entity().getDataBytes().take(1).runWith(Sink.ignore(), node.system));
         }
     }
 

@@ -41,7 +41,7 @@ class OrchestratorLinksTest {
     }
 
     @Test
-    void encodesUserText() {
+    void percentEncodesSpecialCharactersInAnAlias() {
         assertThat(OrchestratorLinks.route(List.of("cluster", "alias", "a/b $1\r\n#"), ""))
                 .contains("cluster/a%2Fb%20%241%0D%0A%23");
     }

@@ -49,20 +49,20 @@ class UnixSocketTest {
         node.close();
     }
 
-    private Path socket() {
+    private Path socketPath() {
         return folder.resolve("s");
     }
 
-    private void listen() {
+    private void startServer() {
         HttpSettings settings = HttpSettings.onLoopback(0)
-                .with(new HttpSettings.Transport(Optional.of(socket()), Optional.empty(), true));
+                .with(new HttpSettings.Transport(Optional.of(socketPath()), Optional.empty(), true));
         server = Optional.of(TestNode.await(HttpServer.start(node.system, settings, node.ports)));
     }
 
     @Test
     void clientConnectsThroughTheSocket() {
-        listen();
-        QuorateClient client = QuorateClient.of(ClientSettings.of("unix:" + socket()));
+        startServer();
+        QuorateClient client = QuorateClient.of(ClientSettings.of("unix:" + socketPath()));
         assertThat(QuorateClient.await(client.call(Call.read("lb-check")))
                         .value()
                         .asText())
@@ -70,21 +70,21 @@ class UnixSocketTest {
         assertThat(QuorateClient.await(
                         client.notes().beginDowntime(ServerKey.parse("db2"), "me", "new disk", Duration.ofMinutes(1))))
                 .isNotNull();
-        assertThat(node.log.state().notes().downtimes()).hasSize(1);
+        assertThat(node.log.state().metadata().downtimes()).hasSize(1);
     }
 
     @Test
     void clientNamesTheSocketWhenItCannotConnect() {
-        ClientSettings settings = ClientSettings.of("unix:" + socket()).withPatience(Duration.ZERO);
+        ClientSettings settings = ClientSettings.of("unix:" + socketPath()).withPatience(Duration.ZERO);
         assertThatThrownBy(() -> QuorateClient.await(QuorateClient.of(settings).call(Call.read("lb-check"))))
-                .hasMessageContaining("cannot connect to the socket " + socket());
+                .hasMessageContaining("cannot connect to the socket " + socketPath());
     }
 
     @Test
     void clientHonorsItsReadTimeout() throws IOException {
         try (ServerSocketChannel silentServer = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            silentServer.bind(UnixDomainSocketAddress.of(socket()));
-            ClientSettings settings = ClientSettings.of("unix:" + socket())
+            silentServer.bind(UnixDomainSocketAddress.of(socketPath()));
+            ClientSettings settings = ClientSettings.of("unix:" + socketPath())
                     .withPatience(Duration.ZERO)
                     .withReadTimeout(Duration.ofMillis(50));
             assertThatThrownBy(
@@ -94,7 +94,7 @@ class UnixSocketTest {
     }
 
     private SocketChannel connect() throws IOException {
-        return SocketChannel.open(UnixDomainSocketAddress.of(socket()));
+        return SocketChannel.open(UnixDomainSocketAddress.of(socketPath()));
     }
 
     private static void send(SocketChannel channel, String text) throws IOException {
@@ -104,10 +104,10 @@ class UnixSocketTest {
         }
     }
 
-    private static String readUntil(SocketChannel channel, String end) throws IOException {
+    private static String readUntil(SocketChannel channel, String suffix) throws IOException {
         ByteArrayOutputStream received = new ByteArrayOutputStream();
         ByteBuffer buffer = ByteBuffer.allocate(8192);
-        while (!received.toString(StandardCharsets.UTF_8).endsWith(end) && channel.read(buffer) >= 0) {
+        while (!received.toString(StandardCharsets.UTF_8).endsWith(suffix) && channel.read(buffer) >= 0) {
             received.write(buffer.array(), 0, buffer.position());
             buffer.clear();
         }
@@ -116,7 +116,7 @@ class UnixSocketTest {
 
     @Test
     void servesSeveralRequestsOnOneConnection() throws IOException {
-        listen();
+        startServer();
         try (SocketChannel channel = connect()) {
             for (int i = 0; i < 20; i++) {
                 send(channel, REQUEST);
@@ -129,7 +129,7 @@ class UnixSocketTest {
 
     @Test
     void honorsConnectionClose() throws IOException {
-        listen();
+        startServer();
         try (SocketChannel channel = connect()) {
             send(channel, REQUEST_WITH_CLOSE);
             assertThat(readUntil(channel, "never"))
@@ -140,7 +140,7 @@ class UnixSocketTest {
 
     @Test
     void closedConnectionsDoNotCountAgainstTheLimit() throws IOException {
-        listen();
+        startServer();
         for (int i = 0; i < 2 * UnixSocket.MAX_CONNECTIONS; i++) {
             try (SocketChannel channel = connect()) {
                 if (i % 3 > 0) {
@@ -153,7 +153,7 @@ class UnixSocketTest {
 
     @Test
     void servesConcurrentConnections() throws IOException {
-        listen();
+        startServer();
         List<SocketChannel> channels = new ArrayList<>();
         try {
             for (int i = 0; i < 60; i++) {
@@ -174,11 +174,11 @@ class UnixSocketTest {
 
     @Test
     void replacesAStaleSocketFile() throws IOException {
-        try (ServerSocketChannel stale = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            stale.bind(UnixDomainSocketAddress.of(socket()));
+        try (ServerSocketChannel staleListener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            staleListener.bind(UnixDomainSocketAddress.of(socketPath()));
         }
-        assertThat(socket()).exists();
-        listen();
+        assertThat(socketPath()).exists();
+        startServer();
         try (SocketChannel channel = connect()) {
             send(channel, REQUEST);
             assertThat(readUntil(channel, "\"OK\"")).startsWith("HTTP/1.1 200 OK");
@@ -188,32 +188,32 @@ class UnixSocketTest {
     @Test
     void refusesASocketThatIsInUse() throws IOException {
         try (ServerSocketChannel otherListener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            otherListener.bind(UnixDomainSocketAddress.of(socket()));
+            otherListener.bind(UnixDomainSocketAddress.of(socketPath()));
             HttpSettings settings = HttpSettings.onLoopback(0)
-                    .with(new HttpSettings.Transport(Optional.of(socket()), Optional.empty(), true));
+                    .with(new HttpSettings.Transport(Optional.of(socketPath()), Optional.empty(), true));
 
             assertThat(HttpServer.start(node.system, settings, node.ports))
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
                     .withRootCauseInstanceOf(IOException.class)
                     .withMessageContaining("another process is listening on the socket");
-            assertThat(socket()).exists();
+            assertThat(socketPath()).exists();
         }
     }
 
     @Test
     void refusesToReplaceARegularFile() throws IOException {
-        Files.writeString(socket(), "notes");
-        assertThatThrownBy(this::listen).hasStackTraceContaining("exists and is not a socket");
-        assertThat(socket()).hasContent("notes");
+        Files.writeString(socketPath(), "notes");
+        assertThatThrownBy(this::startServer).hasStackTraceContaining("exists and is not a socket");
+        assertThat(socketPath()).hasContent("notes");
     }
 
     @Test
     void removesTheSocketFileOnStop() {
-        listen();
+        startServer();
         HttpServer runningServer = server.orElseThrow();
-        assertThat(runningServer.localAddress()).isEqualTo(UnixDomainSocketAddress.of(socket()));
+        assertThat(runningServer.localAddress()).isEqualTo(UnixDomainSocketAddress.of(socketPath()));
         TestNode.await(runningServer.stop(Duration.ofMillis(100)));
-        assertThat(socket()).doesNotExist();
+        assertThat(socketPath()).doesNotExist();
     }
 }

@@ -34,9 +34,9 @@ class Ham4dbDialectTest {
         assertThat(successResponse.path("HttpStatus").asInt()).isEqualTo(200);
         assertThat(successResponse.path("Detail").path("Hostname").asText()).isEqualTo("db2");
         assertThat(successResponse.has("Details")).isFalse();
-        TestNode.Response refused = node.get("/ham4db/api/relocate/db2/x/db3/3306");
-        assertThat(refused.status()).isEqualTo(500);
-        assertThat(refused.json().path("Detail").isNull()).isTrue();
+        TestNode.Response errorResponse = node.get("/ham4db/api/relocate/db2/x/db3/3306");
+        assertThat(errorResponse.status()).isEqualTo(500);
+        assertThat(errorResponse.json().path("Detail").isNull()).isTrue();
     }
 
     @Test
@@ -62,9 +62,9 @@ class Ham4dbDialectTest {
         assertThat(node.get("/api/mysql/topology/shop").json().fieldNames())
                 .toIterable()
                 .containsExactly("Code", "Message", "Details");
-        try (TestNode ham4db = new TestNode(HttpSettings.onLoopback(0)
+        try (TestNode ham4dbNode = new TestNode(HttpSettings.onLoopback(0)
                 .with(new HttpSettings.Transport(Optional.empty(), Optional.empty(), true, List.of(), true)))) {
-            JsonNode response = ham4db.get("/api/topology/shop").json();
+            JsonNode response = ham4dbNode.get("/api/topology/shop").json();
             assertThat(response.path("Detail").asText())
                     .contains("db2:3306")
                     .isEqualTo(response.path("Details").asText());

@@ -42,7 +42,7 @@ class OrchestratorPhrasesTest {
     }
 
     @Test
-    void forgetCompletesAUniqueShortName() {
+    void forgetAcceptsAPartialHostnameThatMatchesOneServer() {
         assertThat(NODE.get("/api/forget/b3/3306").details().path("Hostname").asText())
                 .isEqualTo("db3");
     }

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 class ClosedConnectionsIT {
 
     @Test
-    void theLockIsReleasedEvenIfTheFirstAttemptLosesItsConnectionToo() throws SQLException {
+    void theLockIsReleasedEvenIfTheFirstKillAttemptFails() throws SQLException {
         ServerDistribution version = ServerDistribution.MARIADB_11_4;
         try (SandboxServer server = TestServers.sandbox(version).start(version);
                 Connection lockHolder = server.connect();
                 Connection workingConnection = server.connect()) {
-            new Session(lockHolder).text("SELECT GET_LOCK('journal', 0)");
+            new Session(lockHolder).queryText("SELECT GET_LOCK('journal', 0)");
             BackendSocket socket = new BackendSocket();
             socket.abort();
             ServerThread thread = ServerThread.of(lockHolder).orElseThrow();
@@ -40,10 +40,10 @@ class ClosedConnectionsIT {
             Connection closedConnection = server.connect();
             closedConnection.close();
 
-            detector.killClosed(closedConnection);
-            detector.killClosed(workingConnection);
+            detector.killThreadsOfClosedConnections(closedConnection);
+            detector.killThreadsOfClosedConnections(workingConnection);
 
-            assertThat(new Session(workingConnection).text("SELECT GET_LOCK('journal', 20)"))
+            assertThat(new Session(workingConnection).queryText("SELECT GET_LOCK('journal', 20)"))
                     .isEqualTo("1");
         }
     }

@@ -16,7 +16,7 @@ class MysqlStoreTest {
 
     @Test
     void anUnreachableServerIsReportedOnOneLineWithItsAddressAndARemedy() {
-        String server = "127.0.0.1:" + FreePort.take();
+        String server = "127.0.0.1:" + FreePort.allocate();
         Config config = ConfigFactory.parseMap(Map.of(
                         "kind", "mysql", "mysql.url", "jdbc:mysql://" + server + "/quorate", "mysql.user", "quorate"))
                 .withFallback(ConfigFactory.defaultReference().getConfig("quorate.journal.store"));
@@ -24,7 +24,8 @@ class MysqlStoreTest {
         assertThat(failure)
                 .isInstanceOf(JournalException.class)
                 .hasMessageStartingWith("The journal in MySQL schema quorate at " + server + " failed while opening it")
-                .hasMessageEndingWith("Check that the server is running and that the account has the required privileges.");
+                .hasMessageEndingWith(
+                        "Check that the server is running and that the account has the required privileges.");
         assertThat(failure.getMessage()).hasLineCount(1);
     }
 }

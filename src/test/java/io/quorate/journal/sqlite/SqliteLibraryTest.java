@@ -15,14 +15,14 @@ class SqliteLibraryTest {
 
     @Test
     void removesOnlyTheDirectoriesOfDeadProcesses() throws IOException {
-        Path ofDeadProcess = createLibraryDirectory(".sqlite-library-" + Long.MAX_VALUE / 100);
-        Path ofLiveProcess = createLibraryDirectory(
+        Path deadProcessDirectory = createLibraryDirectory(".sqlite-library-" + Long.MAX_VALUE / 100);
+        Path liveProcessDirectory = createLibraryDirectory(
                 ".sqlite-library-" + ProcessHandle.current().pid());
-        Path other = Files.createDirectory(folder.resolve("sqlite-library-1"));
+        Path unrelatedDirectory = Files.createDirectory(folder.resolve("sqlite-library-1"));
         SqliteLibrary.removeStaleDirectories(folder);
-        assertThat(ofDeadProcess).doesNotExist();
-        assertThat(ofLiveProcess).isNotEmptyDirectory();
-        assertThat(other).exists();
+        assertThat(deadProcessDirectory).doesNotExist();
+        assertThat(liveProcessDirectory).isNotEmptyDirectory();
+        assertThat(unrelatedDirectory).exists();
     }
 
     @Test

@@ -12,12 +12,12 @@ class StoreSettingsTest {
 
     private static final String URL = "jdbc:mysql://db.example:3306/quorate";
 
-    private static Config reference() {
+    private static Config referenceConfig() {
         return ConfigFactory.defaultReference().getConfig("quorate.journal.store");
     }
 
     private static StoreSettings settingsWith(String... keysAndValues) {
-        Config config = reference();
+        Config config = referenceConfig();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             config = ConfigFactory.parseMap(Map.of(keysAndValues[i], keysAndValues[i + 1]))
                     .withFallback(config);
@@ -26,16 +26,16 @@ class StoreSettingsTest {
     }
 
     @Test
-    void theDefaultsAreReadable() {
-        StoreSettings settings = StoreSettings.from(reference());
+    void theDefaultStoreIsAnSqliteFile() {
+        StoreSettings settings = StoreSettings.from(referenceConfig());
         assertThat(settings.kind()).isEqualTo(StoreSettings.Kind.SQLITE);
         assertThat(settings.sqlite().file()).isAbsolute().hasFileName("quorate-log.db");
     }
 
     @Test
     void everyKeyInReferenceConfIsRead() {
-        for (var entry : reference().entrySet()) {
-            Config configWithoutKey = reference().withoutPath(entry.getKey());
+        for (var entry : referenceConfig().entrySet()) {
+            Config configWithoutKey = referenceConfig().withoutPath(entry.getKey());
             String key = entry.getKey().substring(entry.getKey().lastIndexOf('.') + 1);
             assertThatThrownBy(() -> StoreSettings.from(configWithoutKey))
                     .as("%s is in reference.conf but StoreSettings does not read it", entry.getKey())
@@ -45,28 +45,29 @@ class StoreSettingsTest {
 
     @Test
     void journalAndSnapshotStoreShareADatabaseByDefault() {
-        Config snapshots = ConfigFactory.defaultReference().getConfig("quorate.snapshot-store.store");
-        assertThat(StoreSettings.from(snapshots)).isEqualTo(StoreSettings.from(reference()));
+        Config snapshotStoreConfig = ConfigFactory.defaultReference().getConfig("quorate.snapshot-store.store");
+        assertThat(StoreSettings.from(snapshotStoreConfig)).isEqualTo(StoreSettings.from(referenceConfig()));
     }
 
     @Test
-    void theSnapshotStoreFollowsAChangedJournalDatabase() {
-        Config all = ConfigFactory.load(ConfigFactory.parseString("quorate.journal.store.sqlite.file = /x/y.db"));
-        assertThat(StoreSettings.from(all.getConfig("quorate.snapshot-store.store"))
+    void theSnapshotStoreInheritsTheJournalsDatabaseFile() {
+        Config rootConfig =
+                ConfigFactory.load(ConfigFactory.parseString("quorate.journal.store.sqlite.file = /x/y.db"));
+        assertThat(StoreSettings.from(rootConfig.getConfig("quorate.snapshot-store.store"))
                         .sqlite()
                         .file())
                 .hasToString("/x/y.db");
     }
 
     @Test
-    void theThreadsSufficeForTheWriterAndAllReaders() {
+    void theThreadPoolIsLargeEnoughForTheWriterAndAllReaders() {
         int threads =
                 ConfigFactory.defaultReference().getInt("quorate.journal-io.thread-pool-executor.fixed-pool-size");
-        assertThat(threads).isGreaterThan(StoreSettings.from(reference()).readConnections());
+        assertThat(threads).isGreaterThan(StoreSettings.from(referenceConfig()).readConnections());
     }
 
     @Test
-    void aWrongValueIsRefusedWithItsKey() {
+    void theErrorForAnInvalidValueNamesItsKey() {
         assertThatThrownBy(() -> settingsWith("kind", "oracle"))
                 .hasMessageContainingAll("store.kind", "oracle", "sqlite or mysql");
         assertThatThrownBy(() -> settingsWith("read-connections", "0"))
@@ -79,10 +80,10 @@ class StoreSettingsTest {
     }
 
     @Test
-    void aMysqlAddressMustNameOneServerAndNoSecret() {
+    void aMysqlUrlMustNameOneServerAndContainNoPassword() {
         assertThat(MysqlUrl.parse(URL + "?sslMode=REQUIRED").schema()).isEqualTo("quorate");
         assertThat(MysqlUrl.parse("jdbc:mysql://[::1]:3306/q").authority()).isEqualTo("[::1]:3306");
-        for (String refused : new String[] {
+        for (String invalidUrl : new String[] {
             "",
             "jdbc:mysql://db.example:3306",
             "jdbc:mysql:loadbalance://a,b/q",
@@ -93,8 +94,8 @@ class StoreSettingsTest {
             URL + "?useSSL=true&autoReconnect=true",
             "jdbc:postgresql://a/q"
         }) {
-            assertThatThrownBy(() -> MysqlUrl.parse(refused))
-                    .as(refused)
+            assertThatThrownBy(() -> MysqlUrl.parse(invalidUrl))
+                    .as(invalidUrl)
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("store.mysql.url")
                     .hasMessageNotContaining("topsecret");

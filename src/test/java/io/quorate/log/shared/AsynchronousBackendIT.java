@@ -26,9 +26,9 @@ class AsynchronousBackendIT {
     @TempDir
     private Path folder;
 
-    private static SandboxTopology startReplicatedPair(String format) {
+    private static SandboxTopology startReplicatedPair(String binlogFormat) {
         return TestServers.topology(ServerDistribution.MYSQL_8_0)
-                .with("binlog-format=" + format)
+                .with("binlog-format=" + binlogFormat)
                 .replicas(1)
                 .start();
     }
@@ -38,27 +38,27 @@ class AsynchronousBackendIT {
         try (SandboxTopology pair = startReplicatedPair("ROW");
                 BackendProxy proxy = new BackendProxy(folder);
                 SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
-            SandboxServer first = pair.primary();
-            SandboxServer second = pair.replicas().get(0);
-            proxy.routeTo(first.port());
+            SandboxServer firstServer = pair.primary();
+            SandboxServer secondServer = pair.replicas().get(0);
+            proxy.routeTo(firstServer.port());
             logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
-            try (Workload load = new Workload(logs)) {
-                first.execute("SET GLOBAL read_only = ON");
+            try (Workload workload = new Workload(logs)) {
+                firstServer.execute("SET GLOBAL read_only = ON");
                 waitUntil(
                         () -> logs.nodes.stream().allMatch(log -> log.problem().isPresent()));
                 pair.awaitCaughtUp(TIMEOUT);
-                promote(second);
-                first.replication().follow(second, ReplicationLink.standard());
-                proxy.routeTo(second.port());
-                load.assertNothingLost();
+                promote(secondServer);
+                firstServer.replication().replicateFrom(secondServer, ReplicationLink.standard());
+                proxy.routeTo(secondServer.port());
+                workload.assertNothingLost();
             }
-            SandboxTopology.awaitCaughtUp(first, second, TIMEOUT);
-            first.replication().stop();
+            SandboxTopology.awaitCaughtUp(firstServer, secondServer, TIMEOUT);
+            firstServer.replication().stop();
             writeAndAwaitAllNodes(logs, "lost");
             long epoch = logs.nodes.get(0).leadership().epoch();
-            second.kill();
-            promote(first);
-            proxy.routeTo(first.port());
+            secondServer.kill();
+            promote(firstServer);
+            proxy.routeTo(firstServer.port());
             writeAndAwaitAllNodes(logs, "after");
             assertThat(logs.rewinds).hasSize(3);
             assertThat(logs.nodes.get(0).state().keyValues().get("lost")).isEmpty();
@@ -71,25 +71,25 @@ class AsynchronousBackendIT {
         try (SandboxTopology pair = startReplicatedPair("STATEMENT");
                 BackendProxy proxy = new BackendProxy(folder);
                 SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
-            SandboxServer first = pair.primary();
-            SandboxServer second = makeCoPrimary(pair);
-            first.execute(BackendProxy.CHECK_USER + " IDENTIFIED WITH mysql_native_password BY ''");
+            SandboxServer firstServer = pair.primary();
+            SandboxServer secondServer = makeCoPrimary(pair);
+            firstServer.execute(BackendProxy.CREATE_HEALTH_CHECK_USER + " IDENTIFIED WITH mysql_native_password BY ''");
             pair.awaitCaughtUp(TIMEOUT);
-            proxy.prefer(first.port(), second.port());
+            proxy.routeWithFallback(firstServer.port(), secondServer.port());
             logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
             writeAndAwaitAllNodes(logs, "before");
             pair.awaitCaughtUp(TIMEOUT);
-            second.replication().stop();
+            secondServer.replication().stop();
             writeAndAwaitAllNodes(logs, "lost");
-            first.kill();
+            firstServer.kill();
             writeAndAwaitAllNodes(logs, "after");
             assertThat(logs.rewinds).hasSize(3);
             long epoch = logs.nodes.get(0).leadership().epoch();
-            first.start();
-            first.execute("SET GLOBAL read_only = OFF");
-            reconnect(first, second);
+            firstServer.start();
+            firstServer.execute("SET GLOBAL read_only = OFF");
+            restartReplication(firstServer, secondServer);
             waitUntil(() -> logs.nodes.get(0).leadership().epoch() > epoch);
-            assertConverged(logs, first, second);
+            assertConverged(logs, firstServer, secondServer);
         }
     }
 
@@ -97,48 +97,49 @@ class AsynchronousBackendIT {
     void theNewerEpochWinsOnBothServersAfterASplitBrain() {
         try (SandboxTopology pair = startReplicatedPair("STATEMENT");
                 SharedLogs logs = new SharedLogs(pair.primary()::execute)) {
-            SandboxServer first = pair.primary();
-            SandboxServer second = makeCoPrimary(pair);
-            SharedLog left = logs.start(first.port());
+            SandboxServer firstServer = pair.primary();
+            SandboxServer secondServer = makeCoPrimary(pair);
+            SharedLog firstNode = logs.start(firstServer.port());
             pair.awaitCaughtUp(TIMEOUT);
-            SharedLog right = logs.start(second.port());
+            SharedLog secondNode = logs.start(secondServer.port());
             writeAndAwaitAllNodes(logs, "before");
             pair.servers().forEach(server -> server.replication().stop());
-            waitUntil(() -> left.leadership().isLeader() && right.leadership().isLeader());
-            SharedLogs.write(left, "lost");
-            SharedLogs.write(right, "after");
-            reconnect(first, second);
-            assertConverged(logs, first, second);
+            waitUntil(() ->
+                    firstNode.leadership().isLeader() && secondNode.leadership().isLeader());
+            SharedLogs.write(firstNode, "lost");
+            SharedLogs.write(secondNode, "after");
+            restartReplication(firstServer, secondServer);
+            assertConverged(logs, firstServer, secondServer);
             assertThat(logs.rewinds).isNotEmpty();
         }
     }
 
-    private static void assertConverged(SharedLogs logs, SandboxServer first, SandboxServer second) {
+    private static void assertConverged(SharedLogs logs, SandboxServer firstServer, SandboxServer secondServer) {
         writeAndAwaitAllNodes(logs, "last");
-        logs.startAll(List.of(first.port(), second.port()));
+        logs.startAll(List.of(firstServer.port(), secondServer.port()));
         logs.awaitEqualStates();
-        KeyValues stored = logs.nodes.get(0).state().keyValues();
+        KeyValues storedKeyValues = logs.nodes.get(0).state().keyValues();
         assertThat(Stream.of("before", "lost", "after", "last")
-                        .filter(key -> stored.get(key).isPresent()))
+                        .filter(key -> storedKeyValues.get(key).isPresent()))
                 .containsExactly("before", "after", "last");
-        assertThat(List.of(first, second))
+        assertThat(List.of(firstServer, secondServer))
                 .allMatch(server -> server.replication().isRunning());
         waitUntil(() ->
                 logs.nodes.stream().filter(log -> log.leadership().isLeader()).count() == 1);
     }
 
-    private static void reconnect(SandboxServer first, SandboxServer second) {
-        first.replication().start();
-        second.replication().start();
-        SandboxTopology.awaitCaughtUp(first, second, TIMEOUT);
-        SandboxTopology.awaitCaughtUp(second, first, TIMEOUT);
+    private static void restartReplication(SandboxServer firstServer, SandboxServer secondServer) {
+        firstServer.replication().start();
+        secondServer.replication().start();
+        SandboxTopology.awaitCaughtUp(firstServer, secondServer, TIMEOUT);
+        SandboxTopology.awaitCaughtUp(secondServer, firstServer, TIMEOUT);
     }
 
     private static SandboxServer makeCoPrimary(SandboxTopology pair) {
-        SandboxServer second = pair.replicas().get(0);
-        second.execute("SET GLOBAL read_only = OFF");
-        pair.primary().replication().follow(second, ReplicationLink.standard());
-        return second;
+        SandboxServer secondServer = pair.replicas().get(0);
+        secondServer.execute("SET GLOBAL read_only = OFF");
+        pair.primary().replication().replicateFrom(secondServer, ReplicationLink.standard());
+        return secondServer;
     }
 
     private static void promote(SandboxServer server) {

@@ -42,11 +42,11 @@ class BackendConnectionsIT {
     }
 
     @Test
-    void aPausedBackendCountsNoHandshakeErrors() {
+    void connectingToAPausedBackendDoesNotIncreaseAbortedConnects() {
         server.execute("CREATE DATABASE " + logs.schema);
         SharedStore store = store(server.port(), Map.of("connect-timeout", "100ms", "socket-timeout", "100ms"));
-        long aborted = status("Aborted_connects");
-        long connections = status("Connections");
+        long abortedConnectsBefore = globalStatus("Aborted_connects");
+        long connectionCountBefore = globalStatus("Connections");
         server.pause();
         try {
             for (int i = 0; i < 12; i++) {
@@ -57,19 +57,19 @@ class BackendConnectionsIT {
         }
         waitUntil(() -> canConnect(store));
         store.close();
-        assertThat(status("Aborted_connects")).isEqualTo(aborted);
-        assertThat(status("Connections") - connections).isLessThan(12);
+        assertThat(globalStatus("Aborted_connects")).isEqualTo(abortedConnectsBefore);
+        assertThat(globalStatus("Connections") - connectionCountBefore).isLessThan(12);
     }
 
     @Test
-    void anUntrustedCertificateCausesFewFailedHandshakes() {
+    void handshakeAttemptsAreLimitedWhenTheCertificateIsUntrusted() {
         MysqlConnections connections = new MysqlConnections(
                 logs.settings(server.port(), Map.of("tls.required", true)).mysql());
-        long before = status("Ssl_accepts");
+        long sslAcceptsBefore = globalStatus("Ssl_accepts");
         for (int i = 0; i < 40; i++) {
             assertThatThrownBy(connections::open).isInstanceOf(SQLException.class);
         }
-        assertThat(status("Ssl_accepts") - before).isBetween(1L, 20L);
+        assertThat(globalStatus("Ssl_accepts") - sslAcceptsBefore).isBetween(1L, 20L);
     }
 
     @Test
@@ -77,7 +77,7 @@ class BackendConnectionsIT {
         SharedStore store = store(server.port(), Map.of("socket-timeout", "2m"));
         store.open();
         store.connect();
-        assertThat(store.<String>run(session -> session.text("SELECT SLEEP(5)")))
+        assertThat(store.<String>run(session -> session.queryText("SELECT SLEEP(5)")))
                 .isEqualTo("0");
         store.close();
     }
@@ -88,15 +88,15 @@ class BackendConnectionsIT {
             SharedStore store = store(link.port(), Map.of("socket-timeout", "1h"));
             store.open();
             store.connect();
-            String id = store.run(session -> {
+            String connectionId = store.run(session -> {
                 session.execute("START TRANSACTION");
-                session.text("SELECT epoch FROM journal_lease FOR UPDATE");
-                return session.text("SELECT CONNECTION_ID()");
+                session.queryText("SELECT epoch FROM journal_lease FOR UPDATE");
+                return session.queryText("SELECT CONNECTION_ID()");
             });
             link.blackholeOpenConnections();
             store.close();
             waitUntil(() -> canConnect(store));
-            waitUntil(() -> server.queryOne("SELECT ID FROM information_schema.PROCESSLIST WHERE ID = " + id)
+            waitUntil(() -> server.queryOne("SELECT ID FROM information_schema.PROCESSLIST WHERE ID = " + connectionId)
                     .isEmpty());
             store.close();
         }
@@ -107,20 +107,20 @@ class BackendConnectionsIT {
         try (TcpRelay link = new TcpRelay("127.0.0.1", 0, server.port())) {
             MysqlStore store = new MysqlStore(logs.settings(link.port(), Map.of("socket-timeout", "1m")));
             store.open();
-            String first = store.write(session -> session.text("SELECT CONNECTION_ID()"));
+            String firstConnectionId = store.write(session -> session.queryText("SELECT CONNECTION_ID()"));
             link.closeOpenConnections();
-            String second = store.write(session -> session.text("SELECT CONNECTION_ID()"));
+            String secondConnectionId = store.write(session -> session.queryText("SELECT CONNECTION_ID()"));
             store.keepAlive();
             link.blackholeOpenConnections();
-            String third = store.write(session -> session.text("SELECT CONNECTION_ID()"));
-            assertThat(second).isNotEqualTo(first).isNotEqualTo(third);
+            String thirdConnectionId = store.write(session -> session.queryText("SELECT CONNECTION_ID()"));
+            assertThat(secondConnectionId).isNotEqualTo(firstConnectionId).isNotEqualTo(thirdConnectionId);
 
             // The lock moves to a new connection too, and closing the store releases it.
             store.keepAlive();
             store.close();
-            MysqlStore next = new MysqlStore(logs.settings(server.port(), Map.of()));
-            next.open();
-            next.close();
+            MysqlStore nextStore = new MysqlStore(logs.settings(server.port(), Map.of()));
+            nextStore.open();
+            nextStore.close();
         }
     }
 
@@ -132,12 +132,12 @@ class BackendConnectionsIT {
         try {
             store.connect();
             return true;
-        } catch (JournalException notYet) {
+        } catch (JournalException e) {
             return false;
         }
     }
 
-    private static long status(String name) {
+    private static long globalStatus(String name) {
         return Long.parseLong(server.queryColumn("SHOW GLOBAL STATUS LIKE '" + name + "'", "Value")
                 .orElseThrow());
     }

@@ -26,7 +26,7 @@ class BackendGlobalsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
-    void aJournalWithOneWriterKeepsWhatItWrites(ServerDistribution distribution) {
+    void aSingleWriterJournalStoresTextUnchanged(ServerDistribution distribution) {
         try (SandboxServer server = TestServers.sandbox(distribution).start(distribution);
                 SharedLogs logs = new SharedLogs(server::execute)) {
             server.execute(
@@ -43,9 +43,9 @@ class BackendGlobalsIT {
                     }
                     return true;
                 });
-                List<String> read = store.read(
+                List<String> storedTexts = store.read(
                         session -> session.query("SELECT v FROM t", row -> new String(row.getBytes(1), UTF_8)));
-                assertThat(read).isEqualTo(texts);
+                assertThat(storedTexts).isEqualTo(texts);
             } finally {
                 store.close();
             }
@@ -54,7 +54,7 @@ class BackendGlobalsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
-    void nodesShareALog(ServerDistribution distribution) {
+    void nodesThatShareALogReachTheSameState(ServerDistribution distribution) {
         try (SandboxServer server = TestServers.sandbox(distribution).start(distribution);
                 SharedLogs logs = new SharedLogs(server::execute)) {
             UnusualGlobals.applyAll(server);
@@ -86,7 +86,7 @@ class BackendGlobalsIT {
             try (Connection onlyAllowedConnection = Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .ignoreExceptions()
-                    .until(new MysqlConnections(settings)::open, opened -> true)) {
+                    .until(new MysqlConnections(settings)::open, connection -> true)) {
                 assertThatThrownBy(store::connect).hasMessageContaining("MAX_USER_CONNECTIONS 0");
             }
         }

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Assumptions;
 /** Runs HAProxy with the sample configuration. It routes connections to local servers in order of preference. */
 final class BackendProxy implements AutoCloseable {
 
-    static final String CHECK_USER = "CREATE USER haproxy@'%'";
+    static final String CREATE_HEALTH_CHECK_USER = "CREATE USER haproxy@'%'";
 
     private static final Path PROGRAM = Path.of("/usr/sbin/haproxy");
 
-    final int port = FreePort.take();
+    final int port = FreePort.allocate();
     private final Path folder;
     private @Nullable Process process;
 
@@ -29,21 +29,21 @@ final class BackendProxy implements AutoCloseable {
     }
 
     /** Routes all connections to this server without health checks, as in a manual switchover. */
-    void routeTo(int server) throws IOException {
-        start(sample(server, server)
+    void routeTo(int serverPort) throws IOException {
+        start(sampleConfiguration(serverPort, serverPort)
                 .replaceAll(".*(tcp-check|server second).*\\n", "")
                 .replaceAll(" check .*", ""));
     }
 
-    void prefer(int first, int second) throws IOException {
-        start(sample(first, second));
+    void routeWithFallback(int firstPort, int secondPort) throws IOException {
+        start(sampleConfiguration(firstPort, secondPort));
     }
 
-    private String sample(int first, int second) throws IOException {
+    private String sampleConfiguration(int firstPort, int secondPort) throws IOException {
         String text = Files.readString(Path.of("conf/haproxy-backend.cfg"))
                 .replace(":3307", ":" + port)
-                .replace("10.0.0.11:3306", "127.0.0.1:" + first)
-                .replace("10.0.0.12:3306", "127.0.0.1:" + second);
+                .replace("10.0.0.11:3306", "127.0.0.1:" + firstPort)
+                .replace("10.0.0.12:3306", "127.0.0.1:" + secondPort);
         assertThat(text).doesNotContain("10.0.0.");
         return text;
     }
@@ -58,7 +58,7 @@ final class BackendProxy implements AutoCloseable {
         ReplicatedLogContract.waitUntil(() -> {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 return socket.isConnected();
-            } catch (IOException notYet) {
+            } catch (IOException e) {
                 return false;
             }
         });

@@ -27,15 +27,15 @@ class BackendProxyIT {
         try (BackendProxy proxy = new BackendProxy(folder);
                 SandboxServer server = TestServers.sandbox(version).start(version);
                 SharedLogs logs = new SharedLogs(server::execute)) {
-            server.execute(BackendProxy.CHECK_USER);
+            server.execute(BackendProxy.CREATE_HEALTH_CHECK_USER);
 
-            proxy.prefer(FreePort.take(), server.port());
+            proxy.routeWithFallback(FreePort.allocate(), server.port());
             await().atMost(Duration.ofMinutes(1)).until(() -> proxyLog().contains("first is DOWN"));
             SharedLogs.write(logs.start(proxy.port), "through-the-proxy");
-            long before = status(server, "Aborted_connects");
+            long abortedConnectsBefore = globalStatus(server, "Aborted_connects");
             // Long enough for six health checks.
             Thread.sleep(3000);
-            assertThat(status(server, "Aborted_connects")).as(proxyLog()).isEqualTo(before);
+            assertThat(globalStatus(server, "Aborted_connects")).as(proxyLog()).isEqualTo(abortedConnectsBefore);
             assertThat(proxyLog()).doesNotContain("second is DOWN");
 
             server.execute("DROP USER haproxy@'%'");
@@ -47,7 +47,7 @@ class BackendProxyIT {
         return Files.readString(folder.resolve("haproxy.log"));
     }
 
-    private static long status(SandboxServer server, String name) {
+    private static long globalStatus(SandboxServer server, String name) {
         return Long.parseLong(server.queryColumn("SHOW GLOBAL STATUS LIKE '" + name + "'", "Value")
                 .orElseThrow());
     }

@@ -10,68 +10,68 @@ import org.junit.jupiter.api.Test;
 
 class ElectionTest {
 
-    private static final Duration LEASE = Duration.ofSeconds(1);
-    private static final long MS = 1_000_000;
-    private static final Lease FREE = new Lease(0, 0, "", "", 0, 0, LogPosition.START);
+    private static final Duration LEASE_DURATION = Duration.ofSeconds(1);
+    private static final long NANOS_PER_MS = 1_000_000;
+    private static final Lease UNOWNED_LEASE = new Lease(0, 0, "", "", 0, 0, LogPosition.START);
 
-    private final Election a = new Election("a", LEASE);
-    private final Election b = new Election("b", LEASE.dividedBy(10));
+    private final Election nodeA = new Election("a", LEASE_DURATION);
+    private final Election nodeB = new Election("b", LEASE_DURATION.dividedBy(10));
 
-    private Lease electA() {
-        a.observe(FREE, "db", 0);
-        Lease lease = a.nextLease(7);
-        a.committed(lease, 0, 300 * MS);
-        b.observe(lease, "db", 0);
+    private Lease electNodeA() {
+        nodeA.observe(UNOWNED_LEASE, "db", 0);
+        Lease lease = nodeA.nextLease(7);
+        nodeA.onLeaseCommitted(lease, 0, 300 * NANOS_PER_MS);
+        nodeB.observe(lease, "db", 0);
         return lease;
     }
 
     @Test
     void theLeaseEndsBeforeANodeWithAShorterLeaseSettingMayAcquireIt() {
-        electA();
-        assertThat(a.leads(799 * MS)).isTrue();
-        assertThat(a.leads(800 * MS)).isFalse();
-        assertThat(b.mayAcquire(999 * MS)).isFalse();
-        assertThat(b.mayAcquire(1000 * MS)).isTrue();
+        electNodeA();
+        assertThat(nodeA.isLeader(799 * NANOS_PER_MS)).isTrue();
+        assertThat(nodeA.isLeader(800 * NANOS_PER_MS)).isFalse();
+        assertThat(nodeB.mayAcquire(999 * NANOS_PER_MS)).isFalse();
+        assertThat(nodeB.mayAcquire(1000 * NANOS_PER_MS)).isTrue();
     }
 
     @Test
     void aLateRenewalKeepsTheEpochButALongOutageEndsIt() {
-        Lease renewedLease = electA().renewed(LogPosition.START);
-        a.committed(renewedLease, 1500 * MS, 1500 * MS);
-        assertThat(a.leads(1500 * MS)).isTrue();
-        a.committed(renewedLease.renewed(LogPosition.START), 3400 * MS, 3500 * MS);
-        assertThat(a.leads(3500 * MS)).isFalse();
-        assertThat(a.mayAcquire(3500 * MS)).isTrue();
-        assertThat(a.nextLease(0).epoch()).isEqualTo(8);
+        Lease renewedLease = electNodeA().renewed(LogPosition.START);
+        nodeA.onLeaseCommitted(renewedLease, 1500 * NANOS_PER_MS, 1500 * NANOS_PER_MS);
+        assertThat(nodeA.isLeader(1500 * NANOS_PER_MS)).isTrue();
+        nodeA.onLeaseCommitted(renewedLease.renewed(LogPosition.START), 3400 * NANOS_PER_MS, 3500 * NANOS_PER_MS);
+        assertThat(nodeA.isLeader(3500 * NANOS_PER_MS)).isFalse();
+        assertThat(nodeA.mayAcquire(3500 * NANOS_PER_MS)).isTrue();
+        assertThat(nodeA.nextLease(0).epoch()).isEqualTo(8);
     }
 
     @Test
-    void aBackendServerChangeEndsTheEpochAndRestartsTheWait() {
-        Lease lease = electA();
-        a.observe(lease, "other", 500 * MS);
-        b.observe(lease, "other", 500 * MS);
-        assertThat(a.leads(500 * MS)).isFalse();
-        assertThat(b.mayAcquire(1499 * MS)).isFalse();
+    void switchingBackendServersEndsTheEpochAndRestartsTheLeaseTimeout() {
+        Lease lease = electNodeA();
+        nodeA.observe(lease, "other", 500 * NANOS_PER_MS);
+        nodeB.observe(lease, "other", 500 * NANOS_PER_MS);
+        assertThat(nodeA.isLeader(500 * NANOS_PER_MS)).isFalse();
+        assertThat(nodeB.mayAcquire(1499 * NANOS_PER_MS)).isFalse();
     }
 
     @Test
-    void aReleasedLeaseIsReservedForTheSuccessorForOneDuration() {
-        Lease released = electA().releasedTo("b");
-        a.observe(released, "db", 400 * MS);
-        b.observe(released, "db", 400 * MS);
-        assertThat(b.mayAcquire(400 * MS)).isTrue();
-        assertThat(a.mayAcquire(1399 * MS)).isFalse();
-        assertThat(a.mayAcquire(1400 * MS)).isTrue();
+    void aReleasedLeaseIsReservedForTheSuccessorForOneLeaseDuration() {
+        Lease releasedLease = electNodeA().releasedTo("b");
+        nodeA.observe(releasedLease, "db", 400 * NANOS_PER_MS);
+        nodeB.observe(releasedLease, "db", 400 * NANOS_PER_MS);
+        assertThat(nodeB.mayAcquire(400 * NANOS_PER_MS)).isTrue();
+        assertThat(nodeA.mayAcquire(1399 * NANOS_PER_MS)).isFalse();
+        assertThat(nodeA.mayAcquire(1400 * NANOS_PER_MS)).isTrue();
     }
 
     @Test
     void aStaleLeaseRowDoesNotAllowImmediateAcquisition() {
-        Lease old = electA();
-        for (Lease stale : List.of(old, old.releasedTo(""))) {
-            a.observe(b.nextLease(50), "db", 0);
-            a.observe(stale, "replica", 0);
-            assertThat(a.mayAcquire(999 * MS)).isFalse();
-            assertThat(a.nextLease(0).epoch()).isEqualTo(51);
+        Lease oldLease = electNodeA();
+        for (Lease staleLease : List.of(oldLease, oldLease.releasedTo(""))) {
+            nodeA.observe(nodeB.nextLease(50), "db", 0);
+            nodeA.observe(staleLease, "replica", 0);
+            assertThat(nodeA.mayAcquire(999 * NANOS_PER_MS)).isFalse();
+            assertThat(nodeA.nextLease(0).epoch()).isEqualTo(51);
         }
     }
 }

@@ -24,30 +24,34 @@ import org.junit.jupiter.api.Assumptions;
 /** A local three-member Galera cluster. Requires the Debian packages mariadb-server, galera-4 and rsync. */
 final class GaleraCluster implements AutoCloseable {
 
-    private static final Path SERVER = Path.of("/usr/sbin/mariadbd");
-    private static final Path PROVIDER = Path.of("/usr/lib/galera/libgalera_smm.so");
+    private static final Path SERVER_PROGRAM = Path.of("/usr/sbin/mariadbd");
+    private static final Path WSREP_PROVIDER = Path.of("/usr/lib/galera/libgalera_smm.so");
 
-    final List<Integer> ports = Stream.generate(FreePort::take).limit(3).toList();
-    private final List<Integer> groupPorts =
-            Stream.generate(FreePort::take).limit(3).toList();
+    final List<Integer> ports = Stream.generate(FreePort::allocate).limit(3).toList();
+    private final List<Integer> groupCommunicationPorts =
+            Stream.generate(FreePort::allocate).limit(3).toList();
     private final Map<Integer, Process> members = new HashMap<>();
     private final Path folder;
 
     GaleraCluster(Path folder) {
         Assumptions.assumeTrue(
-                Files.exists(SERVER) && Files.exists(PROVIDER), "mariadb-server or galera-4 is not installed");
+                Files.exists(SERVER_PROGRAM) && Files.exists(WSREP_PROVIDER),
+                "mariadb-server or galera-4 is not installed");
         this.folder = folder;
     }
 
     void start() throws IOException {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
-        assertThat(launch(0, "mkdir", data(0), data(1), data(2)).onExit().join().exitValue())
+        assertThat(launch(0, "mkdir", dataDirectory(0), dataDirectory(1), dataDirectory(2))
+                        .onExit()
+                        .join()
+                        .exitValue())
                 .isZero();
         assertThat(launch(
                                 0,
                                 "mariadb-install-db",
                                 "--no-defaults",
-                                "--datadir=" + data(0),
+                                "--datadir=" + dataDirectory(0),
                                 "--innodb-log-file-size=8M",
                                 "--auth-root-authentication-method=normal",
                                 "--skip-test-db")
@@ -63,7 +67,9 @@ final class GaleraCluster implements AutoCloseable {
     void start(int member) throws IOException {
         String peers = members.isEmpty()
                 ? ""
-                : groupPorts.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+                : groupCommunicationPorts.stream()
+                        .map(port -> "127.0.0.1:" + port)
+                        .collect(Collectors.joining(","));
         Path file = Files.writeString(folder.resolve(member + ".cnf"), """
                 [mysqld]
                 datadir=%1$s
@@ -84,14 +90,14 @@ final class GaleraCluster implements AutoCloseable {
                 wsrep_sst_method=rsync
                 wsrep_sst_receive_address=127.0.0.1:%7$d
                 """.formatted(
-                        data(member),
+                        dataDirectory(member),
                         ports.get(member),
-                        PROVIDER,
+                        WSREP_PROVIDER,
                         peers,
-                        groupPorts.get(member),
-                        FreePort.take(),
-                        FreePort.take()));
-        Process process = launch(member, SERVER.toString(), "--defaults-file=" + file);
+                        groupCommunicationPorts.get(member),
+                        FreePort.allocate(),
+                        FreePort.allocate()));
+        Process process = launch(member, SERVER_PROGRAM.toString(), "--defaults-file=" + file);
         members.put(member, process);
         waitUntil(() -> !process.isAlive() || isSynced(member));
         assertThat(process.isAlive())
@@ -99,18 +105,18 @@ final class GaleraCluster implements AutoCloseable {
                 .isTrue();
     }
 
-    private String data(int member) {
+    private String dataDirectory(int member) {
         return folder.resolve("data" + member).toString();
     }
 
     /** Runs the command as the mysql user if the test runs as root, because rsync state transfer fails as root. */
     private Process launch(int member, String... command) throws IOException {
-        List<String> all = new ArrayList<>();
+        List<String> fullCommand = new ArrayList<>();
         if (System.getProperty("user.name").equals("root")) {
-            all.addAll(List.of("setpriv", "--reuid=mysql", "--regid=mysql", "--clear-groups"));
+            fullCommand.addAll(List.of("setpriv", "--reuid=mysql", "--regid=mysql", "--clear-groups"));
         }
-        all.addAll(List.of(command));
-        return new ProcessBuilder(all)
+        fullCommand.addAll(List.of(command));
+        return new ProcessBuilder(fullCommand)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve(member + ".log").toFile())
@@ -127,7 +133,7 @@ final class GaleraCluster implements AutoCloseable {
             return new Session(connection)
                     .query("SHOW STATUS LIKE 'wsrep_local_state_comment'", row -> row.getString(2))
                     .contains("Synced");
-        } catch (SQLException notYet) {
+        } catch (SQLException e) {
             return false;
         }
     }

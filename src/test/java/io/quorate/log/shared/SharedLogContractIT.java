@@ -10,7 +10,7 @@ import io.quorate.sandbox.TestServers;
 /** Runs the contract on a follower, whose proposals also pass through the leader. */
 class SharedLogContractIT extends ReplicatedLogContract {
 
-    private final SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
+    private final SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);
     private final SharedLogs logs = new SharedLogs(server::execute);
 
     @SuppressWarnings("NullAway.Init") // set by start(), before each test

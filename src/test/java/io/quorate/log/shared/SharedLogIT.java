@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 class SharedLogIT {
 
-    private final SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
+    private final SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);
     private final SharedLogs logs = new SharedLogs(server::execute);
 
     @AfterEach
@@ -52,9 +52,9 @@ class SharedLogIT {
             SharedStore hungStore =
                     new SharedStore(logs.settings(server.port(), Map.of()).mysql(), Duration.ofSeconds(2));
             hungStore.connect();
-            Lease stale = hungStore.run(session -> {
+            Lease staleLease = hungStore.run(session -> {
                 session.execute("START TRANSACTION");
-                session.text("SELECT epoch FROM journal_lease FOR UPDATE");
+                session.queryText("SELECT epoch FROM journal_lease FOR UPDATE");
                 return LeaseTable.read(session);
             });
             link.stall();
@@ -67,7 +67,8 @@ class SharedLogIT {
                     .isInstanceOfAny(LogUnavailable.class, OutcomeUnknown.class);
             hungStore.close();
             hungStore.connect();
-            assertThat(hungStore.<Boolean>write(session -> LeaseTable.advance(session, stale.renewed(stale.end()))))
+            assertThat(hungStore.<Boolean>write(
+                            session -> LeaseTable.advance(session, staleLease.renewed(staleLease.logEnd()))))
                     .isFalse();
             hungStore.close();
             SharedLogs.write(oldLeader, "after");
@@ -83,7 +84,7 @@ class SharedLogIT {
                 "CREATE TABLE " + table
                         + " (anchor TINYINT PRIMARY KEY, hostname TEXT, token TEXT, last_seen_active TIMESTAMP)",
                 "INSERT INTO " + table + " VALUES (1, 'orc1', 't', NOW() + INTERVAL 1 HOUR)");
-        assertThatThrownBy(singleNode()::open)
+        assertThatThrownBy(newSingleNodeStore()::open)
                 .isInstanceOf(JournalInUseException.class)
                 .hasMessageContaining("orc1");
         SharedLog log = logs.start(server.port());
@@ -97,15 +98,15 @@ class SharedLogIT {
 
     /** Taking the single-node lock even briefly would make the leader of the shared log resign. */
     @Test
-    void aRefusedSingleNodeNeverAsksForTheLock() throws SQLException {
+    void aSingleNodeJournalIsRefusedBeforeItRequestsTheLock() throws SQLException {
         SharedLog log = logs.start(server.port());
         waitUntil(() -> log.leadership().isLeader());
-        String lock = "quorate-journal-" + UUID.nameUUIDFromBytes(logs.schema.getBytes(StandardCharsets.UTF_8));
-        try (Connection other =
+        String lockName = "quorate-journal-" + UUID.nameUUIDFromBytes(logs.schema.getBytes(StandardCharsets.UTF_8));
+        try (Connection otherConnection =
                 new MysqlConnections(logs.settings(server.port(), Map.of()).mysql()).open()) {
-            assertThat(new Session(other).text("SELECT GET_LOCK('" + lock + "', 0)"))
+            assertThat(new Session(otherConnection).queryText("SELECT GET_LOCK('" + lockName + "', 0)"))
                     .isEqualTo("1");
-            assertThatThrownBy(singleNode()::open)
+            assertThatThrownBy(newSingleNodeStore()::open)
                     .isInstanceOf(JournalInUseException.class)
                     .hasMessageContaining("node n0")
                     .hasMessageNotContaining("server connection");
@@ -113,22 +114,22 @@ class SharedLogIT {
     }
 
     @Test
-    void singleAndSharedNodesExcludeEachOther() {
-        MysqlStore single = singleNode();
-        single.open();
+    void aSingleNodeJournalAndASharedLogCannotUseOneSchemaAtOnce() {
+        MysqlStore singleNodeStore = newSingleNodeStore();
+        singleNodeStore.open();
         SharedLog log = logs.start(server.port());
         assertThat(log.leadership()).isEqualTo(Leadership.NONE);
-        single.close();
+        singleNodeStore.close();
         waitUntil(() -> log.leadership().isLeader());
-        assertThatThrownBy(single::open).isInstanceOf(JournalInUseException.class);
+        assertThatThrownBy(singleNodeStore::open).isInstanceOf(JournalInUseException.class);
     }
 
-    private MysqlStore singleNode() {
+    private MysqlStore newSingleNodeStore() {
         return new MysqlStore(logs.settings(server.port(), Map.of()));
     }
 
     @Test
-    void aNodeThatMissedDeletedEntriesLoadsTheSnapshot() {
+    void aLaggingNodeLoadsTheSnapshotIfTheEntriesItNeedsWereDeleted() {
         try (StallableLink link = StallableLink.to(server.port())) {
             SharedLog leader = logs.start(server.port());
             SharedLogs.write(logs.start(link.port()), "first");

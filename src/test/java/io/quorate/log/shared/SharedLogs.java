@@ -25,7 +25,7 @@ public final class SharedLogs implements AutoCloseable {
     public static final String USER = "quorate_backend";
     public static final String PASSWORD = "s3cret";
 
-    private static final AtomicInteger SCHEMAS = new AtomicInteger();
+    private static final AtomicInteger SCHEMA_COUNTER = new AtomicInteger();
 
     final String schema = newSchemaName();
     final List<SharedLog> nodes = new CopyOnWriteArrayList<>();
@@ -33,14 +33,14 @@ public final class SharedLogs implements AutoCloseable {
     final List<SharedLog.Rewind> rewinds = new CopyOnWriteArrayList<>();
 
     SharedLogs(Consumer<String> executeAsRoot) {
-        grant(executeAsRoot, schema);
+        createUserWithGrant(executeAsRoot, schema);
     }
 
     public static String newSchemaName() {
-        return "shared" + SCHEMAS.incrementAndGet();
+        return "shared" + SCHEMA_COUNTER.incrementAndGet();
     }
 
-    public static void grant(Consumer<String> executeAsRoot, String schema) {
+    public static void createUserWithGrant(Consumer<String> executeAsRoot, String schema) {
         executeAsRoot.accept("CREATE USER IF NOT EXISTS " + USER + "@'%' IDENTIFIED BY '" + PASSWORD + "'");
         executeAsRoot.accept("GRANT ALL ON " + schema + ".* TO " + USER + "@'%'");
     }
@@ -61,7 +61,7 @@ public final class SharedLogs implements AutoCloseable {
                 .withFallback(ConfigFactory.load().getConfig("quorate.journal.store")));
     }
 
-    SharedLog launch(int port, Map<String, ?> overrides) {
+    SharedLog startWithoutWaiting(int port, Map<String, ?> overrides) {
         SharedLog log = new SharedLog(
                 settings(port, overrides).mysql(),
                 new NodeTable.Identity(UUID.randomUUID().toString(), "n" + nodes.size(), "", "test", Formats.CURRENT),
@@ -75,26 +75,26 @@ public final class SharedLogs implements AutoCloseable {
     }
 
     SharedLog start(int port) {
-        SharedLog log = launch(port, Map.of());
+        SharedLog log = startWithoutWaiting(port, Map.of());
         join(log.ready());
         return log;
     }
 
     /** Starts the logs concurrently, so that they race to create the tables. */
     void startAll(List<Integer> ports) {
-        ports.stream().map(port -> launch(port, Map.of())).toList().forEach(log -> join(log.ready()));
+        ports.stream().map(port -> startWithoutWaiting(port, Map.of())).toList().forEach(log -> join(log.ready()));
     }
 
     /** Waits for a leader and returns its index. */
     int awaitLeaderIndex() {
-        AtomicInteger found = new AtomicInteger(-1);
+        AtomicInteger leaderIndex = new AtomicInteger(-1);
         waitUntil(() -> {
             IntStream.range(0, nodes.size())
                     .filter(i -> nodes.get(i).leadership().isLeader())
-                    .forEach(found::set);
-            return found.get() >= 0;
+                    .forEach(leaderIndex::set);
+            return leaderIndex.get() >= 0;
         });
-        return found.get();
+        return leaderIndex.get();
     }
 
     /** Retries until the write is acknowledged. */
@@ -110,6 +110,9 @@ public final class SharedLogs implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.stream().map(SharedLog::stop).toList().forEach(stopped -> join(stopped.exceptionally(failure -> null)));
+        nodes.stream()
+                .map(SharedLog::stop)
+                .toList()
+                .forEach(stopResult -> join(stopResult.exceptionally(failure -> null)));
     }
 }

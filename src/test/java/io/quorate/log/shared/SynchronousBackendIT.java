@@ -38,41 +38,41 @@ class SynchronousBackendIT {
                         TestServers.sandbox(ServerDistribution.MYSQL_8_0).start(ServerDistribution.MYSQL_8_0);
                 SharedLogs logs = new SharedLogs(server::execute)) {
             logs.startAll(List.of(server.port(), server.port(), server.port()));
-            try (Workload load = new Workload(logs)) {
+            try (Workload workload = new Workload(logs)) {
                 server.pause();
                 waitUntil(() -> logs.nodes.stream()
                         .allMatch(log ->
                                 log.problem().isPresent() && !log.leadership().isLeader()));
                 server.resume();
-                load.awaitProgress();
+                workload.awaitProgress();
                 server.kill();
                 server.start();
-                load.assertNothingLost();
+                workload.assertNothingLost();
             }
         }
     }
 
     @Test
-    void losesNoWriteOnGaleraWithAWriterPerNode() throws IOException {
+    void losesNoWriteOnGaleraWhenEachNodeWritesToADifferentMember() throws IOException {
         try (GaleraCluster galera = new GaleraCluster(folder)) {
             galera.start();
             try (SharedLogs logs = new SharedLogs(sql -> galera.execute(0, sql))) {
                 logs.startAll(galera.ports);
-                try (Workload load = new Workload(logs)) {
-                    int isolated = logs.awaitLeaderIndex();
-                    galera.execute(isolated, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'");
-                    waitUntil(() -> logs.awaitLeaderIndex() != isolated
-                            && logs.nodes.get(isolated).problem().isPresent());
-                    load.awaitProgress();
-                    galera.execute(isolated, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=0'");
-                    waitUntil(() -> galera.isSynced(isolated));
+                try (Workload workload = new Workload(logs)) {
+                    int isolatedMember = logs.awaitLeaderIndex();
+                    galera.execute(isolatedMember, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=1'");
+                    waitUntil(() -> logs.awaitLeaderIndex() != isolatedMember
+                            && logs.nodes.get(isolatedMember).problem().isPresent());
+                    workload.awaitProgress();
+                    galera.execute(isolatedMember, "SET GLOBAL wsrep_provider_options = 'gmcast.isolate=0'");
+                    waitUntil(() -> galera.isSynced(isolatedMember));
 
-                    int paused = logs.awaitLeaderIndex();
-                    galera.signal(paused, "STOP");
-                    waitUntil(() -> logs.awaitLeaderIndex() != paused);
-                    load.awaitProgress();
-                    galera.signal(paused, "CONT");
-                    load.assertNothingLost();
+                    int pausedMember = logs.awaitLeaderIndex();
+                    galera.signal(pausedMember, "STOP");
+                    waitUntil(() -> logs.awaitLeaderIndex() != pausedMember);
+                    workload.awaitProgress();
+                    galera.signal(pausedMember, "CONT");
+                    workload.assertNothingLost();
                 }
             }
         }
@@ -88,12 +88,13 @@ class SynchronousBackendIT {
                         logs.settings(galera.ports.get(0), Map.of()).mysql(), Duration.ofMinutes(1));
                 store.open();
                 store.connect();
-                Supplier<String> epoch = () -> store.run(session -> session.text("SELECT epoch FROM journal_lease"));
+                Supplier<String> epochReader =
+                        () -> store.run(session -> session.queryText("SELECT epoch FROM journal_lease"));
                 galera.execute(1, "SET GLOBAL wsrep_sync_wait = 7");
                 galera.execute(0, "SET GLOBAL wsrep_sync_wait = 7");
 
                 assertThatThrownBy(() -> store.write(session -> {
-                            session.text("SELECT epoch FROM journal_lease FOR UPDATE");
+                            session.queryText("SELECT epoch FROM journal_lease FOR UPDATE");
                             galera.execute(1, "UPDATE " + logs.schema + ".journal_lease SET epoch = 1");
                             // Returns once this member has applied the other member's update.
                             galera.execute(0, "START TRANSACTION");
@@ -102,24 +103,24 @@ class SynchronousBackendIT {
                         .isInstanceOf(JournalException.class);
 
                 store.connect();
-                assertThat(epoch.get()).isEqualTo("1");
+                assertThat(epochReader.get()).isEqualTo("1");
                 store.close();
             }
         }
     }
 
     @Test
-    void losesNoWriteOnGaleraWithOneWriterBehindHaproxy() throws IOException {
+    void losesNoWriteOnGaleraWhenAllNodesWriteThroughHaproxy() throws IOException {
         try (GaleraCluster galera = new GaleraCluster(folder);
                 BackendProxy proxy = new BackendProxy(folder)) {
             galera.start();
-            galera.execute(0, BackendProxy.CHECK_USER);
-            proxy.prefer(galera.ports.get(0), galera.ports.get(1));
+            galera.execute(0, BackendProxy.CREATE_HEALTH_CHECK_USER);
+            proxy.routeWithFallback(galera.ports.get(0), galera.ports.get(1));
             try (SharedLogs logs = new SharedLogs(sql -> galera.execute(0, sql))) {
                 logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
-                try (Workload load = new Workload(logs)) {
+                try (Workload workload = new Workload(logs)) {
                     galera.signal(0, "KILL");
-                    load.assertNothingLost();
+                    workload.assertNothingLost();
                 }
             }
         }
@@ -133,15 +134,15 @@ class SynchronousBackendIT {
             proxy.routeTo(members.get(0).port());
             try (SharedLogs logs = new SharedLogs(members.get(0)::execute)) {
                 logs.startAll(List.of(proxy.port, proxy.port, proxy.port));
-                try (Workload load = new Workload(logs)) {
+                try (Workload workload = new Workload(logs)) {
                     members.get(0).pause();
                     waitUntil(() -> logs.nodes.stream()
                             .noneMatch(log -> log.leadership().isLeader()));
                     members.get(0).resume();
-                    load.awaitProgress();
+                    workload.awaitProgress();
                     members.get(0).kill();
                     proxy.routeTo(members.get(1).port());
-                    load.assertNothingLost();
+                    workload.assertNothingLost();
                 }
             }
         } finally {
@@ -151,16 +152,17 @@ class SynchronousBackendIT {
 
     /** The member weights make the group elect its primaries in list order. */
     private static void startGroup(List<SandboxServer> members) {
-        List<String> addresses =
-                Stream.generate(() -> "127.0.0.1:" + FreePort.take()).limit(3).toList();
-        String name = UUID.randomUUID().toString();
+        List<String> addresses = Stream.generate(() -> "127.0.0.1:" + FreePort.allocate())
+                .limit(3)
+                .toList();
+        String groupName = UUID.randomUUID().toString();
         for (int i = 0; i < 3; i++) {
             SandboxServer member = TestServers.sandbox(ServerDistribution.MYSQL_9)
                     .start(ServerSpec.of(ServerDistribution.MYSQL_9)
                             .with(
                                     "plugin-load-add=group_replication.so",
                                     "group-replication-start-on-boot=OFF",
-                                    "group-replication-group-name=" + name,
+                                    "group-replication-group-name=" + groupName,
                                     "group-replication-local-address=" + addresses.get(i),
                                     "group-replication-group-seeds=" + String.join(",", addresses),
                                     "group-replication-ip-allowlist=127.0.0.1",

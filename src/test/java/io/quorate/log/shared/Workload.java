@@ -26,9 +26,9 @@ import java.util.stream.IntStream;
 final class Workload implements AutoCloseable {
 
     private final SharedLogs logs;
-    private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
-    private final Set<String> unavailable = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger keys = new AtomicInteger();
+    private final Set<String> acknowledgedKeys = ConcurrentHashMap.newKeySet();
+    private final Set<String> refusedKeys = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger keyCounter = new AtomicInteger();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<CompletableFuture<Void>> tasks = new ArrayList<>();
     private volatile boolean isClosed;
@@ -36,7 +36,7 @@ final class Workload implements AutoCloseable {
     Workload(SharedLogs logs) {
         this.logs = logs;
         logs.nodes.forEach(log -> repeat(() -> write(log)));
-        repeat(this::checkLeaders);
+        repeat(this::assertAtMostOneLeader);
         awaitProgress();
     }
 
@@ -52,21 +52,21 @@ final class Workload implements AutoCloseable {
     }
 
     private void write(SharedLog log) {
-        String key = "key" + keys.incrementAndGet();
+        String key = "key" + keyCounter.incrementAndGet();
         try {
             join(log.propose(put(key, "1")));
-            acknowledged.add(key);
+            acknowledgedKeys.add(key);
         } catch (CompletionException e) {
             assertThat(e.getCause()).isInstanceOfAny(LogUnavailable.class, OutcomeUnknown.class);
             if (e.getCause() instanceof LogUnavailable) {
-                unavailable.add(key);
+                refusedKeys.add(key);
             }
         }
     }
 
     /** Once any node knows an epoch, no node may lead in an earlier one. */
-    private void checkLeaders() {
-        long newest = logs.nodes.stream()
+    private void assertAtMostOneLeader() {
+        long newestEpoch = logs.nodes.stream()
                 .mapToLong(log -> log.leadership().epoch())
                 .max()
                 .orElseThrow();
@@ -75,12 +75,12 @@ final class Workload implements AutoCloseable {
                         .filter(Leadership::isLeader)
                         .map(Leadership::epoch))
                 .doesNotHaveDuplicates()
-                .allMatch(epoch -> epoch >= newest);
+                .allMatch(epoch -> epoch >= newestEpoch);
     }
 
     void awaitProgress() {
-        int before = acknowledged.size();
-        waitUntil(() -> acknowledged.size() >= before + 20);
+        int countBefore = acknowledgedKeys.size();
+        waitUntil(() -> acknowledgedKeys.size() >= countBefore + 20);
     }
 
     /** Stops the workload and checks the stored keys. All nodes must be able to reach the backend. */
@@ -89,14 +89,14 @@ final class Workload implements AutoCloseable {
         close();
         tasks.forEach(task -> join(task));
         logs.awaitEqualStates();
-        KeyValues stored = logs.nodes.get(0).state().keyValues();
-        assertThat(acknowledged).allMatch(key -> stored.get(key).isPresent());
-        assertThat(unavailable).noneMatch(key -> stored.get(key).isPresent());
-        assertThat(IntStream.rangeClosed(1, keys.get())
-                        .filter(i -> stored.get("key" + i).isPresent())
+        KeyValues storedKeyValues = logs.nodes.get(0).state().keyValues();
+        assertThat(acknowledgedKeys).allMatch(key -> storedKeyValues.get(key).isPresent());
+        assertThat(refusedKeys).noneMatch(key -> storedKeyValues.get(key).isPresent());
+        assertThat(IntStream.rangeClosed(1, keyCounter.get())
+                        .filter(i -> storedKeyValues.get("key" + i).isPresent())
                         .count())
                 .as("each write applied once")
-                .isEqualTo(stored.revision());
+                .isEqualTo(storedKeyValues.revision());
         assertThat(logs.rewinds).isEmpty();
     }
 

@@ -72,7 +72,7 @@ class GtidSetServerIT {
     @Test
     void agreesWithMariaDbOnWhichPositionHasBeenReached() throws SQLException {
         ServerDistribution version =
-                sandbox.whyUnavailable(ServerDistribution.MARIADB_11_4).isEmpty()
+                sandbox.unavailabilityReason(ServerDistribution.MARIADB_11_4).isEmpty()
                         ? ServerDistribution.MARIADB_11_4
                         : ServerDistribution.MARIADB_10_11;
         try (SandboxServer server = start(version);
@@ -85,7 +85,7 @@ class GtidSetServerIT {
     }
 
     private SandboxServer start(ServerDistribution distribution) {
-        sandbox.whyUnavailable(distribution).ifPresent(Assumptions::abort);
+        sandbox.unavailabilityReason(distribution).ifPresent(Assumptions::abort);
         return sandbox.start(distribution);
     }
 
@@ -95,13 +95,13 @@ class GtidSetServerIT {
             List<Pair> pairs = IntStream.range(0, CASES_PER_ROUND)
                     .mapToObj(i -> new Pair(random.text(), random.text()))
                     .toList();
-            compare(connection, pairs);
+            assertAgreesWithServer(connection, pairs);
         }
     }
 
     private void assertAgreesOnTheLargestNumbers(Connection connection) throws SQLException {
         String fullRange = ANY_UUID + ":1-9223372036854775806";
-        compare(
+        assertAgreesWithServer(
                 connection,
                 List.of(
                         new Pair(fullRange, ANY_UUID + ":5:9223372036854775806"),
@@ -110,7 +110,7 @@ class GtidSetServerIT {
     }
 
     /** For each pair, the server normalizes the left set and computes containment, difference, intersection and union. */
-    private void compare(Connection connection, List<Pair> pairs) throws SQLException {
+    private void assertAgreesWithServer(Connection connection, List<Pair> pairs) throws SQLException {
         String rows = String.join(" UNION ALL ", Collections.nCopies(pairs.size(), "SELECT ? AS n, ? AS a, ? AS b"));
         String sql = "SELECT a, b, GTID_SUBTRACT(a, ''), GTID_SUBSET(b, a), GTID_SUBTRACT(a, b),"
                 + " GTID_SUBTRACT(a, GTID_SUBTRACT(a, b)), GTID_SUBTRACT(CONCAT(a, ',', b), '') FROM ("
@@ -126,7 +126,7 @@ class GtidSetServerIT {
             int rowCount = 0;
             try (ResultSet resultSet = statement.executeQuery()) {
                 while (resultSet.next()) {
-                    compare(resultSet);
+                    assertAgreesWithServer(resultSet);
                     rowCount++;
                 }
             }
@@ -134,7 +134,7 @@ class GtidSetServerIT {
         }
     }
 
-    private void compare(ResultSet row) throws SQLException {
+    private void assertAgreesWithServer(ResultSet row) throws SQLException {
         String label = "seed %d: [%s] and [%s]".formatted(seed, row.getString(1), row.getString(2));
         OracleGtidSet left = OracleGtidSet.parse(row.getString(1));
         OracleGtidSet right = OracleGtidSet.parse(row.getString(2));
@@ -181,10 +181,10 @@ class GtidSetServerIT {
             }
             statement.execute("SET GTID_NEXT = 'AUTOMATIC'");
         }
-        String executed = queryOne(connection, "SELECT @@global.gtid_executed");
-        OracleGtidSet set = OracleGtidSet.parse(executed);
+        String executedGtids = queryOne(connection, "SELECT @@global.gtid_executed");
+        OracleGtidSet set = OracleGtidSet.parse(executedGtids);
 
-        assertThat(set).hasToString(executed);
+        assertThat(set).hasToString(executedGtids);
         assertThat(set.sources()).extracting(GtidSource::tag).contains("", "_a", "batch_1", "zz");
         assertThat(set.sourceUuids()).hasSize(1);
     }
@@ -206,17 +206,17 @@ class GtidSetServerIT {
             statement.execute("SET GLOBAL gtid_slave_pos = '" + replicaPosition + "'");
         }
         String label = "seed %d: [%s] and [%s]".formatted(seed, replicaPosition, targetPosition);
-        MariaDbGtidSet printed = MariaDbGtidSet.parse(queryOne(connection, "SELECT @@global.gtid_slave_pos"));
-        boolean reached = targetPosition.isEmpty()
+        MariaDbGtidSet reportedPosition = MariaDbGtidSet.parse(queryOne(connection, "SELECT @@global.gtid_slave_pos"));
+        boolean isTargetReached = targetPosition.isEmpty()
                 || queryOne(connection, "SELECT MASTER_GTID_WAIT('" + targetPosition + "', 0)")
                         .equals("0");
 
-        assertThat(printed).as(label).isEqualTo(replicaPosition);
+        assertThat(reportedPosition).as(label).isEqualTo(replicaPosition);
         // MASTER_GTID_WAIT compares only sequence numbers. Quorate also distinguishes equal numbers from different
         // servers.
         assertThat(replicaPosition.contains(targetPosition))
                 .as(label)
-                .isEqualTo(reached && !hasSameSequenceFromAnotherServer(replicaPosition, targetPosition));
+                .isEqualTo(isTargetReached && !hasSameSequenceFromAnotherServer(replicaPosition, targetPosition));
     }
 
     private static boolean hasSameSequenceFromAnotherServer(

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MariaDbGtidSetTest {
 
     @Test
-    void readsAPositionAndPrintsItByDomain() {
+    void parsesAPositionAndPrintsItSortedByDomain() {
         assertThat(set("1-2-50, 0-1-100")).hasToString("0-1-100,1-2-50");
         assertThat(set("")).isEqualTo(MariaDbGtidSet.empty()).hasToString("");
         assertThat(set("0-1-100,1-2-50").last(1)).contains(new MariaDbGtid(1, 2, 50));
@@ -66,24 +66,24 @@ class MariaDbGtidSetTest {
     @Test
     void subtractsAndCountsMissingTransactions() {
         assertThat(set("0-1-100,1-1-5").subtract(set("0-1-90,1-1-5"))).hasToString("0-1-100");
-        assertThat(set("0-1-100,1-1-5").countBeyond(set("0-1-90"))).isEqualTo(15);
-        assertThat(set("0-1-100").countBeyond(set("0-2-100"))).isEqualTo(1);
-        assertThat(set("0-1-100").countBeyond(set("0-2-101"))).isZero();
+        assertThat(set("0-1-100,1-1-5").countNotIn(set("0-1-90"))).isEqualTo(15);
+        assertThat(set("0-1-100").countNotIn(set("0-2-100"))).isEqualTo(1);
+        assertThat(set("0-1-100").countNotIn(set("0-2-101"))).isZero();
         assertThat(set("0-1-100").subtract(OracleGtidSet.empty())).hasToString("0-1-100");
     }
 
     @Test
-    void doesNotMixWithMySql() {
-        GtidSet oracle = OracleGtidSet.parse("230ea8ea-81e3-11e4-972a-e25ec4bd140a:1");
+    void cannotBeCombinedWithANonEmptyMySqlGtidSet() {
+        GtidSet mySqlSet = OracleGtidSet.parse("230ea8ea-81e3-11e4-972a-e25ec4bd140a:1");
 
-        assertThat(set("0-1-1").contains(oracle)).isFalse();
-        assertThat(set("").union(oracle)).isEqualTo(oracle);
+        assertThat(set("0-1-1").contains(mySqlSet)).isFalse();
+        assertThat(set("").union(mySqlSet)).isEqualTo(mySqlSet);
         assertThat(set("0-1-1").union(OracleGtidSet.empty())).isEqualTo(set("0-1-1"));
         assertThat(catchThrowableOfType(
-                        IllegalArgumentException.class, () -> set("0-1-1").union(oracle)))
+                        IllegalArgumentException.class, () -> set("0-1-1").union(mySqlSet)))
                 .hasMessageContaining("MariaDB and MySQL");
         assertThat(GtidSet.parse("0-1-1")).isEqualTo(set("0-1-1"));
-        assertThat(GtidSet.parse(oracle.toString())).isEqualTo(oracle);
+        assertThat(GtidSet.parse(mySqlSet.toString())).isEqualTo(mySqlSet);
     }
 
     @Test

@@ -20,17 +20,18 @@ class OracleGtidSetLawsTest {
     @Test
     void everyOperationAgreesWithPlainSets() {
         for (int i = 0; i < CASES; i++) {
-            String a = random.text();
-            String b = random.text();
-            check(a, b, "seed %d, case %d: [%s] and [%s]".formatted(seed, i, a, b));
+            String leftText = random.text();
+            String rightText = random.text();
+            assertAgreesWithPlainSets(
+                    leftText, rightText, "seed %d, case %d: [%s] and [%s]".formatted(seed, i, leftText, rightText));
         }
     }
 
-    private static void check(String a, String b, String label) {
-        OracleGtidSet left = OracleGtidSet.parse(a);
-        OracleGtidSet right = OracleGtidSet.parse(b);
-        Set<String> leftElements = RandomGtids.elements(a);
-        Set<String> rightElements = RandomGtids.elements(b);
+    private static void assertAgreesWithPlainSets(String leftText, String rightText, String label) {
+        OracleGtidSet left = OracleGtidSet.parse(leftText);
+        OracleGtidSet right = OracleGtidSet.parse(rightText);
+        Set<String> leftElements = RandomGtids.elements(leftText);
+        Set<String> rightElements = RandomGtids.elements(rightText);
         Set<String> intersection = new TreeSet<>(leftElements);
         intersection.retainAll(rightElements);
         Set<String> difference = new TreeSet<>(leftElements);
@@ -44,7 +45,7 @@ class OracleGtidSetLawsTest {
         assertThat(elements(left.union(right))).as(label).isEqualTo(union);
         assertThat(left.contains(right)).as(label).isEqualTo(leftElements.containsAll(rightElements));
         assertThat(left.count()).as(label).isEqualTo(leftElements.size());
-        assertThat(left.countBeyond(right)).as(label).isEqualTo(difference.size());
+        assertThat(left.countNotIn(right)).as(label).isEqualTo(difference.size());
         assertThat(left.equals(right)).as(label).isEqualTo(leftElements.equals(rightElements));
         assertThat(OracleGtidSet.parse(left.toString()))
                 .as(label)
@@ -57,7 +58,7 @@ class OracleGtidSetLawsTest {
     }
 
     private static Set<String> elements(OracleGtidSet set) {
-        return set.explode(Integer.MAX_VALUE).orElseThrow().stream()
+        return set.toGtidList(Integer.MAX_VALUE).orElseThrow().stream()
                 .map(Gtid::toString)
                 .collect(Collectors.toSet());
     }

@@ -72,11 +72,11 @@ class OracleGtidSetTest {
         assertThat(left.subtract(right)).hasToString(A + ":1-2:5-7:23-28:30,\n" + B + ":1-5");
         assertThat(left.union(right)).hasToString(A + ":1-30,\n" + B + ":1-5,\n" + C + ":1");
         assertThat(left.intersect(right)).hasToString(A + ":3-4:8-10:20-22:29");
-        assertThat(left.countBeyond(right)).isEqualTo(2 + 3 + 6 + 1 + 5);
+        assertThat(left.countNotIn(right)).isEqualTo(2 + 3 + 6 + 1 + 5);
     }
 
     @Test
-    void filtersByUuidWithAllItsTags() {
+    void filteringByUuidAppliesToAllTagsOfThatUuid() {
         OracleGtidSet set = set(A + ":1:t:1," + B + ":1");
 
         assertThat(set.without(Set.of(UUID.fromString(A)))).hasToString(B + ":1");
@@ -85,14 +85,14 @@ class OracleGtidSetTest {
     }
 
     @Test
-    void explodesUpToALimit() {
+    void expandsIntoSingleGtidsOnlyIfTheCountIsWithinTheLimit() {
         OracleGtidSet set = set(A + ":1-3:7:tag:2");
 
-        assertThat(set.explode(5).orElseThrow())
+        assertThat(set.toGtidList(5).orElseThrow())
                 .extracting(Gtid::toString)
                 .containsExactly(A + ":1", A + ":2", A + ":3", A + ":7", A + ":tag:2");
-        assertThat(set.explode(4)).isEmpty();
-        assertThat(OracleGtidSet.empty().explode(0)).contains(List.of());
+        assertThat(set.toGtidList(4)).isEmpty();
+        assertThat(OracleGtidSet.empty().toGtidList(0)).contains(List.of());
     }
 
     @Test

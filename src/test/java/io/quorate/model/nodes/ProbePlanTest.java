@@ -37,7 +37,7 @@ class ProbePlanTest {
     void reassignsOnlyTheServersOfALostNode() {
         ProbePlan planWithoutC = new ProbePlan(Map.of("a", "east", "b", "east"), 2, 1, Map.of());
         assertThat(SERVERS)
-                .filteredOn(server -> !PLAN.assigns("c", server, "", false))
+                .filteredOn(server -> !PLAN.isOwner("c", server, "", false))
                 .isNotEmpty()
                 .allMatch(server -> planWithoutC.owners(server, "", false).equals(PLAN.owners(server, "", false)));
     }

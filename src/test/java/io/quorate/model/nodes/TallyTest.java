@@ -32,7 +32,7 @@ class TallyTest {
         "FAILED UNSUPPORTED REACHED, OPEN",
         "UNKNOWN UNSUPPORTED UNSUPPORTED, OPEN"
     })
-    void derivesTheVerdictFromTheVotesOfVotersOnly(String states, Tally.Verdict expected) {
+    void derivesTheVerdictFromVotingMembersOnly(String states, Tally.Verdict expected) {
         List<Vote> votes = Stream.of(states.split(" "))
                 .map(word -> new Vote(
                         "n",

@@ -29,8 +29,8 @@ class LoginsTest {
 
     private static final InetAddress HOST = InetAddress.getLoopbackAddress();
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration BRIEF = Duration.ofMillis(100);
-    private static final Duration LONG = Duration.ofMinutes(10);
+    private static final Duration SHORT_DURATION = Duration.ofMillis(100);
+    private static final Duration LONG_DURATION = Duration.ofMinutes(10);
 
     private final ServerSocket listener = new ServerSocket(0, 1, HOST);
     private final InstanceKey key = new InstanceKey(HOST.getHostAddress(), listener.getLocalPort());
@@ -49,8 +49,8 @@ class LoginsTest {
 
     @Test
     void aSlowDriverDoesNotTimeOutTheLogin() {
-        serve(LONG);
-        ProbeFailure failure = logIn(new Logins(BRIEF, LONG), () -> {
+        startFakeServer(LONG_DURATION);
+        ProbeFailure failure = failureOfLogin(new Logins(SHORT_DURATION, LONG_DURATION), () -> {
             pause(TIMEOUT.multipliedBy(3));
             throw new SQLException("Access denied", "28000", 1045);
         });
@@ -60,9 +60,9 @@ class LoginsTest {
 
     @Test
     void aStuckDriverDoesNotMakeTheServerUnreachable() {
-        serve(LONG);
-        ProbeFailure failure = logIn(new Logins(BRIEF, BRIEF), () -> {
-            pause(LONG);
+        startFakeServer(LONG_DURATION);
+        ProbeFailure failure = failureOfLogin(new Logins(SHORT_DURATION, SHORT_DURATION), () -> {
+            pause(LONG_DURATION);
             throw new SQLException("the test has ended");
         });
 
@@ -71,28 +71,32 @@ class LoginsTest {
 
     @Test
     void anUnresponsiveServerTimesOut() {
-        serve(LONG);
+        startFakeServer(LONG_DURATION);
 
-        assertThat(logIn(new Logins(LONG, LONG), this::readForever).kind()).isEqualTo(ProbeFailure.Kind.TIMEOUT);
+        assertThat(failureOfLogin(new Logins(LONG_DURATION, LONG_DURATION), this::readForever)
+                        .kind())
+                .isEqualTo(ProbeFailure.Kind.TIMEOUT);
     }
 
     @Test
     void aServerThatNeverFinishesItsReplyTimesOut() {
-        serve(BRIEF);
+        startFakeServer(SHORT_DURATION);
 
-        assertThat(logIn(new Logins(BRIEF, LONG), this::readForever).kind()).isEqualTo(ProbeFailure.Kind.TIMEOUT);
+        assertThat(failureOfLogin(new Logins(SHORT_DURATION, LONG_DURATION), this::readForever)
+                        .kind())
+                .isEqualTo(ProbeFailure.Kind.TIMEOUT);
     }
 
-    private ProbeFailure logIn(Logins logins, Logins.Handshake handshake) {
+    private ProbeFailure failureOfLogin(Logins logins, Logins.Handshake handshake) {
         Logins.Target target =
                 new Logins.Target(key, Set.of(HOST), new Accounts.Account("quorate", Secret.of("quorate")), false);
-        Exception error = catchException(() -> logins.open(target, transport, handshake, TIMEOUT, pending -> {}));
-        return SqlErrors.exception(key, error, false).failure();
+        Exception error = catchException(() -> logins.open(target, transport, handshake, TIMEOUT, pendingIo -> {}));
+        return SqlErrors.toServerException(key, error, false).failure();
     }
 
     private ServerConnection readForever() throws SQLException {
         try {
-            transport.raw().getInputStream().readAllBytes();
+            transport.rawSocket().getInputStream().readAllBytes();
         } catch (IOException e) {
             throw new SQLException(e);
         }
@@ -100,24 +104,24 @@ class LoginsTest {
     }
 
     /** Sends one byte at once, and another after each interval. */
-    private void serve(Duration interval) {
+    private void startFakeServer(Duration interval) {
         new Thread(() -> {
                     try (Socket client = listener.accept()) {
                         while (!testEnded.isDone()) {
                             client.getOutputStream().write(1);
                             pause(interval);
                         }
-                    } catch (IOException closed) {
+                    } catch (IOException e) {
                         // The test has ended.
                     }
                 })
                 .start();
     }
 
-    private void pause(Duration time) {
+    private void pause(Duration duration) {
         testEnded
                 .copy()
-                .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, duration.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 }

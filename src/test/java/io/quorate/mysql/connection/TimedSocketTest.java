@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class TimedSocketTest {
     private final ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     private final TimedSocket socket = new TimedSocket();
-    private final Semaphore events = new Semaphore(0);
+    private final Semaphore inputNotifications = new Semaphore(0);
     private final Socket peer;
 
     TimedSocketTest() throws IOException {
@@ -36,35 +36,35 @@ class TimedSocketTest {
     }
 
     @Test
-    void aCloseIsNoticedAfterAnyMixOfWatchesAndReads() throws Exception {
+    void detectsThatThePeerClosedAfterManyWaitsAndReads() throws Exception {
         for (int i = 0; i < 200; i++) {
-            socket.awaitInput(events::release);
+            socket.awaitInput(inputNotifications::release);
             peer.getOutputStream().write(i);
             assertThat(socket.getInputStream().read()).isEqualTo(i);
         }
-        CountDownLatch closed = new CountDownLatch(1);
-        socket.watch(closed::countDown);
+        CountDownLatch peerCloseDetected = new CountDownLatch(1);
+        socket.watch(peerCloseDetected::countDown);
         peer.close();
-        closed.await();
+        peerCloseDetected.await();
         assertThat(socket.getInputStream().read()).isEqualTo(-1);
     }
 
     @Test
     void countsReplyWaitTimeUntilTheGreetingArrives() throws Exception {
-        socket.awaitInput(events::release);
-        assertThat(events.tryAcquire(50, TimeUnit.MILLISECONDS)).isFalse();
+        socket.awaitInput(inputNotifications::release);
+        assertThat(inputNotifications.tryAcquire(50, TimeUnit.MILLISECONDS)).isFalse();
         assertThat(socket.replyWaitTime()).isPositive();
         peer.getOutputStream().write(7);
-        events.acquire();
+        inputNotifications.acquire();
         assertThat(socket.replyWaitTime()).isZero();
     }
 
     @Test
-    void closingEndsTheWatchAndFailsReadsAsASocketDoes() throws Exception {
+    void closingNotifiesTheWaitingListenerAndMakesReadsThrowSocketException() throws Exception {
         InputStream in = socket.getInputStream();
-        socket.awaitInput(events::release);
+        socket.awaitInput(inputNotifications::release);
         socket.close();
-        events.acquire();
+        inputNotifications.acquire();
         assertThatThrownBy(in::read).isInstanceOf(SocketException.class);
         assertThat(peer.getInputStream().read()).isEqualTo(-1);
     }

@@ -12,11 +12,11 @@ class TlsRequirementsTest {
     @Test
     void aRequirementExpiresUnlessTheTtlIsZero() {
         InstanceKey key = new InstanceKey("db1", 3306);
-        AtomicLong now = new AtomicLong();
-        TlsRequirements requirements = new TlsRequirements(now::get);
+        AtomicLong nowNanos = new AtomicLong();
+        TlsRequirements requirements = new TlsRequirements(nowNanos::get);
         assertThat(requirements.contains(key, Duration.ZERO)).isFalse();
         requirements.add(key);
-        now.set(Duration.ofSeconds(10).toNanos());
+        nowNanos.set(Duration.ofSeconds(10).toNanos());
 
         assertThat(requirements.contains(key, Duration.ofSeconds(11))).isTrue();
         assertThat(requirements.contains(key, Duration.ofSeconds(10))).isFalse();

@@ -50,18 +50,18 @@ class UnsupportedAuthenticationTest {
     private static void serve(ServerSocket listener, String plugin) {
         while (!listener.isClosed()) {
             try (Socket client = listener.accept()) {
-                send(client, 0, GREETING);
+                sendPacket(client, 0, GREETING);
                 if (client.getInputStream().read() >= 0) {
-                    send(client, 2, "\u00fe" + plugin + "\0" + "n".repeat(32));
+                    sendPacket(client, 2, "\u00fe" + plugin + "\0" + "n".repeat(32));
                     client.getInputStream().readAllBytes();
                 }
-            } catch (IOException closed) {
+            } catch (IOException e) {
                 // The client gave up, or the test is over.
             }
         }
     }
 
-    private static void send(Socket client, int sequence, String payload) throws IOException {
+    private static void sendPacket(Socket client, int sequence, String payload) throws IOException {
         client.getOutputStream()
                 .write(((char) payload.length() + "\0\0" + (char) sequence + payload).getBytes(ISO_8859_1));
     }

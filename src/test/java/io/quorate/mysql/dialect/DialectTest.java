@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DialectTest {
 
-    private static final SourceChange MOVE =
+    private static final SourceChange CHANGE_TO_DB2 =
             new SourceChange(new InstanceKey("db2", 3307), Positioning.UNCHANGED, Optional.empty());
 
     private static Dialect dialect(String version, String comment) {
@@ -52,12 +52,17 @@ class DialectTest {
         "11.4.5-MariaDB,           SHOW ALL SLAVES STATUS, SHOW MASTER STATUS,     SHOW SLAVE HOSTS,  CHANGE MASTER",
         "5.5.5-10.11.6-MariaDB,    SHOW ALL SLAVES STATUS, SHOW MASTER STATUS,     SHOW SLAVE HOSTS,  CHANGE MASTER",
     })
-    void usesTheSyntaxOfEachVersion(String version, String status, String binlog, String replicas, String change) {
+    void usesTheSyntaxOfEachVersion(
+            String version,
+            String replicaStatusSql,
+            String binlogStatusSql,
+            String replicaListSql,
+            String changeSourcePrefix) {
         Dialect dialect = mysql(version);
-        assertThat(dialect.replicationStatus().get(0)).isEqualTo(status);
-        assertThat(dialect.binlogPosition().get(0)).isEqualTo(binlog);
-        assertThat(dialect.replicaList().get(0)).isEqualTo(replicas);
-        assertThat(dialect.change("", MOVE)).startsWith(change);
+        assertThat(dialect.replicationStatus().get(0)).isEqualTo(replicaStatusSql);
+        assertThat(dialect.binlogPosition().get(0)).isEqualTo(binlogStatusSql);
+        assertThat(dialect.replicaList().get(0)).isEqualTo(replicaListSql);
+        assertThat(dialect.changeSource("", CHANGE_TO_DB2)).startsWith(changeSourcePrefix);
     }
 
     @Test
@@ -104,11 +109,11 @@ class DialectTest {
 
     @Test
     void changesOnlyHostAndPortWhenPositioningIsUnchanged() {
-        assertThat(mysql("8.0.31").change("", MOVE))
+        assertThat(mysql("8.0.31").changeSource("", CHANGE_TO_DB2))
                 .isEqualTo("CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'db2', SOURCE_PORT = 3307 FOR CHANNEL ''");
-        assertThat(mysql("8.0.22").change("eu", MOVE))
+        assertThat(mysql("8.0.22").changeSource("eu", CHANGE_TO_DB2))
                 .isEqualTo("CHANGE MASTER TO MASTER_HOST = 'db2', MASTER_PORT = 3307 FOR CHANNEL 'eu'");
-        assertThat(mariaDb().change("eu", MOVE))
+        assertThat(mariaDb().changeSource("eu", CHANGE_TO_DB2))
                 .isEqualTo("CHANGE MASTER 'eu' TO MASTER_HOST = 'db2', MASTER_PORT = 3307");
     }
 
@@ -118,50 +123,53 @@ class DialectTest {
                 new InstanceKey("db2", 3306),
                 Positioning.FILE_AND_POSITION,
                 Optional.of(BinlogCoordinates.binary("bin.000007", 154)));
-        assertThat(mysql("8.4.6").change("", change))
+        assertThat(mysql("8.4.6").changeSource("", change))
                 .contains("SOURCE_AUTO_POSITION = 0, SOURCE_LOG_FILE = 'bin.000007', SOURCE_LOG_POS = 154");
-        assertThat(mariaDb().change("", change))
+        assertThat(mariaDb().changeSource("", change))
                 .contains("MASTER_USE_GTID = no, MASTER_LOG_FILE = 'bin.000007', MASTER_LOG_POS = 154");
     }
 
     @Test
     void usesTheGtidOptionOfEachFlavor() {
-        SourceChange oracle = new SourceChange(new InstanceKey("db2", 3306), Positioning.ORACLE_GTID, Optional.empty());
+        SourceChange mySqlChange =
+                new SourceChange(new InstanceKey("db2", 3306), Positioning.ORACLE_GTID, Optional.empty());
         SourceChange mariaDbChange =
                 new SourceChange(new InstanceKey("db2", 3306), Positioning.MARIADB_GTID, Optional.empty());
-        assertThat(mysql("5.7.22").change("", oracle)).contains(", MASTER_AUTO_POSITION = 1 FOR CHANNEL");
-        assertThat(mariaDb().change("", mariaDbChange)).endsWith(", MASTER_USE_GTID = slave_pos");
-        assertThatThrownBy(() -> mysql("5.7.22").change("", mariaDbChange))
+        assertThat(mysql("5.7.22").changeSource("", mySqlChange)).contains(", MASTER_AUTO_POSITION = 1 FOR CHANNEL");
+        assertThat(mariaDb().changeSource("", mariaDbChange)).endsWith(", MASTER_USE_GTID = slave_pos");
+        assertThatThrownBy(() -> mysql("5.7.22").changeSource("", mariaDbChange))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> mariaDb().change("", oracle)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> mariaDb().changeSource("", mySqlChange)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void escapesOrRejectsNamesThatCouldEndAStringLiteral() {
         SourceChange withQuote = new SourceChange(
                 new InstanceKey("a', MASTER_PORT = 1 -- ", 3306), Positioning.UNCHANGED, Optional.empty());
-        assertThat(mariaDb().change("", withQuote)).contains("MASTER_HOST = 'a'', MASTER_PORT = 1 -- ', ");
-        SourceChange escaping = new SourceChange(new InstanceKey("a\\", 3306), Positioning.UNCHANGED, Optional.empty());
-        assertThatThrownBy(() -> mysql("8.0.31").change("", escaping)).isInstanceOf(IllegalArgumentException.class);
+        assertThat(mariaDb().changeSource("", withQuote)).contains("MASTER_HOST = 'a'', MASTER_PORT = 1 -- ', ");
+        SourceChange withBackslash =
+                new SourceChange(new InstanceKey("a\\", 3306), Positioning.UNCHANGED, Optional.empty());
+        assertThatThrownBy(() -> mysql("8.0.31").changeSource("", withBackslash))
+                .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> mysql("8.0.31").stop("a\nb", ReplicationThreads.BOTH))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void waitsWithEachFlavorsGtidFunctionAndAFiniteTimeout() {
-        GtidSet oracle =
+        GtidSet mySqlGtids =
                 GtidSet.parse("230ea8ea-81e3-11e4-972a-e25ec4bd140a:1-5,\n330ea8ea-81e3-11e4-972a-e25ec4bd140a:1");
-        assertThat(mysql("8.0.31").awaitExecuted(oracle, Duration.ofMillis(1500)))
+        assertThat(mysql("8.0.31").awaitExecuted(mySqlGtids, Duration.ofMillis(1500)))
                 .isEqualTo("SELECT WAIT_FOR_EXECUTED_GTID_SET('230ea8ea-81e3-11e4-972a-e25ec4bd140a:1-5,"
                         + "330ea8ea-81e3-11e4-972a-e25ec4bd140a:1', 1.500)");
         assertThat(mariaDb().awaitExecuted(GtidSet.parse("0-1-5,0-2-7,1-1-3"), Duration.ZERO))
                 .isEqualTo("SELECT MASTER_GTID_WAIT('0-2-7,1-1-3', 0.001)");
-        assertThatThrownBy(() -> mariaDb().awaitExecuted(oracle, Duration.ZERO))
+        assertThatThrownBy(() -> mariaDb().awaitExecuted(mySqlGtids, Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void roundsThePositionWaitUpToWholeSecondsOnMariaDb() {
+    void roundsThePositionWaitTimeoutToWholeSecondsOnMariaDb() {
         assertThat(mariaDb().awaitPosition("eu", "bin.000001", 4, Duration.ofMillis(300)))
                 .isEqualTo("SELECT MASTER_POS_WAIT('bin.000001', 4, 1, 'eu')");
         assertThat(mysql("5.7.22").awaitPosition("", "bin.000001", 4, Duration.ofMillis(300)))
@@ -172,7 +180,7 @@ class DialectTest {
     void onlyMySqlHasAnAlternativeSyntax() {
         assertThat(mysql("8.0.31").alternative().orElseThrow().stop("", ReplicationThreads.BOTH))
                 .startsWith("STOP SLAVE");
-        assertThat(mysql("8.0.12").alternative().orElseThrow().change("", MOVE))
+        assertThat(mysql("8.0.12").alternative().orElseThrow().changeSource("", CHANGE_TO_DB2))
                 .startsWith("CHANGE REPLICATION SOURCE");
         assertThat(mariaDb().alternative()).isEmpty();
     }

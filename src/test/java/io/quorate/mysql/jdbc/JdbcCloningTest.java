@@ -25,25 +25,25 @@ class JdbcCloningTest {
     private final FakeSession session = FakeSession.of("8.0.31");
     private final Calls calls = new Calls() {
         @Override
-        public <T> T call(OnSession<T> call) throws ServerException {
+        public <T> T call(SessionCallback<T> call) throws ServerException {
             try {
-                return call.on(session);
+                return call.run(session);
             } catch (SQLException e) {
-                throw SqlErrors.exception(DONOR, e, false);
+                throw SqlErrors.toServerException(DONOR, e, false);
             }
         }
     };
     private final JdbcCloning cloning =
             new JdbcCloning(calls, calls, key -> List.of(new Accounts.Account("quorate", Secret.of("it's"))));
 
-    private List<String> sent() {
-        return session.sent.stream().flatMap(List::stream).toList();
+    private List<String> sentStatements() {
+        return session.sentBatches.stream().flatMap(List::stream).toList();
     }
 
     @Test
     void disablesSuperReadOnlyBeforeCloning() throws ServerException {
         assertThat(cloning.cloneFrom(DONOR)).isTrue();
-        assertThat(sent())
+        assertThat(sentStatements())
                 .containsExactly(
                         "SET GLOBAL super_read_only = 0",
                         "SET GLOBAL clone_valid_donor_list = 'db3:3306'",
@@ -51,22 +51,22 @@ class JdbcCloningTest {
     }
 
     @Test
-    void aCloneWithoutASupervisorSucceedsButDoesNotRestart() throws ServerException {
+    void aCloneSucceedsWithoutARestartIfMysqldHasNoSupervisorProcess() throws ServerException {
         session.fails("CLONE", 3707);
         assertThat(cloning.cloneFrom(DONOR)).isFalse();
     }
 
     @Test
-    void installsAMissingPluginAndRestoresSuperReadOnly() throws ServerException {
+    void installsThePluginOnlyIfMissingAndRestoresSuperReadOnlyOnFailure() throws ServerException {
         session.answers("SELECT @@global.super_read_only", Row.of("closed", "1"))
                 .fails("INSTALL PLUGIN", 1126);
         assertThatThrownBy(cloning::prepareRecipient).isInstanceOf(ServerException.class);
-        assertThat(sent()).last().isEqualTo("SET GLOBAL super_read_only = 1");
+        assertThat(sentStatements()).last().isEqualTo("SET GLOBAL super_read_only = 1");
 
         session.answers("SELECT 1 FROM information_schema.plugins", Row.of("1", "1"));
-        int before = sent().size();
+        int statementCountBefore = sentStatements().size();
         cloning.prepareRecipient();
-        assertThat(sent()).hasSize(before + 1);
+        assertThat(sentStatements()).hasSize(statementCountBefore + 1);
     }
 
     @Test

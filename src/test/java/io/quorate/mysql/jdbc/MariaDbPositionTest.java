@@ -17,11 +17,12 @@ class MariaDbPositionTest {
             0-1-9       | 0-2-9        | 0-2-9        | false
             0-1-0,1-1-4 | 0-2-10,1-1-4 | 0-2-10,1-1-4 | false
             """)
-    void everyDomainKeepsItsLaterPosition(
-            String replicaPosition, String binlogPosition, String merged, boolean isLogBehind) throws SQLException {
+    void mergingKeepsTheHigherSequenceNumberOfEachDomain(
+            String replicaPosition, String binlogPosition, String expectedMergedPosition, boolean isBinlogBehind)
+            throws SQLException {
         MariaDbPosition.Positions positions = new MariaDbPosition.Positions(
                 MariaDbPosition.parse(replicaPosition), MariaDbPosition.parse(binlogPosition), true);
-        assertThat(positions.merged()).hasToString(merged);
-        assertThat(positions.isLogBehind()).isEqualTo(isLogBehind);
+        assertThat(positions.merged()).hasToString(expectedMergedPosition);
+        assertThat(positions.isBinlogBehind()).isEqualTo(isBinlogBehind);
     }
 }

@@ -49,7 +49,7 @@ class ReconnectionIT {
         fixture.close();
     }
 
-    private SandboxTopology start(ServerDistribution distribution) {
+    private SandboxTopology startTopology(ServerDistribution distribution) {
         fixture.assumeAvailable(distribution);
         return fixture.sandbox().topology(distribution).replicas(1).start();
     }
@@ -57,7 +57,7 @@ class ReconnectionIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void reconnectsWithoutThePrivilegeToLowerTheNetTimeout(ServerDistribution distribution) throws Exception {
-        try (SandboxTopology servers = start(distribution)) {
+        try (SandboxTopology servers = startTopology(distribution)) {
             SandboxServer replica = servers.server("replica1");
             if (!distribution.isMariaDb()) {
                 replica.execute("SET GLOBAL super_read_only = OFF");
@@ -78,7 +78,7 @@ class ReconnectionIT {
     /** Runs only on MySQL, because MariaDB does not record which account set a variable. */
     @Test
     void restoresANetTimeoutThatACrashedNodeLeftLowered() throws Exception {
-        try (SandboxTopology servers = start(ServerDistribution.MYSQL_8_0)) {
+        try (SandboxTopology servers = startTopology(ServerDistribution.MYSQL_8_0)) {
             SandboxServer replica = servers.server("replica1");
             MySqlSettings settings = MySqlFixture.settings();
             ConnectionFactory connectionFactory = new ConnectionFactory(
@@ -86,10 +86,10 @@ class ReconnectionIT {
                     key -> List.of(new Accounts.Account(settings.user(), settings.password())),
                     new SystemNameService(),
                     new TlsContext(settings.tls()));
-            ServerConnection crashed =
-                    connectionFactory.open(replica.key(), TIMEOUT, Deadline.in(TIMEOUT), pending -> {});
-            crashed.query(NetTimeoutOverride.assignment("1"));
-            crashed.close();
+            ServerConnection crashedNodeConnection =
+                    connectionFactory.open(replica.key(), TIMEOUT, Deadline.in(TIMEOUT), pendingIo -> {});
+            crashedNodeConnection.query(NetTimeoutOverride.assignment("1"));
+            crashedNodeConnection.close();
             try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
                 assertThat(gateway.reconnectReplication("", CONNECT_TIMEOUT)).isTrue();
             }
@@ -100,7 +100,7 @@ class ReconnectionIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void restoresTheNetTimeoutAfterAReconnect(ServerDistribution distribution) throws Exception {
-        try (SandboxTopology servers = start(distribution)) {
+        try (SandboxTopology servers = startTopology(distribution)) {
             SandboxServer replica = servers.server("replica1");
             for (String seconds : List.of("47", "4", "9", "1")) {
                 replica.execute("SET GLOBAL slave_net_timeout = " + seconds);
@@ -121,7 +121,7 @@ class ReconnectionIT {
     @ParameterizedTest
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void aReplicaStartedWithAShortTimeoutDetectsAHungSource(ServerDistribution distribution) throws Exception {
-        try (SandboxTopology servers = start(distribution)) {
+        try (SandboxTopology servers = startTopology(distribution)) {
             SandboxServer replica = servers.server("replica1");
             try (ServerGateway gateway = MySqlFixture.operationsGateway(replica.key())) {
                 gateway.stopReplication("", ReplicationThreads.BOTH);
@@ -145,7 +145,7 @@ class ReconnectionIT {
     @Test
     void aProbeRestoresTheNetTimeoutAfterAnInterruptedCall() throws Exception {
         JdbcServerGateways gateways = new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
-        try (SandboxTopology servers = start(ServerDistribution.MARIADB_11_4)) {
+        try (SandboxTopology servers = startTopology(ServerDistribution.MARIADB_11_4)) {
             SandboxServer replica = servers.server("replica1");
             String netTimeoutQuery = "SELECT @@global.slave_net_timeout";
             replica.replication().stop();
@@ -163,8 +163,8 @@ class ReconnectionIT {
             assertThat(call).failsWithin(TIMEOUT);
             assertThat(replica.queryOne(netTimeoutQuery)).contains("30");
 
-            try (ServerGateway prober = gateways.forProbing(replica.key())) {
-                prober.probe();
+            try (ServerGateway probeGateway = gateways.forProbing(replica.key())) {
+                probeGateway.probe();
             }
             assertThat(replica.queryOne(netTimeoutQuery)).contains("47");
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class RelayLogBacklogTest {
 
-    private static final BinlogCoordinates EXECUTED = BinlogCoordinates.relay("relay-bin.000003", 400);
+    private static final BinlogCoordinates EXECUTED_COORDINATES = BinlogCoordinates.relay("relay-bin.000003", 400);
 
     private final ProbeScript script = new ProbeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
     private final RelayLogBacklog backlog = new RelayLogBacklog(new ReplicationCommands(script), "");
@@ -30,7 +30,7 @@ class RelayLogBacklogTest {
     }
 
     private boolean hasCompleteTransaction() throws SQLException {
-        return backlog.hasCompleteTransaction(session, EXECUTED);
+        return backlog.hasCompleteTransaction(session, EXECUTED_COORDINATES);
     }
 
     @Test
@@ -66,7 +66,7 @@ class RelayLogBacklogTest {
     }
 
     private boolean endsWithinTransaction() throws SQLException {
-        return backlog.endsWithinTransaction(session, EXECUTED);
+        return backlog.endsWithinTransaction(session, EXECUTED_COORDINATES);
     }
 
     @Test
@@ -98,7 +98,7 @@ class RelayLogBacklogTest {
     }
 
     @Test
-    void unknownCoordinatesGiveTheConservativeAnswer() throws SQLException {
+    void assumesBothCompleteAndPartialTransactionsIfTheCoordinatesAreUnknown() throws SQLException {
         assertThat(backlog.hasCompleteTransaction(session, BinlogCoordinates.relay("", 0)))
                 .isTrue();
         assertThat(backlog.endsWithinTransaction(session, BinlogCoordinates.relay("", 0)))

@@ -102,13 +102,13 @@ class ReplicationCommandsIT {
             throws ServerException {
         replica.stopReplication("", ReplicationThreads.SQL);
         topology.primary().execute("INSERT INTO work.t VALUES (1)");
-        GtidSet primaryGtids = executed(topology.primary());
+        GtidSet primaryGtids = executedGtids(topology.primary());
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .until(() -> channel(replica)
                         .retrievedGtids()
-                        .map(set -> set.contains(primaryGtids)
-                                || primaryGtids.subtract(set).count() < primaryGtids.count())
+                        .map(retrievedGtids -> retrievedGtids.contains(primaryGtids)
+                                || primaryGtids.subtract(retrievedGtids).count() < primaryGtids.count())
                         .orElse(false));
         assertThat(replica.awaitRelayLogsApplied("", TIMEOUT)).isFalse();
         replica.startReplication("", ReplicationThreads.SQL);
@@ -122,68 +122,73 @@ class ReplicationCommandsIT {
     private static void assertWaitsForTransactions(
             SandboxTopology topology, ServerGateway replica, ServerDistribution distribution) throws ServerException {
         topology.primary().execute("INSERT INTO work.t VALUES (2)");
-        assertThat(replica.awaitExecuted(executed(topology.primary()), TIMEOUT)).isTrue();
+        assertThat(replica.awaitExecuted(executedGtids(topology.primary()), TIMEOUT))
+                .isTrue();
         GtidSet futureGtids = GtidSet.parse(
                 distribution.isMariaDb()
                         ? "0-1-1000000"
                         : topology.primary().queryOne("SELECT @@server_uuid").orElseThrow() + ":1-1000000");
-        long before = System.nanoTime();
+        long startNanos = System.nanoTime();
         assertThat(replica.awaitExecuted(futureGtids, Duration.ofMillis(300))).isFalse();
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isBetween(Duration.ofMillis(250), TIMEOUT);
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isBetween(Duration.ofMillis(250), TIMEOUT);
     }
 
     private static void assertMovesBelowAnotherSource(
             SandboxTopology topology, ServerGateway sibling, ServerGateway replica) throws ServerException {
-        ReplicationChannel before = channel(replica);
+        ReplicationChannel channelBefore = channel(replica);
         replica.stopReplication("", ReplicationThreads.BOTH);
         replica.changeSource("", new SourceChange(sibling.key(), Positioning.UNCHANGED, Optional.empty()));
         replica.startReplication("", ReplicationThreads.BOTH);
         awaitReplicating(replica);
-        ReplicationChannel after = channel(replica);
-        assertThat(after.source()).isEqualTo(sibling.key());
-        assertThat(after.user()).isEqualTo(before.user());
-        assertThat(after.security()).isEqualTo(before.security());
-        assertThat(after.gtidMode()).isEqualTo(before.gtidMode());
+        ReplicationChannel channelAfter = channel(replica);
+        assertThat(channelAfter.source()).isEqualTo(sibling.key());
+        assertThat(channelAfter.user()).isEqualTo(channelBefore.user());
+        assertThat(channelAfter.security()).isEqualTo(channelBefore.security());
+        assertThat(channelAfter.gtidMode()).isEqualTo(channelBefore.gtidMode());
         topology.primary().execute("INSERT INTO work.t VALUES (3)");
-        assertThat(replica.awaitExecuted(executed(topology.primary()), TIMEOUT)).isTrue();
+        assertThat(replica.awaitExecuted(executedGtids(topology.primary()), TIMEOUT))
+                .isTrue();
     }
 
     private static void assertMovesByCoordinates(
             SandboxTopology topology, ServerGateway replica, ServerDistribution distribution) throws ServerException {
         SandboxServer primary = topology.primary();
         replica.stopReplication("", ReplicationThreads.BOTH);
-        BinlogCoordinates end = probe(primary).binaryLog().coordinates();
-        replica.changeSource("", new SourceChange(primary.key(), Positioning.FILE_AND_POSITION, Optional.of(end)));
+        BinlogCoordinates binlogEnd = probe(primary).binaryLog().coordinates();
+        replica.changeSource(
+                "", new SourceChange(primary.key(), Positioning.FILE_AND_POSITION, Optional.of(binlogEnd)));
         replica.startReplication("", ReplicationThreads.BOTH);
         awaitReplicating(replica);
         assertThat(channel(replica).usesGtid()).isFalse();
         primary.execute("INSERT INTO work.t VALUES (4)");
-        assertThat(replica.awaitExecuted(executed(primary), TIMEOUT)).isTrue();
+        assertThat(replica.awaitExecuted(executedGtids(primary), TIMEOUT)).isTrue();
         assertThat(replica.awaitRelayLogsApplied("", TIMEOUT)).isTrue();
         assertWaitsForAPosition(topology, replica);
 
         replica.stopReplication("", ReplicationThreads.BOTH);
-        Positioning gtid = distribution.isMariaDb() ? Positioning.MARIADB_GTID : Positioning.ORACLE_GTID;
-        replica.changeSource("", new SourceChange(primary.key(), gtid, Optional.empty()));
+        Positioning gtidPositioning = distribution.isMariaDb() ? Positioning.MARIADB_GTID : Positioning.ORACLE_GTID;
+        replica.changeSource("", new SourceChange(primary.key(), gtidPositioning, Optional.empty()));
         replica.startReplication("", ReplicationThreads.BOTH);
         awaitReplicating(replica);
         assertThat(channel(replica).usesGtid()).isTrue();
-        Positioning otherFlavorsGtid = distribution.isMariaDb() ? Positioning.ORACLE_GTID : Positioning.MARIADB_GTID;
-        assertThatThrownBy(() ->
-                        replica.changeSource("", new SourceChange(primary.key(), otherFlavorsGtid, Optional.empty())))
+        Positioning otherFlavorsPositioning =
+                distribution.isMariaDb() ? Positioning.ORACLE_GTID : Positioning.MARIADB_GTID;
+        assertThatThrownBy(() -> replica.changeSource(
+                        "", new SourceChange(primary.key(), otherFlavorsPositioning, Optional.empty())))
                 .isInstanceOf(ServerException.class);
     }
 
     private static void assertWaitsForAPosition(SandboxTopology topology, ServerGateway replica)
             throws ServerException {
-        BinlogCoordinates read = channel(replica).readCoordinates();
+        BinlogCoordinates readCoordinates = channel(replica).readCoordinates();
         SandboxServer server = topology.server("replica2");
         Dialect dialect = Dialect.of(probe(server).version());
-        String waitForReachedPosition = dialect.awaitPosition("", read.file(), read.position(), Duration.ofSeconds(5));
-        assertThat(server.queryOne(waitForReachedPosition)).get().matches(answer -> Long.parseLong(answer) >= 0);
-        String waitForFuturePosition =
-                dialect.awaitPosition("", read.file(), read.position() + 1_000_000, Duration.ofMillis(300));
-        assertThat(server.queryOne(waitForFuturePosition)).contains("-1");
+        String waitForReachedPositionSql =
+                dialect.awaitPosition("", readCoordinates.file(), readCoordinates.position(), Duration.ofSeconds(5));
+        assertThat(server.queryOne(waitForReachedPositionSql)).get().matches(answer -> Long.parseLong(answer) >= 0);
+        String waitForFuturePositionSql = dialect.awaitPosition(
+                "", readCoordinates.file(), readCoordinates.position() + 1_000_000, Duration.ofMillis(300));
+        assertThat(server.queryOne(waitForFuturePositionSql)).contains("-1");
     }
 
     private static void assertEscapesHostNames(ServerGateway replica) throws ServerException {
@@ -264,11 +269,11 @@ class ReplicationCommandsIT {
         awaitReplicating(gateway, "");
     }
 
-    private static void awaitReplicating(ServerGateway gateway, String name) {
+    private static void awaitReplicating(ServerGateway gateway, String channelName) {
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .until(() -> gateway.readStatus()
-                        .channel(name)
+                        .channel(channelName)
                         .map(ReplicationChannel::isReplicating)
                         .orElse(false));
     }
@@ -277,7 +282,7 @@ class ReplicationCommandsIT {
         return gateway.readStatus().channel("").orElseThrow();
     }
 
-    private static GtidSet executed(SandboxServer server) throws ServerException {
+    private static GtidSet executedGtids(SandboxServer server) throws ServerException {
         return probe(server).gtid().executed().orElseThrow();
     }
 

@@ -26,7 +26,7 @@ class ReplicationCommandsTest {
     private final ReplicationCommands commands = new ReplicationCommands(script);
 
     private static List<String> lastBatch(FakeSession session) {
-        return session.sent.get(session.sent.size() - 1);
+        return session.sentBatches.get(session.sentBatches.size() - 1);
     }
 
     @Test
@@ -35,9 +35,9 @@ class ReplicationCommandsTest {
                 FakeSession.of("8.0.31").fails("STOP REPLICA", 1064).fails("START REPLICA", 1064);
         commands.run(session, dialect -> dialect.stop("", ReplicationThreads.BOTH));
         assertThat(lastBatch(session)).containsExactly("STOP SLAVE FOR CHANNEL ''");
-        int before = session.sent.size();
+        int batchCountBefore = session.sentBatches.size();
         commands.run(session, dialect -> dialect.start("", ReplicationThreads.BOTH));
-        assertThat(session.sent).hasSize(before + 1);
+        assertThat(session.sentBatches).hasSize(batchCountBefore + 1);
         assertThat(lastBatch(session)).containsExactly("START SLAVE FOR CHANNEL ''");
     }
 
@@ -93,7 +93,7 @@ class ReplicationCommandsTest {
     void enablesASemiSyncPluginLoadedSinceTheLastProbe() throws SQLException {
         FakeSession session = FakeSession.of("8.0.31", "read_only");
         script.loadProfile(session);
-        session.hasVariables("read_only", "rpl_semi_sync_source_enabled");
+        session.withVariables("read_only", "rpl_semi_sync_source_enabled");
         commands.setSemiSyncEnabled(session, ServerProfile::semiSyncSourceVariable, true);
         assertThat(lastBatch(session)).containsExactly("SET GLOBAL rpl_semi_sync_source_enabled = 1");
         assertThatThrownBy(() -> commands.setSemiSyncEnabled(session, ServerProfile::semiSyncReplicaVariable, true))
@@ -112,7 +112,7 @@ class ReplicationCommandsTest {
     private String changeSourceSql(FakeSession session, SourceChange.Positioning positioning) throws SQLException {
         commands.changeSource(
                 session, "", new SourceChange(new InstanceKey("db2", 3306), positioning, Optional.empty()));
-        return session.sent.stream()
+        return session.sentBatches.stream()
                 .flatMap(List::stream)
                 .filter(sql -> sql.startsWith("CHANGE"))
                 .reduce((earlier, later) -> later)
@@ -143,7 +143,7 @@ class ReplicationCommandsTest {
     }
 
     @Test
-    void waitsForGtidsInSlicesUntilExecutedOrTimedOut() throws SQLException {
+    void waitsForGtidsInShortIntervalsUntilTheyAreExecutedOrTheTimeoutExpires() throws SQLException {
         FakeSession session = FakeSession.of("8.0.31").answers("SELECT WAIT_FOR", Row.of("w", "0"));
         assertThat(commands.awaitExecuted(session, GTIDS, Duration.ofMinutes(5)))
                 .isTrue();

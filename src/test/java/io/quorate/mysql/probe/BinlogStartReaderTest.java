@@ -38,7 +38,7 @@ class BinlogStartReaderTest {
     };
 
     /** Simulates one probe and returns the file name of the {@link BinlogStart} that the reader reports. */
-    private Optional<String> probe(String currentFile, boolean isReadOnlyReplica) throws SQLException {
+    private Optional<String> readStartFile(String currentFile, boolean isReadOnlyReplica) throws SQLException {
         Map<ProbeQuery, List<Row>> results = Map.of(
                 ProbeQuery.VARIABLES, List.of(Row.of("read_only", isReadOnlyReplica ? "ON" : "OFF")),
                 ProbeQuery.BINLOG_POSITION, List.of(Row.of("file", currentFile)),
@@ -47,24 +47,24 @@ class BinlogStartReaderTest {
     }
 
     @Test
-    void keepsTheFirstFileAfterARotation() throws SQLException {
-        probe("binlog.000002", false);
+    void keepsReportingTheFirstFileAfterARotation() throws SQLException {
+        readStartFile("binlog.000002", false);
 
-        assertThat(probe("binlog.000003", false)).contains("binlog.000002");
+        assertThat(readStartFile("binlog.000003", false)).contains("binlog.000002");
     }
 
     @Test
-    void readsTheStartAgainAfterTheBinaryLogsWereReset() throws SQLException {
-        probe("binlog.000002", false);
+    void rereadsTheBinlogStartAfterTheBinaryLogsWereReset() throws SQLException {
+        readStartFile("binlog.000002", false);
 
-        assertThat(probe("binlog.000001", false)).contains("binlog.000001");
+        assertThat(readStartFile("binlog.000001", false)).contains("binlog.000001");
     }
 
     @Test
-    void readsTheStartAgainWhenAFormerPrimaryIsPromotedAgain() throws SQLException {
-        probe("binlog.000002", false);
+    void rereadsTheBinlogStartWhenAFormerPrimaryIsPromotedAgain() throws SQLException {
+        readStartFile("binlog.000002", false);
 
-        assertThat(probe("binlog.000002", true)).isEmpty();
-        assertThat(probe("binlog.000004", false)).contains("binlog.000004");
+        assertThat(readStartFile("binlog.000002", true)).isEmpty();
+        assertThat(readStartFile("binlog.000004", false)).contains("binlog.000004");
     }
 }

@@ -117,7 +117,7 @@ class ChannelReaderTest {
     }
 
     @Test
-    void readsMariaDbsOwnColumns() {
+    void readsMariaDbSpecificColumns() {
         ReplicationChannel channel = read(Row.of(
                 "Connection_name",
                 "eu",
@@ -156,7 +156,7 @@ class ChannelReaderTest {
     }
 
     @Test
-    void aFilterIsSeenInAnyOfItsColumns() {
+    void detectsAReplicationFilterInAnyFilterColumn() {
         assertThat(read(Row.of("Replicate_Do_DB", "", "Replicate_Wild_Ignore_Table", "tmp.%"))
                         .isFiltered())
                 .isTrue();

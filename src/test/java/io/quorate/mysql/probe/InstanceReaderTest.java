@@ -13,7 +13,7 @@ import io.quorate.model.ServerVersion;
 import io.quorate.model.UserPattern;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.MySqlSettings;
-import io.quorate.mysql.MySqlSettings.Names.OwnName;
+import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
 import io.quorate.mysql.UserQuery;
 import io.quorate.mysql.sql.Row;
 import io.quorate.mysql.sql.ServerException;
@@ -32,8 +32,8 @@ class InstanceReaderTest {
     private final InstanceReader reader = new InstanceReader(MySqlSettings.Probing.DEFAULT, host -> host);
 
     private static ProbeRows probeRows(
-            ServerVersion version, Map<ProbeQuery, List<Row>> answers, Map<UserQuery, String> userQueryResults) {
-        return new ProbeRows(version, answers, userQueryResults, Duration.ofSeconds(9), false);
+            ServerVersion version, Map<ProbeQuery, List<Row>> rowsByQuery, Map<UserQuery, String> userQueryResults) {
+        return new ProbeRows(version, rowsByQuery, userQueryResults, Duration.ofSeconds(9), false);
     }
 
     private Instance read(ServerVersion version, Row variables) {
@@ -70,7 +70,7 @@ class InstanceReaderTest {
     }
 
     @Test
-    void mergesMariaDbsGtidPositionWithItsBinlogState() {
+    void mergesTheGtidPositionWithTheBinlogStateOnMariaDb() {
         Instance replica = read(
                 MARIADB,
                 Row.of(
@@ -87,7 +87,7 @@ class InstanceReaderTest {
     }
 
     @Test
-    void readsReadOnlyInAllItsSpellings() {
+    void parsesEveryValueOfTheReadOnlyVariable() {
         assertThat(read(MYSQL, Row.of("read_only", "1")).isReadOnly()).isTrue();
         assertThat(read(MYSQL, Row.of("read_only", "ON")).isReadOnly()).isTrue();
         assertThat(read(MYSQL, Row.of("read_only", "0")).isReadOnly()).isFalse();
@@ -167,34 +167,37 @@ class InstanceReaderTest {
 
     @Test
     void theDataCenterQueryOverridesTheHostnamePattern() {
-        MySqlSettings.Probing patterns = new MySqlSettings.Probing(
+        MySqlSettings.Probing settingsWithPatterns = new MySqlSettings.Probing(
                 Map.of(),
                 true,
                 Optional.of(UserPattern.compile("\\.(dc[0-9]+)$")),
                 Optional.of(UserPattern.compile("no group")),
                 Optional.empty());
-        InstanceReader withPatterns = new InstanceReader(patterns, host -> host);
-        assertThat(withPatterns
+        InstanceReader readerWithPatterns = new InstanceReader(settingsWithPatterns, host -> host);
+        assertThat(readerWithPatterns
                         .read(KEY, probeRows(MYSQL, Map.of(), Map.of()))
-                        .place()
+                        .location()
                         .dataCenter())
                 .isEqualTo("dc7");
-        Instance fromQuery = withPatterns.read(KEY, probeRows(MYSQL, Map.of(), Map.of(UserQuery.DATA_CENTER, "dc9")));
-        assertThat(fromQuery.place().dataCenter()).isEqualTo("dc9");
-        assertThat(fromQuery.place().region()).isEmpty();
+        Instance instanceWithQueryResult =
+                readerWithPatterns.read(KEY, probeRows(MYSQL, Map.of(), Map.of(UserQuery.DATA_CENTER, "dc9")));
+        assertThat(instanceWithQueryResult.location().dataCenter()).isEqualTo("dc9");
+        assertThat(instanceWithQueryResult.location().region()).isEmpty();
     }
 
     @Test
     void theLagQueryOverridesSecondsBehindSource() {
-        Map<ProbeQuery, List<Row>> answers = Map.of(ProbeQuery.CHANNELS, List.of(Row.of("Seconds_Behind_Source", "2")));
-        assertThat(reader.read(KEY, probeRows(MYSQL, answers, Map.of())).lag()).isEqualTo(ReplicationLag.ofSeconds(2));
-        assertThat(reader.read(KEY, probeRows(MYSQL, answers, Map.of(UserQuery.LAG, "7.9")))
+        Map<ProbeQuery, List<Row>> rowsByQuery =
+                Map.of(ProbeQuery.CHANNELS, List.of(Row.of("Seconds_Behind_Source", "2")));
+        assertThat(reader.read(KEY, probeRows(MYSQL, rowsByQuery, Map.of())).lag())
+                .isEqualTo(ReplicationLag.ofSeconds(2));
+        assertThat(reader.read(KEY, probeRows(MYSQL, rowsByQuery, Map.of(UserQuery.LAG, "7.9")))
                         .lag())
                 .isEqualTo(ReplicationLag.ofSeconds(7));
     }
 
     @Test
-    void ignoresAPromotionRuleThatCannotBeRegistered() {
+    void readsThePromotionRuleFromAQueryButIgnoresTheRuleMust() {
         assertThat(reader.read(KEY, probeRows(MYSQL, Map.of(), Map.of(UserQuery.PROMOTION_RULE, "Prefer")))
                         .promotionRule())
                 .contains(PromotionRule.PREFER);
@@ -207,9 +210,11 @@ class InstanceReaderTest {
     void resolvesTheServerKeyByTheConfiguredMethod() throws ServerException {
         ProbeRows probeRows = probeRows(
                 MYSQL, Map.of(ProbeQuery.VARIABLES, List.of(Row.of("hostname", "db1", "report_host", ""))), Map.of());
-        assertThat(ServerKeyResolver.of(KEY, OwnName.AS_CONNECTED, probeRows)).isEqualTo(KEY);
-        assertThat(ServerKeyResolver.of(KEY, OwnName.HOSTNAME, probeRows)).isEqualTo(new InstanceKey("db1", 3306));
-        assertThatThrownBy(() -> ServerKeyResolver.of(KEY, OwnName.REPORT_HOST, probeRows))
+        assertThat(ServerKeyResolver.of(KEY, OwnNameSource.AS_CONNECTED, probeRows))
+                .isEqualTo(KEY);
+        assertThat(ServerKeyResolver.of(KEY, OwnNameSource.HOSTNAME, probeRows))
+                .isEqualTo(new InstanceKey("db1", 3306));
+        assertThatThrownBy(() -> ServerKeyResolver.of(KEY, OwnNameSource.REPORT_HOST, probeRows))
                 .isInstanceOf(ServerException.class)
                 .hasMessageContaining("report_host");
     }

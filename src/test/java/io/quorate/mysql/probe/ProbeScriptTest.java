@@ -28,17 +28,17 @@ class ProbeScriptTest {
     private final FakeSession session = FakeSession.of("8.0.31", "server_id", "gtid_executed")
             .answers("SELECT @@global.server_id", Row.of("server_id", "7"));
 
-    private List<String> lastSent() {
-        return session.sent.get(session.sent.size() - 1);
+    private List<String> lastBatch() {
+        return session.sentBatches.get(session.sentBatches.size() - 1);
     }
 
     @Test
     void loadsTheServerProfileOnceThenProbesInOneRoundTrip() throws SQLException {
         assertThat(script.run(session).variables().numberOrZero("server_id")).isEqualTo(7);
-        assertThat(session.sent).hasSize(2);
+        assertThat(session.sentBatches).hasSize(2);
         script.run(session);
-        assertThat(session.sent).hasSize(3);
-        assertThat(lastSent())
+        assertThat(session.sentBatches).hasSize(3);
+        assertThat(lastBatch())
                 .contains("SHOW REPLICA STATUS", "SHOW MASTER STATUS", "SHOW REPLICAS")
                 .doesNotContain("SHOW GLOBAL STATUS LIKE 'Uptime'");
     }
@@ -51,35 +51,38 @@ class ProbeScriptTest {
         "UPTIME, SHOW GLOBAL STATUS LIKE 'Uptime, 1317",
         "CREDENTIALS, SELECT user_name, 1205"
     })
-    void reportsAFailedQueryUntilItSucceedsAgain(ProbeQuery query, String statement, int error) throws SQLException {
-        session.fails(statement, error);
-        ProbeRows failed = script.run(session);
-        assertThat(failed.hasResult(query)).isFalse();
-        assertThat(failed.hasResult(ProbeQuery.DUMP_THREADS)).isTrue();
-        assertThat(failed.errors()).containsOnlyKeys(query.description());
+    void reportsAFailedQueryUntilItSucceedsAgain(ProbeQuery query, String statement, int errorNumber)
+            throws SQLException {
+        session.fails(statement, errorNumber);
+        ProbeRows rowsAfterFailure = script.run(session);
+        assertThat(rowsAfterFailure.hasResult(query)).isFalse();
+        assertThat(rowsAfterFailure.hasResult(ProbeQuery.DUMP_THREADS)).isTrue();
+        assertThat(rowsAfterFailure.errors()).containsOnlyKeys(query.description());
 
-        session.sent.clear();
+        session.sentBatches.clear();
         assertThat(script.run(session).errors()).containsOnlyKeys(query.description());
-        assertThat(session.sent).as("the failed statement is retried separately, after the batch").hasSize(2);
+        assertThat(session.sentBatches)
+                .as("the failed statement is retried separately, after the batch")
+                .hasSize(2);
 
         session.answers(statement, Row.of("value", "1"));
-        ProbeRows recovered = script.run(session);
-        assertThat(recovered.rows(query)).hasSize(1);
-        assertThat(recovered.errors()).isEmpty();
+        ProbeRows rowsAfterRecovery = script.run(session);
+        assertThat(rowsAfterRecovery.rows(query)).hasSize(1);
+        assertThat(rowsAfterRecovery.errors()).isEmpty();
     }
 
     @Test
-    void reportsAndPausesADeniedOptionalQuery() throws SQLException {
+    void reportsAndSuspendsAnOptionalQueryThatLacksAPrivilege() throws SQLException {
         session.fails("SELECT user_name", 1142);
         script.run(session);
-        session.sent.clear();
+        session.sentBatches.clear();
 
         assertThat(script.run(session).errors()).containsOnlyKeys(ProbeQuery.CREDENTIALS.description());
-        assertThat(session.sent).hasSize(1);
+        assertThat(session.sentBatches).hasSize(1);
     }
 
     @Test
-    void theStoredAccountIsReadAgainWhenTheChannelChanges() throws SQLException {
+    void rereadsTheReplicationAccountWhenTheChannelChanges() throws SQLException {
         session.answers("SHOW REPLICA STATUS", Row.of("Source_Host", "db0"));
         script.run(session);
         session.answers("SELECT user_name", Row.of("user_name", "repl"));
@@ -93,19 +96,19 @@ class ProbeScriptTest {
     void fallsBackToTheAlternativeSyntaxAndRemembersIt() throws SQLException {
         session.fails("SHOW REPLICA STATUS", 1064).answers("SHOW SLAVE STATUS", Row.of("Master_Host", "db0"));
         assertThat(script.run(session).rows(ProbeQuery.CHANNELS)).hasSize(1);
-        int before = session.sent.size();
+        int batchCountBefore = session.sentBatches.size();
         assertThat(script.run(session).rows(ProbeQuery.CHANNELS)).hasSize(1);
-        assertThat(session.sent).hasSize(before + 1);
-        assertThat(lastSent()).contains("SHOW SLAVE STATUS");
+        assertThat(session.sentBatches).hasSize(batchCountBefore + 1);
+        assertThat(lastBatch()).contains("SHOW SLAVE STATUS");
     }
 
     @Test
     void stopsQueryingAVariableOfAnUninstalledPlugin() throws SQLException {
         script.run(session);
-        session.hasVariables("server_id").fails("SELECT @@global.server_id AS server_id, @@global.gtid", 1193);
+        session.withVariables("server_id").fails("SELECT @@global.server_id AS server_id, @@global.gtid", 1193);
         assertThat(script.run(session).variables().numberOrZero("server_id")).isEqualTo(7);
         script.run(session);
-        assertThat(lastSent()).contains("SELECT @@global.server_id AS server_id");
+        assertThat(lastBatch()).contains("SELECT @@global.server_id AS server_id");
     }
 
     @Test
@@ -121,35 +124,35 @@ class ProbeScriptTest {
         session.fails("SELECT @@global.server_id", 0);
         assertThatThrownBy(() -> script.run(session)).isInstanceOf(SQLException.class);
         assertThat(script.hasResponded()).isFalse();
-        assertThat(lastSent()).hasSizeGreaterThan(1);
+        assertThat(lastBatch()).hasSizeGreaterThan(1);
     }
 
     @Test
     void reloadsTheServerProfileOnANewConnection() throws SQLException {
         script.run(session);
         script.reset();
-        FakeSession other = FakeSession.of("11.4.5-MariaDB", "server_id");
-        assertThat(script.run(other).version().flavor()).isEqualTo(ServerFlavor.MARIADB);
-        assertThat(other.sent.get(1)).contains("SHOW ALL SLAVES STATUS");
+        FakeSession mariaDbSession = FakeSession.of("11.4.5-MariaDB", "server_id");
+        assertThat(script.run(mariaDbSession).version().flavor()).isEqualTo(ServerFlavor.MARIADB);
+        assertThat(mariaDbSession.sentBatches.get(1)).contains("SHOW ALL SLAVES STATUS");
     }
 
     @Test
     void readsTheStatusInOneRoundTrip() throws SQLException {
         script.loadProfile(session);
         script.readStatus(session);
-        assertThat(session.sent).hasSize(2);
-        assertThat(lastSent()).hasSize(2);
+        assertThat(session.sentBatches).hasSize(2);
+        assertThat(lastBatch()).hasSize(2);
     }
 
     @Test
     void detectsABinlogServerWhenDetectionIsEnabled() throws SQLException {
-        MySqlSettings.Probing detectsBinlogServers =
+        MySqlSettings.Probing settingsWithDetection =
                 new MySqlSettings.Probing(Map.of(), false, Optional.empty(), Optional.empty(), Optional.empty());
         FakeSession binlogServer = new FakeSession()
                 .answers(
                         "SHOW VARIABLES LIKE 'maxscale%'",
                         Row.of("Variable_name", "MAXSCALE_VERSION", "Value", "1.4.3"));
-        assertThat(new ProbeScript(KEY, detectsBinlogServers)
+        assertThat(new ProbeScript(KEY, settingsWithDetection)
                         .run(binlogServer)
                         .version()
                         .isBinlogServer())
@@ -157,36 +160,36 @@ class ProbeScriptTest {
     }
 
     @Test
-    void theProbeTimesOutIfTheBinlogStatusQueryIsStillBlockedWithoutSemiSync() {
-        session.blocked.add("SHOW MASTER STATUS");
+    void timesOutIfSomethingOtherThanSemiSyncBlocksTheBinlogStatusQuery() {
+        session.blockedStatements.add("SHOW MASTER STATUS");
         assertThatThrownBy(() -> script.run(session))
                 .isInstanceOfSatisfying(
                         SQLException.class,
-                        e -> assertThat(SqlErrors.exception(KEY, e, false)
+                        e -> assertThat(SqlErrors.toServerException(KEY, e, false)
                                         .failure()
                                         .kind())
                                 .isEqualTo(ProbeFailure.Kind.TIMEOUT));
-        assertThat(session.sent).noneMatch(batch -> batch.contains("SHOW MASTER STATUS"));
+        assertThat(session.sentBatches).noneMatch(batch -> batch.contains("SHOW MASTER STATUS"));
     }
 
     @Test
-    void aBlockedStatementTakesAtMostThreeConnections() throws SQLException {
-        session.blocked.addAll(Collections.nCopies(3, "SHOW REPLICA STATUS"));
+    void doesNotResendAStatementThatIsBlockedOnThreeConnections() throws SQLException {
+        session.blockedStatements.addAll(Collections.nCopies(3, "SHOW REPLICA STATUS"));
         assertThatThrownBy(() -> script.run(session)).isInstanceOf(SQLException.class);
         assertThatThrownBy(() -> script.readStatus(session)).isInstanceOf(SQLException.class);
-        assertThat(session.sent).noneMatch(batch -> batch.contains("SHOW REPLICA STATUS"));
+        assertThat(session.sentBatches).noneMatch(batch -> batch.contains("SHOW REPLICA STATUS"));
 
-        session.blocked.clear();
+        session.blockedStatements.clear();
         assertThat(script.run(session).hasResult(ProbeQuery.CHANNELS)).isTrue();
     }
 
     @Test
-    void aBlockedConfiguredQueryIsLeftOut() throws SQLException {
-        session.blocked.add("CALL lag()");
+    void skipsAUserQueryThatIsStillBlocked() throws SQLException {
+        session.blockedStatements.add("CALL lag()");
         session.answers("SELECT 'dc1'", Row.of("dc", "dc1"));
         Map<UserQuery, String> queries = Map.of(UserQuery.LAG, "CALL lag()", UserQuery.DATA_CENTER, "SELECT 'dc1'");
         ProbeRows rows = new ProbeScript(KEY, MySqlSettings.Probing.DEFAULT.with(queries)).run(session);
         assertThat(rows.userResults()).containsOnlyKeys(UserQuery.DATA_CENTER);
-        assertThat(session.sent).noneMatch(batch -> batch.contains("CALL lag()"));
+        assertThat(session.sentBatches).noneMatch(batch -> batch.contains("CALL lag()"));
     }
 }

@@ -46,7 +46,7 @@ class ReplicaFinderTest {
     }
 
     @Test
-    void assumesTheSourcesPortWhenTheListIsAmbiguous() {
+    void assumesTheSourcePortWhenTheReplicaListIsAmbiguous() {
         assertThat(finder.find(replicaList("/3310", "/3311"), true, dumpThreads("10.0.0.2:50001", "10.0.0.3:50002")))
                 .containsExactly(key("10.0.0.2", 3306), key("10.0.0.3", 3306));
         assertThat(finder.find(replicaList("/0"), true, dumpThreads("10.0.0.2:50001")))
@@ -54,7 +54,7 @@ class ReplicaFinderTest {
     }
 
     @Test
-    void usesDumpThreadsWhenTheListCannotBeRead() {
+    void usesDumpThreadsWhenTheReplicaListCannotBeRead() {
         assertThat(finder.find(List.of(), false, dumpThreads("db2:50001", "[fe80::1]:50002", "fe80::2:50003")))
                 .containsExactly(key("db2", 3306), key("fe80::1", 3306), key("fe80::2", 3306));
     }
@@ -81,7 +81,7 @@ class ReplicaFinderTest {
         "[fe80::1]:50001,   fe80::1",
         "localhost,         localhost",
     })
-    void takesTheHostOfAClientsAddress(String client, String host) {
+    void extractsTheHostFromAClientAddress(String client, String host) {
         assertThat(ReplicaFinder.host(client)).isEqualTo(host);
     }
 }

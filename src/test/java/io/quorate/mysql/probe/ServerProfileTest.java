@@ -22,7 +22,7 @@ class ServerProfileTest {
     }
 
     @Test
-    void asksOnlyForVariablesThatTheServerHas() {
+    void queriesOnlyVariablesThatTheServerHas() {
         assertThat(Variables.valuesStatement(Set.of("server_id", "gtid_mode", "something_else")))
                 .isEqualTo("SELECT @@global.server_id AS server_id, @@global.gtid_mode AS gtid_mode");
     }
@@ -36,14 +36,14 @@ class ServerProfileTest {
     }
 
     @Test
-    void asksForSemiSyncAndGroupsOnlyWhereThePluginIsLoaded() {
+    void queriesSemiSyncAndGroupReplicationOnlyIfTheirPluginsAreLoaded() {
         assertThat(statements("8.4.6", "server_id")).doesNotContainKeys(ProbeQuery.SEMI_SYNC_STATUS, ProbeQuery.GROUP);
         assertThat(statements("8.4.6", "rpl_semi_sync_replica_enabled", "group_replication_group_name"))
                 .containsKeys(ProbeQuery.SEMI_SYNC_STATUS, ProbeQuery.GROUP);
     }
 
     @Test
-    void asksMariaDbForNothingThatOnlyMySqlHas() {
+    void omitsMySqlOnlyQueriesOnMariaDb() {
         assertThat(statements("11.4.5-MariaDB", "server_id"))
                 .doesNotContainKeys(ProbeQuery.CREDENTIALS, ProbeQuery.GROUP);
     }
@@ -66,8 +66,9 @@ class ServerProfileTest {
 
     @Test
     void detectsThatThePerformanceSchemaIsOff() {
-        List<Row> off = List.of(Row.of("Variable_name", "performance_schema", "Value", "OFF"));
-        assertThat(ServerProfile.of(MYSQL, off).hasPerformanceSchema()).isFalse();
-        assertThat(ServerProfile.of(MYSQL, off).variables()).containsExactly("performance_schema");
+        List<Row> variablesWithSchemaOff = List.of(Row.of("Variable_name", "performance_schema", "Value", "OFF"));
+        assertThat(ServerProfile.of(MYSQL, variablesWithSchemaOff).hasPerformanceSchema())
+                .isFalse();
+        assertThat(ServerProfile.of(MYSQL, variablesWithSchemaOff).variables()).containsExactly("performance_schema");
     }
 }

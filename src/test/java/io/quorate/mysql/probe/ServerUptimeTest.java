@@ -26,36 +26,36 @@ class ServerUptimeTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-7200, 7200})
-    void aClockStepDoesNotChangeTheUptimeWithinAConnection(long step) {
-        uptime.reported(DAY.toSeconds());
-        uptime.reported(DAY.toSeconds() + step);
+    void aClockJumpDoesNotChangeTheUptimeWhileTheConnectionStaysOpen(long clockJumpSeconds) {
+        uptime.recordReportedUptime(DAY.toSeconds());
+        uptime.recordReportedUptime(DAY.toSeconds() + clockJumpSeconds);
         assertThat(uptime.current()).isBetween(DAY, DAY.plus(TOLERANCE));
 
-        uptime.connectionEnded();
-        uptime.reported(3);
+        uptime.onConnectionClosed();
+        uptime.recordReportedUptime(3);
         assertThat(uptime.current()).isLessThan(TOLERANCE);
     }
 
     @Test
     void anImpossibleUptimeCountsAsARestartOnlyAfterALostConnection() {
-        uptime.reported(DAY.toSeconds());
+        uptime.recordReportedUptime(DAY.toSeconds());
         ServerUptime otherConnectionUptime = new ServerUptime(KEY, startTimes);
-        otherConnectionUptime.connectionEnded();
-        otherConnectionUptime.reported(Long.MAX_VALUE);
+        otherConnectionUptime.onConnectionClosed();
+        otherConnectionUptime.recordReportedUptime(Long.MAX_VALUE);
         assertThat(otherConnectionUptime.current()).isBetween(DAY, DAY.plus(TOLERANCE));
 
-        uptime.connectionEnded();
-        uptime.reported(Long.MAX_VALUE);
+        uptime.onConnectionClosed();
+        uptime.recordReportedUptime(Long.MAX_VALUE);
         assertThat(uptime.current()).isLessThan(TOLERANCE);
     }
 
     /** Servers print a negative uptime as an unsigned number. */
     @ParameterizedTest
     @ValueSource(strings = {"18446744073709544416", "-7200", "4294960096"})
-    void aProbeReportsNoImpossibleUptime(String reported) throws SQLException {
+    void aProbeTreatsANegativeUptimeAsARecentStart(String reportedUptime) throws SQLException {
         FakeSession session = FakeSession.of("8.0.31", "server_id")
                 .answers("SELECT @@global.server_id", Row.of("server_id", "7"))
-                .answers("SHOW GLOBAL STATUS LIKE 'Uptime", Row.of("variable_name", "Uptime", "value", reported));
+                .answers("SHOW GLOBAL STATUS LIKE 'Uptime", Row.of("variable_name", "Uptime", "value", reportedUptime));
 
         assertThat(new ProbeScript(KEY, MySqlSettings.Probing.DEFAULT)
                         .run(session)

@@ -28,12 +28,12 @@ class UserQueriesTest {
         session.answers("select dc", Row.of("a", "dc1")).answers("select lag", Row.of("b", "4"));
         assertThat(queries.run(session, List.of()))
                 .containsOnly(Map.entry(UserQuery.DATA_CENTER, "dc1"), Map.entry(UserQuery.LAG, "4"));
-        assertThat(session.sent).hasSize(1);
-        assertThat(session.sent.get(0)).containsExactlyInAnyOrder("select dc", "select region", "select lag");
+        assertThat(session.sentBatches).hasSize(1);
+        assertThat(session.sentBatches.get(0)).containsExactlyInAnyOrder("select dc", "select region", "select lag");
     }
 
     @Test
-    void nullAndNoRowMeanNotSet() throws SQLException {
+    void aNullValueOrAnEmptyResultLeavesTheValueUnset() throws SQLException {
         session.answers("select dc", Row.of("a", null));
         assertThat(queries.run(session, List.of())).isEmpty();
         session.answers("select dc", Row.of("a", "dc1"));
@@ -55,18 +55,18 @@ class UserQueriesTest {
     }
 
     @Test
-    void aFailedQueryIsRepeatedByTheNextProbeOutsideTheBatch() throws SQLException {
+    void theNextProbeRetriesAFailedQuerySeparatelyFromTheBatch() throws SQLException {
         session.fails("select lag", 1146);
         queries.run(session, List.of());
-        session.sent.clear();
+        session.sentBatches.clear();
         session.answers("select lag", Row.of("b", "4"));
 
         assertThat(queries.run(session, List.of())).containsEntry(UserQuery.LAG, "4");
-        assertThat(session.sent).hasSize(2).last().isEqualTo(List.of("select lag"));
+        assertThat(session.sentBatches).hasSize(2).last().isEqualTo(List.of("select lag"));
         assertThat(queries.errors()).isEmpty();
 
         queries.run(session, List.of());
-        assertThat(session.sent).hasSize(3);
+        assertThat(session.sentBatches).hasSize(3);
     }
 
     @Test
@@ -79,8 +79,8 @@ class UserQueriesTest {
                         UserQuery.ENVIRONMENT, "select env",
                         UserQuery.INSTANCE_ALIAS, "select alias"));
         mixedQueries.run(session, List.of());
-        assertThat(session.sent).hasSize(3);
-        assertThat(session.sent.get(0)).containsExactlyInAnyOrder("select env", "select alias");
+        assertThat(session.sentBatches).hasSize(3);
+        assertThat(session.sentBatches.get(0)).containsExactlyInAnyOrder("select env", "select alias");
     }
 
     @Test

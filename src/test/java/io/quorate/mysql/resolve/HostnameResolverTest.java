@@ -3,9 +3,9 @@ package io.quorate.mysql.resolve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.UserPattern;
-import io.quorate.mysql.MySqlSettings.Names;
-import io.quorate.mysql.MySqlSettings.Names.OwnName;
-import io.quorate.mysql.MySqlSettings.Names.ResolveMethod;
+import io.quorate.mysql.MySqlSettings.NameResolution;
+import io.quorate.mysql.MySqlSettings.NameResolution.OwnNameSource;
+import io.quorate.mysql.MySqlSettings.NameResolution.ResolveMethod;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.SocketTimeoutException;
@@ -34,17 +34,17 @@ class HostnameResolverTest {
     }
 
     private static final class FakeNameService implements NameService {
-        private final Map<String, String> canonical = new HashMap<>();
-        private int lookups;
+        private final Map<String, String> canonicalNames = new HashMap<>();
+        private int lookupCount;
         private boolean timesOut;
 
         @Override
         public String canonicalName(String host, Duration timeout) throws IOException {
-            lookups++;
+            lookupCount++;
             if (timesOut) {
                 throw new SocketTimeoutException("the DNS lookup timed out");
             }
-            String name = canonical.get(host);
+            String name = canonicalNames.get(host);
             if (name == null) {
                 throw new UnknownHostException(host);
             }
@@ -53,10 +53,10 @@ class HostnameResolverTest {
 
         @Override
         public List<InetAddress> addresses(String host, Duration timeout) throws IOException {
-            lookups++;
-            byte[] v6 = new byte[16];
-            v6[15] = 1;
-            return List.of(InetAddress.getByAddress(v6), InetAddress.getByAddress(new byte[] {10, 0, 0, 7}));
+            lookupCount++;
+            byte[] ipv6Address = new byte[16];
+            ipv6Address[15] = 1;
+            return List.of(InetAddress.getByAddress(ipv6Address), InetAddress.getByAddress(new byte[] {10, 0, 0, 7}));
         }
     }
 
@@ -64,18 +64,18 @@ class HostnameResolverTest {
         return resolver(method, Optional.empty());
     }
 
-    private HostnameResolver resolver(ResolveMethod method, Optional<UserPattern> reject) {
-        Names settings =
-                new Names(method, OwnName.HOSTNAME, reject, Duration.ofMinutes(60), Duration.ofSeconds(1), 3306);
+    private HostnameResolver resolver(ResolveMethod method, Optional<UserPattern> rejectPattern) {
+        NameResolution settings = new NameResolution(
+                method, OwnNameSource.HOSTNAME, rejectPattern, Duration.ofMinutes(60), Duration.ofSeconds(1), 3306);
         return new HostnameResolver(settings, nameService, clock);
     }
 
     @Test
     void resolvesWithoutBlockingOnlyWhenNoLookupIsNeeded() {
-        nameService.canonical.put("db1", "db1.example.com");
+        nameService.canonicalNames.put("db1", "db1.example.com");
         HostnameResolver cnameResolver = resolver(ResolveMethod.CNAME);
         assertThat(cnameResolver.resolveWithoutBlocking("db1")).isEmpty();
-        assertThat(nameService.lookups).isZero();
+        assertThat(nameService.lookupCount).isZero();
         cnameResolver.resolve("db1");
         assertThat(cnameResolver.resolveWithoutBlocking("db1")).contains("db1.example.com");
         assertThat(resolver(ResolveMethod.NONE).resolveWithoutBlocking("db1")).contains("db1");
@@ -85,18 +85,18 @@ class HostnameResolverTest {
     void doesNotResolveNamesByDefault() {
         assertThat(resolver(ResolveMethod.NONE).resolve(" db1 ")).isEqualTo("db1");
         assertThat(resolver(ResolveMethod.DEFAULT).resolve("db1")).isEqualTo("db1");
-        assertThat(nameService.lookups).isZero();
+        assertThat(nameService.lookupCount).isZero();
     }
 
     @Test
     void cachesTheCanonicalNameForAnHour() {
-        nameService.canonical.put("db1", "db1.example.com");
+        nameService.canonicalNames.put("db1", "db1.example.com");
         HostnameResolver resolver = resolver(ResolveMethod.CNAME);
         assertThat(resolver.resolve("db1")).isEqualTo("db1.example.com");
         assertThat(resolver.resolve("db1")).isEqualTo("db1.example.com");
-        assertThat(nameService.lookups).isEqualTo(1);
+        assertThat(nameService.lookupCount).isEqualTo(1);
         clock.now = clock.now.plus(Duration.ofMinutes(61));
-        nameService.canonical.put("db1", "db1.example.net");
+        nameService.canonicalNames.put("db1", "db1.example.net");
         assertThat(resolver.resolve("db1")).isEqualTo("db1.example.net");
     }
 
@@ -109,7 +109,7 @@ class HostnameResolverTest {
     void cachesAFailedLookupForAMinute() {
         HostnameResolver resolver = resolver(ResolveMethod.CNAME);
         assertThat(resolver.resolve("db1")).isEqualTo("db1");
-        nameService.canonical.put("db1", "db1.example.com");
+        nameService.canonicalNames.put("db1", "db1.example.com");
         assertThat(resolver.resolve("db1")).isEqualTo("db1");
         clock.now = clock.now.plus(Duration.ofSeconds(61));
         assertThat(resolver.resolve("db1")).isEqualTo("db1.example.com");
@@ -121,19 +121,19 @@ class HostnameResolverTest {
         HostnameResolver resolver = resolver(ResolveMethod.CNAME);
         assertThat(resolver.resolve("db1")).isEqualTo("db1");
         assertThat(resolver.resolve("db2")).isEqualTo("db2");
-        assertThat(nameService.lookups).isEqualTo(1);
+        assertThat(nameService.lookupCount).isEqualTo(1);
         nameService.timesOut = false;
-        nameService.canonical.put("db2", "db2.example.com");
+        nameService.canonicalNames.put("db2", "db2.example.com");
         clock.now = clock.now.plus(Duration.ofSeconds(11));
         assertThat(resolver.resolve("db2")).isEqualTo("db2.example.com");
     }
 
     @Test
     void ignoresResultsThatMatchTheRejectPattern() {
-        nameService.canonical.put("db1", "ip-10-0-0-1.internal");
+        nameService.canonicalNames.put("db1", "ip-10-0-0-1.internal");
         HostnameResolver resolver = resolver(ResolveMethod.CNAME, Optional.of(UserPattern.compile("^ip-")));
         assertThat(resolver.resolve("db1")).isEqualTo("db1");
-        assertThat(resolver.known()).isEmpty();
+        assertThat(resolver.cachedNames()).isEmpty();
     }
 
     @Test
@@ -142,7 +142,7 @@ class HostnameResolverTest {
         resolver.recordOwnName("10.0.0.1", "db1");
         resolver.recordOwnName("db1", "db1");
         assertThat(resolver.resolve("10.0.0.1")).isEqualTo("db1");
-        assertThat(resolver.known()).containsExactly(Map.entry("10.0.0.1", "db1"));
+        assertThat(resolver.cachedNames()).containsExactly(Map.entry("10.0.0.1", "db1"));
         resolver.reset();
         assertThat(resolver.resolve("10.0.0.1")).isEqualTo("10.0.0.1");
     }
@@ -154,19 +154,19 @@ class HostnameResolverTest {
         assertThat(resolver.resolve("_")).isEqualTo("_");
         assertThat(resolver.resolve("")).isEmpty();
         assertThat(resolver.resolve("db1,db2")).isEqualTo("db1,db2");
-        assertThat(nameService.lookups).isZero();
+        assertThat(nameService.lookupCount).isZero();
     }
 
     @Test
-    void aNameWithoutPtrRecordIsKept() {
-        nameService.canonical.putAll(Map.of("db1", "10.0.0.7", "db2", "fd00:0:0:0:0:0:0:7"));
+    void aNameWithoutAPtrRecordResolvesToItself() {
+        nameService.canonicalNames.putAll(Map.of("db1", "10.0.0.7", "db2", "fd00:0:0:0:0:0:0:7"));
         assertThat(resolver(ResolveMethod.CNAME).resolve("db1")).isEqualTo("db1");
         assertThat(resolver(ResolveMethod.ADDR).resolve("db2")).isEqualTo("db2");
     }
 
     @Test
     void onlyTheAddrMethodDoesReverseLookups() {
-        nameService.canonical.put("10.0.0.7", "db1");
+        nameService.canonicalNames.put("10.0.0.7", "db1");
         assertThat(resolver(ResolveMethod.CNAME).resolve("10.0.0.7")).isEqualTo("10.0.0.7");
         assertThat(resolver(ResolveMethod.ADDR).resolve("10.0.0.7")).isEqualTo("db1");
     }

@@ -21,13 +21,14 @@ class KnownPeersTest {
     private static final InstanceKey VIP = new InstanceKey("vip", 3306);
 
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
-    private final Map<InstanceKey, String> registered = new TreeMap<>();
+    private final Map<InstanceKey, String> registeredNames = new TreeMap<>();
     /** The key that the server behind the virtual name reports for itself. */
     private InstanceKey serverBehindVip = VIP;
 
     private final KnownPeers peers = new KnownPeers(
-            new HostnameResolver(MySqlSettings.Names.DEFAULT, new NoOpNameService(), (InstantSource) () -> now),
-            () -> registered,
+            new HostnameResolver(
+                    MySqlSettings.NameResolution.DEFAULT, new NoOpNameService(), (InstantSource) () -> now),
+            () -> registeredNames,
             new SourceIdentifier(
                     address -> address.equals(VIP) ? serverBehindVip : address, (InstantSource) () -> now));
 
@@ -48,11 +49,11 @@ class KnownPeersTest {
     void anAliasStillIdentifiesItsServerAfterTheCacheExpires() {
         peers.recordOwnName(VIP, DB1);
         peers.recordProbe(DB1, "uuid-1");
-        assertThat(peers.source(VIP, "uuid-1", true)).isEqualTo(DB1);
+        assertThat(peers.resolveSource(VIP, "uuid-1", true)).isEqualTo(DB1);
         now = now.plus(Duration.ofHours(2));
-        assertThat(peers.source(VIP, "uuid-1", true)).isEqualTo(DB1);
+        assertThat(peers.resolveSource(VIP, "uuid-1", true)).isEqualTo(DB1);
         now = now.plus(Duration.ofHours(2));
-        assertThat(peers.source(VIP, "uuid-1", false))
+        assertThat(peers.resolveSource(VIP, "uuid-1", false))
                 .as("the source is now unreachable")
                 .isEqualTo(DB1);
     }
@@ -61,9 +62,9 @@ class KnownPeersTest {
     void anAliasIdentifiesTheSourceOfAReplicaThatNeverConnected() {
         peers.recordProbe(DB1, "uuid-1");
         peers.recordOwnName(new InstanceKey("vip", 3310), new InstanceKey("db1", 3310));
-        assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
+        assertThat(peers.resolveSource(VIP, "", false)).isEqualTo(DB1);
         now = now.plus(Duration.ofHours(2));
-        assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
+        assertThat(peers.resolveSource(VIP, "", false)).isEqualTo(DB1);
     }
 
     @Test
@@ -71,7 +72,7 @@ class KnownPeersTest {
         peers.recordProbe(DB1, "uuid-1");
         peers.recordProbe(DB2, "uuid-2");
         peers.recordOwnName(VIP, DB1);
-        assertThat(peers.source(VIP, "uuid-2", true)).isEqualTo(DB2);
+        assertThat(peers.resolveSource(VIP, "uuid-2", true)).isEqualTo(DB2);
         assertThat(peers.resolve("vip")).isEqualTo("db2");
     }
 
@@ -79,34 +80,34 @@ class KnownPeersTest {
     void aDisconnectedReplicaUsesItsConfiguredSourceNotTheStaleUuid() {
         peers.recordProbe(DB1, "uuid-1");
         peers.recordProbe(DB2, "uuid-2");
-        assertThat(peers.source(DB2, "uuid-1", false)).isEqualTo(DB2);
-        assertThat(peers.source(DB2, "", false)).isEqualTo(DB2);
+        assertThat(peers.resolveSource(DB2, "uuid-1", false)).isEqualTo(DB2);
+        assertThat(peers.resolveSource(DB2, "", false)).isEqualTo(DB2);
     }
 
     @Test
     void aDuplicateUuidIdentifiesNoServer() {
         peers.recordProbe(DB1, "uuid-1");
         peers.recordProbe(DB2, "uuid-1");
-        assertThat(peers.source(VIP, "uuid-1", true)).isEqualTo(VIP);
+        assertThat(peers.resolveSource(VIP, "uuid-1", true)).isEqualTo(VIP);
         peers.recordProbe(DB2, "uuid-2");
-        assertThat(peers.source(VIP, "uuid-1", true)).isEqualTo(DB1);
+        assertThat(peers.resolveSource(VIP, "uuid-1", true)).isEqualTo(DB1);
     }
 
     @Test
     void theSameHostAtAnotherPortIsAnotherServer() {
         peers.recordProbe(DB1, "uuid-1");
-        InstanceKey other = new InstanceKey("vip", 3307);
-        assertThat(peers.source(other, "uuid-1", true)).isEqualTo(other);
+        InstanceKey vipOnAnotherPort = new InstanceKey("vip", 3307);
+        assertThat(peers.resolveSource(vipOnAnotherPort, "uuid-1", true)).isEqualTo(vipOnAnotherPort);
     }
 
     @Test
-    void queriesTheSourceForItsNameWithoutAUuid() {
+    void queriesTheSourceForItsNameIfTheReplicaReportsNoUuid() {
         serverBehindVip = DB1;
-        assertThat(peers.source(VIP, "", false)).isEqualTo(VIP);
-        assertThat(peers.source(VIP, "", true)).isEqualTo(DB1);
+        assertThat(peers.resolveSource(VIP, "", false)).isEqualTo(VIP);
+        assertThat(peers.resolveSource(VIP, "", true)).isEqualTo(DB1);
         peers.recordProbe(DB1, "");
         now = now.plus(Duration.ofHours(2));
-        assertThat(peers.source(VIP, "", false))
+        assertThat(peers.resolveSource(VIP, "", false))
                 .as("the source is now unreachable")
                 .isEqualTo(DB1);
     }
@@ -114,26 +115,26 @@ class KnownPeersTest {
     @Test
     void aUniqueRegisteredNameIdentifiesItsServerWithoutAUuid() {
         peers.recordProbe(DB1, "");
-        registered.put(DB1, "VIP");
-        registered.put(DB2, "vip");
-        assertThat(peers.source(VIP, "", false))
+        registeredNames.put(DB1, "VIP");
+        registeredNames.put(DB2, "vip");
+        assertThat(peers.resolveSource(VIP, "", false))
                 .as("the name is ambiguous because two servers registered it")
                 .isEqualTo(VIP);
-        registered.remove(DB2);
-        assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
+        registeredNames.remove(DB2);
+        assertThat(peers.resolveSource(VIP, "", false)).isEqualTo(DB1);
         peers.recordProbe(VIP, "");
-        assertThat(peers.source(VIP, "", false))
+        assertThat(peers.resolveSource(VIP, "", false))
                 .as("a server's own name takes precedence over a registered name")
                 .isEqualTo(VIP);
     }
 
     @Test
-    void aStoredAliasIdentifiesADeadSourceUntilItLeadsToAnotherServer() {
+    void aStoredAliasIdentifiesADeadSourceUntilItPointsToAnotherServer() {
         peers.restore(DB1, "", List.of(VIP));
-        assertThat(peers.source(VIP, "", false)).isEqualTo(DB1);
+        assertThat(peers.resolveSource(VIP, "", false)).isEqualTo(DB1);
         now = now.plus(Duration.ofHours(2));
         serverBehindVip = DB2;
-        assertThat(peers.source(VIP, "", true)).isEqualTo(DB2);
+        assertThat(peers.resolveSource(VIP, "", true)).isEqualTo(DB2);
         assertThat(peers.aliasesOf(DB1)).isEmpty();
         assertThat(peers.aliasesOf(DB2)).containsExactly(VIP);
     }

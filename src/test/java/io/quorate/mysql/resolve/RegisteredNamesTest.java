@@ -25,12 +25,12 @@ class RegisteredNamesTest {
             () -> Map.of(DB1, "vip"),
             key -> {
                 InstanceKey reachedServer =
-                        key.equals(VIP) ? serverBehindVip.orElseThrow(RegisteredNamesTest::timeout) : key;
+                        key.equals(VIP) ? serverBehindVip.orElseThrow(RegisteredNamesTest::timeoutException) : key;
                 return "server " + reachedServer;
             },
             () -> skipsBinlogServers);
 
-    private static ServerException timeout() {
+    private static ServerException timeoutException() {
         ProbeFailure failure = new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "vip does not answer", false);
         return new ServerException(failure, 0, new IllegalStateException());
     }
@@ -64,7 +64,7 @@ class RegisteredNamesTest {
     }
 
     @Test
-    void theCheckOfABinlogServerCanBeSkipped() {
+    void aBinlogServersRegisteredNameIsUsedUnverifiedOnlyIfConfigured() {
         serverBehindVip = Optional.empty();
         names.recordProbe(DB1, true);
         assertThat(configuredSource(DB1)).isEqualTo(VIP);

@@ -19,11 +19,11 @@ class SourceIdentifierTest {
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private InstanceKey reportedKey = DB1;
     private boolean timesOut;
-    private int queries;
+    private int queryCount;
 
     private final SourceIdentifier identifier = new SourceIdentifier(
             address -> {
-                queries++;
+                queryCount++;
                 if (timesOut) {
                     ProbeFailure failure = new ProbeFailure(ProbeFailure.Kind.TIMEOUT, "timed out", false);
                     throw new ServerException(failure, 0, new IllegalStateException());
@@ -34,37 +34,39 @@ class SourceIdentifierTest {
 
     @Test
     void cachesTheIdentityUntilItExpires() {
-        assertThat(identifier.of(ALIAS, true)).isEqualTo(DB1);
+        assertThat(identifier.identify(ALIAS, true)).isEqualTo(DB1);
         reportedKey = DB2;
-        assertThat(identifier.of(ALIAS, true)).isEqualTo(DB1);
-        assertThat(queries).isEqualTo(1);
+        assertThat(identifier.identify(ALIAS, true)).isEqualTo(DB1);
+        assertThat(queryCount).isEqualTo(1);
         now = now.plus(Duration.ofMinutes(11));
-        assertThat(identifier.of(ALIAS, true)).as("the alias now points to db2").isEqualTo(DB2);
+        assertThat(identifier.identify(ALIAS, true))
+                .as("the alias now points to db2")
+                .isEqualTo(DB2);
     }
 
     @Test
     void keepsTheLastIdentityOfAnUnreachableServer() {
-        identifier.of(ALIAS, true);
+        identifier.identify(ALIAS, true);
         now = now.plus(Duration.ofHours(5));
-        assertThat(identifier.of(ALIAS, false)).isEqualTo(DB1);
+        assertThat(identifier.identify(ALIAS, false)).isEqualTo(DB1);
         timesOut = true;
-        assertThat(identifier.of(ALIAS, true)).isEqualTo(DB1);
+        assertThat(identifier.identify(ALIAS, true)).isEqualTo(DB1);
     }
 
     @Test
-    void doesNotAskAServerThatItsOwnReplicaCannotReach() {
-        assertThat(identifier.of(ALIAS, false)).isEqualTo(ALIAS);
-        assertThat(queries).isZero();
+    void doesNotQueryASourceThatItsReplicaCannotReach() {
+        assertThat(identifier.identify(ALIAS, false)).isEqualTo(ALIAS);
+        assertThat(queryCount).isZero();
     }
 
     @Test
     void waitsAMinuteBeforeRetryingAnUnreachableServer() {
         timesOut = true;
-        assertThat(identifier.of(ALIAS, true)).isEqualTo(ALIAS);
-        assertThat(identifier.of(ALIAS, true)).isEqualTo(ALIAS);
-        assertThat(queries).isEqualTo(1);
+        assertThat(identifier.identify(ALIAS, true)).isEqualTo(ALIAS);
+        assertThat(identifier.identify(ALIAS, true)).isEqualTo(ALIAS);
+        assertThat(queryCount).isEqualTo(1);
         timesOut = false;
         now = now.plus(Duration.ofSeconds(61));
-        assertThat(identifier.of(ALIAS, true)).isEqualTo(DB1);
+        assertThat(identifier.identify(ALIAS, true)).isEqualTo(DB1);
     }
 }

@@ -38,14 +38,14 @@ class SqlErrorsTest {
     @ParameterizedTest
     @MethodSource("causes")
     void classifiesFailuresByCauseType(IOException cause, Kind kind) {
-        SQLException wrapped = new SQLException(
+        SQLException sqlException = new SQLException(
                 "Communications link failure\n\nThe last packet …", "08S01", 0, new RuntimeException(cause));
-        ServerException exception = SqlErrors.exception(KEY, wrapped, true);
+        ServerException exception = SqlErrors.toServerException(KEY, sqlException, true);
         assertThat(exception.failure().kind()).isEqualTo(kind);
         assertThat(exception.failure().isPartial()).isTrue();
         assertThat(exception.errorNumber()).isZero();
         assertThat(exception.failure().message()).contains("db1:3306").doesNotContain("\n");
-        assertThat(SqlErrors.leavesConnectionUsable(wrapped)).isFalse();
+        assertThat(SqlErrors.leavesConnectionUsable(sqlException)).isFalse();
     }
 
     @ParameterizedTest
@@ -61,19 +61,19 @@ class SqlErrorsTest {
         "4031, SERVER_ERROR,  false",
         "3169, SERVER_ERROR,  false",
     })
-    void classifiesFailuresByErrorNumber(int number, Kind kind, boolean isUsable) {
+    void classifiesFailuresByErrorNumber(int number, Kind kind, boolean isConnectionUsable) {
         SQLException error = new SQLException("whatever the language", "HY000", number);
-        ServerException exception = SqlErrors.exception(KEY, error, false);
+        ServerException exception = SqlErrors.toServerException(KEY, error, false);
         assertThat(exception.failure().kind()).isEqualTo(kind);
         assertThat(exception.errorNumber()).isEqualTo(number);
         assertThat(exception.getMessage()).contains(Integer.toString(number)).contains("whatever the language");
-        assertThat(SqlErrors.leavesConnectionUsable(error)).isEqualTo(isUsable);
+        assertThat(SqlErrors.leavesConnectionUsable(error)).isEqualTo(isConnectionUsable);
     }
 
     @Test
-    void aDriverSideRefusalDoesNotMeanUnreachable() {
+    void aLoginRejectedByTheDriverDoesNotMarkTheServerUnreachable() {
         SQLException error = new SQLException("Public Key Retrieval is not allowed", "08001");
-        assertThat(SqlErrors.exception(KEY, error, false).failure().isUnreachable())
+        assertThat(SqlErrors.toServerException(KEY, error, false).failure().isUnreachable())
                 .isFalse();
     }
 

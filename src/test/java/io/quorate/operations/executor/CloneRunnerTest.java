@@ -43,7 +43,7 @@ class CloneRunnerTest {
                 status("today", State.RUNNING, ""),
                 Optional.empty(),
                 status("today", State.DONE, "")));
-        cloning.failingStatusCall = 2;
+        cloning.failingStatusCallIndex = 2;
         assertThat(runClone(Duration.ofMinutes(1))).isEmpty();
         assertThat(servers.server("db1").isWritable()).isFalse();
         assertThat(scriptedStatuses).isEmpty();
@@ -51,7 +51,7 @@ class CloneRunnerTest {
 
     @Test
     void keepsWaitingAfterALostConnection() throws ServerException {
-        cloning.failure = Optional.of(failure(0));
+        cloning.cloneFailure = Optional.of(serverError(0));
         scriptedStatuses.addAll(
                 List.of(Optional.empty(), status("today", State.RUNNING, ""), status("today", State.DONE, "")));
         assertThat(runClone(Duration.ofMinutes(1))).isEmpty();
@@ -59,7 +59,7 @@ class CloneRunnerTest {
 
     @Test
     void reportsTheErrorOfARejectedClone() throws ServerException {
-        cloning.failure = Optional.of(failure(1227));
+        cloning.cloneFailure = Optional.of(serverError(1227));
         scriptedStatuses.addAll(List.of(PREVIOUS_CLONE_STATUS, PREVIOUS_CLONE_STATUS));
         assertThat(runClone(Duration.ofMinutes(1)))
                 .contains("error 1227; GRANT that privilege to the topology account on that server");
@@ -76,14 +76,14 @@ class CloneRunnerTest {
     @Test
     void asksForAManualStartIfTheServerDoesNotRestart() throws ServerException {
         scriptedStatuses.addAll(List.of(Optional.empty(), Optional.empty()));
-        cloning.failingStatusCall = 1;
+        cloning.failingStatusCallIndex = 1;
         assertThat(runClone(Duration.ZERO))
                 .get()
                 .asString()
                 .contains("it has not restarted", "error 3707", "Start it, run set-read-only db1:3306");
     }
 
-    private static ServerException failure(int errorNumber) {
+    private static ServerException serverError(int errorNumber) {
         ProbeFailure probeFailure = new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, "error " + errorNumber, false);
         return new ServerException(probeFailure, errorNumber, new IllegalStateException("scripted"));
     }
@@ -91,9 +91,9 @@ class CloneRunnerTest {
     /** Returns the prepared statuses in order. */
     private final class ScriptedCloning implements Cloning {
 
-        private Optional<ServerException> failure = Optional.empty();
-        private int failingStatusCall = -1;
-        private int statusCalls;
+        private Optional<ServerException> cloneFailure = Optional.empty();
+        private int failingStatusCallIndex = -1;
+        private int statusCallCount;
 
         @Override
         public void prepareDonor() {
@@ -111,8 +111,8 @@ class CloneRunnerTest {
         @Override
         public boolean cloneFrom(InstanceKey donor) throws ServerException {
             assertThat(donor).isEqualTo(DONOR);
-            if (failure.isPresent()) {
-                throw failure.get();
+            if (cloneFailure.isPresent()) {
+                throw cloneFailure.get();
             }
             return false;
         }
@@ -120,8 +120,8 @@ class CloneRunnerTest {
         @Override
         public Optional<CloneStatus> status() throws ServerException {
             Optional<CloneStatus> nextStatus = scriptedStatuses.remove();
-            if (statusCalls++ == failingStatusCall) {
-                throw failure(0);
+            if (statusCallCount++ == failingStatusCallIndex) {
+                throw serverError(0);
             }
             return nextStatus;
         }

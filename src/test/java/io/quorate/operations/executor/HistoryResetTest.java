@@ -23,14 +23,14 @@ class HistoryResetTest {
     private static final InstanceKey KEY = new InstanceKey("db2", 3306);
     private static final String SOURCE_UUID = "00000000-0000-0000-0000-000000000001";
     private static final String REPLICA_UUID = "00000000-0000-0000-0000-000000000002";
-    private static final GtidSet ERRANT = GtidSet.parse(REPLICA_UUID + ":1-3");
+    private static final GtidSet ERRANT_GTIDS = GtidSet.parse(REPLICA_UUID + ":1-3");
     private static final GtidSet GTIDS_TO_KEEP = GtidSet.parse(SOURCE_UUID + ":1-10");
 
-    private final FakeHistory server = new FakeHistory(GTIDS_TO_KEEP.union(ERRANT));
+    private final FakeHistory server = new FakeHistory(GTIDS_TO_KEEP.union(ERRANT_GTIDS));
     private final List<String> storeCalls = new ArrayList<>();
     private Optional<String> storeFailure = Optional.empty();
 
-    private HistoryReset reset() {
+    private HistoryReset newHistoryReset() {
         return new HistoryReset(KEY, server::status, server, new ManualTasks(), new StepStateStore() {
             @Override
             public Optional<String> storeGtidsToRestore(InstanceKey key, GtidSet gtidsToKeep) {
@@ -39,41 +39,41 @@ class HistoryResetTest {
             }
 
             @Override
-            public void gtidsRestored(InstanceKey key) {
+            public void markGtidsRestored(InstanceKey key) {
                 storeCalls.add(key + " is finished");
             }
         });
     }
 
     @Test
-    void storesTheNewSetBeforeTheReset() throws ServerException {
-        assertThat(reset().remove(ERRANT)).isEmpty();
+    void storesTheGtidsToKeepBeforeTheReset() throws ServerException {
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS)).isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
         assertThat(storeCalls)
                 .containsExactly(
                         "db2:3306 keeps " + GTIDS_TO_KEEP.toLine() + " of "
-                                + GTIDS_TO_KEEP.union(ERRANT).toLine(),
+                                + GTIDS_TO_KEEP.union(ERRANT_GTIDS).toLine(),
                         "db2:3306 is finished");
     }
 
     @Test
-    void doesNotResetIfTheSetCannotBeStored() throws ServerException {
+    void doesNotResetIfTheGtidsToKeepCannotBeStored() throws ServerException {
         storeFailure = Optional.of("no majority");
-        assertThat(reset().remove(ERRANT)).get().asString().contains("no majority");
-        assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT));
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS)).get().asString().contains("no majority");
+        assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT_GTIDS));
     }
 
     @Test
-    void aFailureNamesTheSetToRestore() throws ServerException {
+    void theErrorMessageListsTheGtidsToRestore() throws ServerException {
         server.setPurgedFailuresLeft = 99;
-        assertThat(reset().remove(ERRANT))
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS))
                 .get()
                 .asString()
                 .contains("SET GLOBAL gtid_purged = '" + GTIDS_TO_KEEP.toLine() + "'");
         assertThat(server.executed.isEmpty()).isTrue();
         assertThat(storeCalls).hasSize(1);
         server.setPurgedFailuresLeft = 0;
-        assertThat(reset().restore(GTIDS_TO_KEEP)).isEmpty();
+        assertThat(newHistoryReset().restore(GTIDS_TO_KEEP)).isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
         assertThat(storeCalls).last().isEqualTo("db2:3306 is finished");
     }
@@ -81,19 +81,20 @@ class HistoryResetTest {
     @Test
     void retriesWhenSettingGtidPurgedFails() throws ServerException {
         server.setPurgedFailuresLeft = 4;
-        assertThat(reset().remove(ERRANT)).isEmpty();
+        assertThat(newHistoryReset().remove(ERRANT_GTIDS)).isEmpty();
         assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP);
     }
 
     @Test
-    void doesNotRestoreOverAnExistingSet() throws ServerException {
-        assertThat(reset().restore(GTIDS_TO_KEEP)).get().asString().contains("gtid_executed is");
-        assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT));
+    void doesNotRestoreIfGtidExecutedIsNotEmpty() throws ServerException {
+        assertThat(newHistoryReset().restore(GTIDS_TO_KEEP)).get().asString().contains("gtid_executed is");
+        assertThat(server.executed).isEqualTo(GTIDS_TO_KEEP.union(ERRANT_GTIDS));
     }
 
     @Test
     void doesNothingIfTheGtidsAreAlreadyRemoved() throws ServerException {
-        assertThat(reset().remove(GtidSet.parse(REPLICA_UUID + ":99"))).isEmpty();
+        assertThat(newHistoryReset().remove(GtidSet.parse(REPLICA_UUID + ":99")))
+                .isEmpty();
         assertThat(storeCalls).isEmpty();
     }
 
@@ -127,7 +128,7 @@ class HistoryResetTest {
         }
 
         @Override
-        public void continueNumbering() {
+        public void continueSequenceNumbers() {
             throw new UnsupportedOperationException();
         }
 

@@ -9,37 +9,37 @@ import org.junit.jupiter.api.Test;
 
 class LeaderLeaseTest {
 
-    private final FakeLog log = new FakeLog("n1", 7);
-    private final LeaderLease lease = LeaderLease.now(log);
+    private final FakeLog raftLog = new FakeLog("n1", 7);
+    private final LeaderLease lease = LeaderLease.acquire(raftLog);
 
     @Test
-    void leaseHoldsOnlyWhileThisNodeLeadsInTheSameEpoch() {
-        assertThat(lease.objection()).isEmpty();
-        log.becomeLeader(log.leadership().epoch() + 1);
-        assertThat(lease.objection()).isPresent();
-        assertThat(lease.isInDoubt()).isFalse();
+    void leaseIsValidOnlyWhileThisNodeIsLeaderInTheSameEpoch() {
+        assertThat(lease.rejectionReason()).isEmpty();
+        raftLog.becomeLeader(raftLog.leadership().epoch() + 1);
+        assertThat(lease.rejectionReason()).isPresent();
+        assertThat(lease.isRejectionTemporary()).isFalse();
     }
 
     @Test
     void leaseEndsWhenAnotherNodeBecomesLeader() {
-        log.loseLeadership();
-        assertThat(lease.objection()).contains("leadership has changed, n2 is now the leader");
-        assertThat(lease.isInDoubt()).isFalse();
+        raftLog.loseLeadership();
+        assertThat(lease.rejectionReason()).contains("leadership has changed, n2 is now the leader");
+        assertThat(lease.isRejectionTemporary()).isFalse();
     }
 
     @Test
     void leaseIsInDoubtUntilAMajorityConfirmsTheLeader() {
-        Leadership confirmed = log.leadership();
-        log.setLeadership(new Leadership(false, confirmed.epoch(), confirmed.leader()));
-        assertThat(lease.objection()).contains("a majority has not confirmed this node's leadership");
-        assertThat(lease.isInDoubt()).isTrue();
-        log.setLeadership(confirmed);
-        assertThat(lease.objection()).isEmpty();
+        Leadership confirmedLeadership = raftLog.leadership();
+        raftLog.setLeadership(new Leadership(false, confirmedLeadership.epoch(), confirmedLeadership.leader()));
+        assertThat(lease.rejectionReason()).contains("a majority has not confirmed this node's leadership");
+        assertThat(lease.isRejectionTemporary()).isTrue();
+        raftLog.setLeadership(confirmedLeadership);
+        assertThat(lease.rejectionReason()).isEmpty();
     }
 
     @Test
     void aLeaseTakenOnAFollowerIsNeverInDoubt() {
-        log.setLeadership(new Leadership(false, 7, Optional.of("n2")));
-        assertThat(LeaderLease.now(log).isInDoubt()).isFalse();
+        raftLog.setLeadership(new Leadership(false, 7, Optional.of("n2")));
+        assertThat(LeaderLease.acquire(raftLog).isRejectionTemporary()).isFalse();
     }
 }

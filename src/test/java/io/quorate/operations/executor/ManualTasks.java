@@ -19,10 +19,10 @@ public final class ManualTasks implements Tasks {
 
     private record Timer(long dueNanos, Runnable task) {}
 
-    private final Tasks threads = new ThreadTasks(ManualTasks::startThread, this);
+    private final Tasks threadTasks = new ThreadTasks(ManualTasks::startThread, this);
     private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos));
     private final Runnable onSleep;
-    private long nanos;
+    private long nowNanos;
 
     public ManualTasks() {
         this(() -> {});
@@ -45,44 +45,46 @@ public final class ManualTasks implements Tasks {
 
     @Override
     public synchronized long nanoTime() {
-        return nanos;
+        return nowNanos;
     }
 
     @Override
     public RandomGenerator random() {
-        return threads.random();
+        return threadTasks.random();
     }
 
     @Override
     public void sleep(Duration duration) {
         long endNanos = nanoTime() + duration.toNanos();
-        for (Optional<Timer> dueTimer = advance(endNanos); dueTimer.isPresent(); dueTimer = advance(endNanos)) {
+        for (Optional<Timer> dueTimer = advanceToNextTimer(endNanos);
+                dueTimer.isPresent();
+                dueTimer = advanceToNextTimer(endNanos)) {
             dueTimer.get().task().run();
         }
         onSleep.run();
     }
 
     /** Advances the clock to the next timer and returns that timer. If no timer is due by the given time, advances to that time. */
-    private synchronized Optional<Timer> advance(long endNanos) {
+    private synchronized Optional<Timer> advanceToNextTimer(long endNanos) {
         Optional<Timer> dueTimer = Optional.ofNullable(timers.peek()).filter(timer -> timer.dueNanos() <= endNanos);
         dueTimer.ifPresent(timer -> timers.remove());
-        nanos = Math.max(nanos, dueTimer.map(Timer::dueNanos).orElse(endNanos));
+        nowNanos = Math.max(nowNanos, dueTimer.map(Timer::dueNanos).orElse(endNanos));
         return dueTimer;
     }
 
     @Override
     public void execute(Runnable task) {
-        threads.execute(task);
+        threadTasks.execute(task);
     }
 
     @Override
     public synchronized void schedule(Duration delay, Runnable task) {
-        timers.add(new Timer(nanos + delay.toNanos(), task));
+        timers.add(new Timer(nowNanos + delay.toNanos(), task));
     }
 
     /** Waits in real time. */
     @Override
-    public boolean waitFor(CompletionStage<?> stage, Duration limit) {
-        return threads.waitFor(stage, limit);
+    public boolean waitFor(CompletionStage<?> stage, Duration timeout) {
+        return threadTasks.waitFor(stage, timeout);
     }
 }

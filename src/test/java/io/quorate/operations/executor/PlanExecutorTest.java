@@ -71,7 +71,7 @@ class PlanExecutorTest {
 
     @ParameterizedTest
     @CsvSource({"true,true,47 restored", "false,true,47", "false,false,47"})
-    void commitsTheOriginalTimeoutBeforeARepointedReplicaStarts(
+    void storesTheOriginalNetTimeoutBeforeStartingARepointedReplica(
             boolean storeSucceeds, boolean staysLeader, String expected) {
         StepStateStore store = new StepStateStore() {
             @Override
@@ -81,7 +81,7 @@ class PlanExecutorTest {
             }
 
             @Override
-            public void netTimeoutRestored(InstanceKey replica) {
+            public void markNetTimeoutRestored(InstanceKey replica) {
                 progressLines.add("restored");
             }
         };
@@ -97,7 +97,7 @@ class PlanExecutorTest {
                                         DB3,
                                         FailurePolicy.MARK_LOST,
                                         new Step.StopReplication(DB3, "", Step.Threads.BOTH),
-                                        Step.StartReplication.guardingAgainstHang(DB3, "")))),
+                                        Step.StartReplication.withShortNetTimeout(DB3, "")))),
                         () -> staysLeader || progressLines.isEmpty() ? Optional.empty() : Optional.of("not the leader"),
                         step -> {});
 
@@ -114,8 +114,8 @@ class PlanExecutorTest {
                         ServerSteps.of(DB2, FailurePolicy.MARK_LOST, new Step.ReadPositions(DB2)),
                         ServerSteps.of(DB3, FailurePolicy.MARK_LOST, new Step.ReadPositions(DB3)))),
                 StepGuard.ALLOW_ALL);
-        assertThat(report.readings()).containsOnlyKeys(DB2, DB3);
-        assertThat(report.readings())
+        assertThat(report.statuses()).containsOnlyKeys(DB2, DB3);
+        assertThat(report.statuses())
                 .hasEntrySatisfying(
                         DB2,
                         reading -> assertThat(reading.executed())
@@ -129,25 +129,27 @@ class PlanExecutorTest {
             setReadOnly | SERVER_ERROR | db2:3306: make it writable: failed after 0 ms: db2:3306 was told to fail at setReadOnly; done before: stop replication, reset replication
             setReadOnly | TIMEOUT      | db2:3306: make it writable: failed after 0 ms: db2:3306 was told to fail at setReadOnly; it may still have taken effect; done before: stop replication, reset replication
             """)
-    void aFailureThatAbortsThePlanReportsTheServersState(String call, ProbeFailure.Kind kind, String state) {
+    void aFailureThatAbortsThePlanReportsWhichStepsWereDone(String call, ProbeFailure.Kind kind, String expectedState) {
         servers.server("db2").failOn(call, kind);
         PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
         assertThat(report.isDone()).isFalse();
-        assertThat(report.abortedAt().map(ServerStepsReport::describeState).map(PlanExecutorTest::withoutTimes))
-                .contains(state.strip());
+        assertThat(report.abortingFailure()
+                        .map(ServerStepsReport::describeState)
+                        .map(PlanExecutorTest::withZeroDurations))
+                .contains(expectedState.strip());
         assertThat(servers.server("db3").calls()).isEmpty();
     }
 
     @ParameterizedTest(name = "failing at {0}")
     @CsvSource({"stop, 0", "changeSource, 1", "start, 2", "readStatus, 3"})
-    void marksAFailingReplicaAsLostAndContinuesWithTheOthers(String call, int doneBefore) {
+    void marksAFailingReplicaAsLostAndContinuesWithTheOthers(String call, int completedStepCount) {
         servers.server("db3").failOn(call, ProbeFailure.Kind.SERVER_ERROR);
         PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
         assertThat(report.isDone()).isTrue();
-        assertThat(report.failures()).singleElement().satisfies(lost -> {
-            assertThat(lost.key()).isEqualTo(DB3);
-            assertThat(lost.steps()).hasSize(doneBefore + 1);
-            assertThat(lost.hasDone(Step.ChangeSource.class)).isEqualTo(doneBefore > 1);
+        assertThat(report.failures()).singleElement().satisfies(lostReplica -> {
+            assertThat(lostReplica.key()).isEqualTo(DB3);
+            assertThat(lostReplica.steps()).hasSize(completedStepCount + 1);
+            assertThat(lostReplica.hasCompleted(Step.ChangeSource.class)).isEqualTo(completedStepCount > 1);
         });
         assertThat(servers.server("db4").isReplicating()).isTrue();
     }
@@ -155,9 +157,9 @@ class PlanExecutorTest {
     @Test
     void checksTheGuardBeforeEachChangeAndStopsWhenItObjects() {
         AtomicInteger guardCalls = new AtomicInteger();
-        StepGuard objectsFromThirdCall =
+        StepGuard guardThatObjectsFromThirdCall =
                 () -> guardCalls.incrementAndGet() < 3 ? Optional.empty() : Optional.of("node n2 leads now");
-        PlanReport report = run(failoverPlan(), objectsFromThirdCall);
+        PlanReport report = run(failoverPlan(), guardThatObjectsFromThirdCall);
         assertThat(report.interruption()).contains("node n2 leads now");
         assertThat(report.isDone()).isFalse();
         assertThat(servers.server("db2").isWritable()).isFalse();
@@ -171,14 +173,14 @@ class PlanExecutorTest {
         AtomicInteger guardCalls = new AtomicInteger();
         StepGuard guardInDoubt = new StepGuard() {
             @Override
-            public Optional<String> objection() {
+            public Optional<String> rejectionReason() {
                 return guardCalls.incrementAndGet() % 3 == 0
                         ? Optional.empty()
                         : Optional.of("nobody has answered yet");
             }
 
             @Override
-            public boolean isInDoubt() {
+            public boolean isRejectionTemporary() {
                 return true;
             }
         };
@@ -192,16 +194,18 @@ class PlanExecutorTest {
         PlanReport report = run(
                 Plan.of(Stage.of("Read", ServerSteps.of(DB2, FailurePolicy.MARK_LOST, new Step.ReadPositions(DB2)))),
                 () -> Optional.of("closed"));
-        assertThat(report.readings()).containsKey(DB2);
+        assertThat(report.statuses()).containsKey(DB2);
     }
 
     @Test
     void abortsAHangingStepAtItsTimeout() {
         servers.server("db1").makeReachable();
         servers.server("db1").hangOn("setReadOnly");
-        Step.SetReadOnly readOnly = new Step.SetReadOnly(Topologies.key("db1"), true, true, Duration.ofMillis(10));
+        Step.SetReadOnly setReadOnlyStep =
+                new Step.SetReadOnly(Topologies.key("db1"), true, true, Duration.ofMillis(10));
         PlanReport report = run(
-                Plan.of(Stage.of("Close", ServerSteps.of(readOnly.key(), FailurePolicy.REPORT_ONLY, readOnly))),
+                Plan.of(Stage.of(
+                        "Close", ServerSteps.of(setReadOnlyStep.key(), FailurePolicy.REPORT_ONLY, setReadOnlyStep))),
                 StepGuard.ALLOW_ALL);
         assertThat(report.failures())
                 .singleElement()
@@ -217,7 +221,7 @@ class PlanExecutorTest {
         servers.server("db3").failOn("ping", ProbeFailure.Kind.TIMEOUT);
         PlanReport report = run(failoverPlan(), StepGuard.ALLOW_ALL);
         assertThat(report.failures()).extracting(ServerStepsReport::key).containsExactly(DB3);
-        assertThat(report.failures().get(0).steps().get(0).took()).isLessThan(Duration.ofSeconds(40));
+        assertThat(report.failures().get(0).steps().get(0).duration()).isLessThan(Duration.ofSeconds(40));
     }
 
     @Test
@@ -234,56 +238,62 @@ class PlanExecutorTest {
                                 new Step.StartReplication(DB3, "", Threads.BOTH),
                                 new Step.AwaitRelayLogsApplied(DB3, "", Duration.ofSeconds(1))))),
                 StepGuard.ALLOW_ALL);
-        assertThat(report.abortedAt()
+        assertThat(report.abortingFailure()
                         .flatMap(ServerStepsReport::failure)
-                        .map(f -> f.outcome().reason()))
+                        .map(failedStep -> failedStep.outcome().reason()))
                 .contains("its relay logs are still not applied");
     }
 
     @Test
     void aCallThatIgnoresTheWatchdogIsAbandonedAndNoLaterStepRuns() throws InterruptedException {
-        CompletableFuture<Void> released = new CompletableFuture<>();
-        servers.server("db2").before("setReadOnly", released::join);
-        Step first = new Step.SetReadOnly(DB2, true, true, Duration.ofMillis(10));
-        Step second = new Step.SetReadOnly(DB2, false, false, Duration.ofMillis(10));
+        CompletableFuture<Void> callReleased = new CompletableFuture<>();
+        servers.server("db2").beforeCall("setReadOnly", callReleased::join);
+        Step hangingStep = new Step.SetReadOnly(DB2, true, true, Duration.ofMillis(10));
+        Step laterStep = new Step.SetReadOnly(DB2, false, false, Duration.ofMillis(10));
 
         PlanReport report = run(
-                Plan.of(Stage.of("Hang", ServerSteps.of(DB2, FailurePolicy.ABORT, first, second))),
+                Plan.of(Stage.of("Hang", ServerSteps.of(DB2, FailurePolicy.ABORT, hangingStep, laterStep))),
                 StepGuard.ALLOW_ALL);
-        released.complete(null);
+        callReleased.complete(null);
         threads.shutdown();
 
         assertThat(threads.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(report.abortedAt().orElseThrow().steps()).singleElement().satisfies(step -> {
-            assertThat(step.step()).isEqualTo(first);
-            assertThat(step.outcome().isEffectUnknown()).isTrue();
-        });
+        assertThat(report.abortingFailure().orElseThrow().steps())
+                .singleElement()
+                .satisfies(step -> {
+                    assertThat(step.step()).isEqualTo(hangingStep);
+                    assertThat(step.outcome().isEffectUnknown()).isTrue();
+                });
         assertThat(servers.server("db2").isWritable()).isFalse();
         assertThat(progressLines).isEmpty();
     }
 
     @Test
     void anAbandonedRollbackDoesNotContinueWhenItsCallReturns() throws InterruptedException {
-        CompletableFuture<Void> released = new CompletableFuture<>();
-        Step readOnly = new Step.SetReadOnly(DB2, true, true, Duration.ofMillis(100));
-        Step writable = new Step.SetReadOnly(DB2, false, false, Duration.ofMillis(100));
-        Step failing = new Step.AwaitReplicating(DB2, "", Duration.ZERO);
-        ServerSteps steps =
-                new ServerSteps(DB2, FailurePolicy.ABORT, List.of(readOnly, failing), List.of(readOnly, writable));
-        servers.server("db2").before("readStatus", () -> servers.server("db2").before("setReadOnly", released::join));
+        CompletableFuture<Void> callReleased = new CompletableFuture<>();
+        Step setReadOnlyStep = new Step.SetReadOnly(DB2, true, true, Duration.ofMillis(100));
+        Step makeWritableStep = new Step.SetReadOnly(DB2, false, false, Duration.ofMillis(100));
+        Step failingStep = new Step.AwaitReplicating(DB2, "", Duration.ZERO);
+        ServerSteps steps = new ServerSteps(
+                DB2,
+                FailurePolicy.ABORT,
+                List.of(setReadOnlyStep, failingStep),
+                List.of(setReadOnlyStep, makeWritableStep));
+        servers.server("db2")
+                .beforeCall("readStatus", () -> servers.server("db2").beforeCall("setReadOnly", callReleased::join));
 
         PlanReport report = run(Plan.of(Stage.of("Hang", steps)), StepGuard.ALLOW_ALL);
-        released.complete(null);
+        callReleased.complete(null);
         threads.shutdown();
 
         assertThat(threads.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(report.abortedAt().orElseThrow().isRolledBack()).isFalse();
+        assertThat(report.abortingFailure().orElseThrow().isRolledBack()).isFalse();
         assertThat(servers.server("db2").isWritable()).isFalse();
     }
 
     @Test
     void anInternalErrorFailsOnlyTheStepsOfItsServer() {
-        servers.server("db3").before("changeSource", () -> {
+        servers.server("db3").beforeCall("changeSource", () -> {
             throw new IllegalStateException("a bug");
         });
 
@@ -323,7 +333,7 @@ class PlanExecutorTest {
                 .run(plan, guard, step -> progressLines.add(step.describe()));
     }
 
-    private static String withoutTimes(String text) {
+    private static String withZeroDurations(String text) {
         return text.replaceAll("after \\d+ ms", "after 0 ms");
     }
 }

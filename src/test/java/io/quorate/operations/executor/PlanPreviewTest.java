@@ -27,7 +27,7 @@ class PlanPreviewTest {
             + db2
             """);
 
-    private static String statement(Topology topology) {
+    private static String changeSourceSql(Topology topology) {
         Step move = Step.ChangeSource.byGtid(DB2, "", DB1, Positioning.ORACLE_GTID);
         Plan plan = Plan.of(Stage.of("Move", ServerSteps.of(DB2, FailurePolicy.ABORT, move)));
         return PlanPreview.lines(plan, topology).get(0).statements().get(0);
@@ -41,7 +41,9 @@ class PlanPreviewTest {
                 topology.name(),
                 topology.members().stream().map(Member::observation).toList(),
                 key -> key.equals(DB1) ? advertisedHostAnnotations : Annotations.NONE);
-        assertThat(statement(topology)).contains("'db1'");
-        assertThat(statement(topologyWithAdvertisedHost)).contains("'db1.vip'").doesNotContain("'db1'");
+        assertThat(changeSourceSql(topology)).contains("'db1'");
+        assertThat(changeSourceSql(topologyWithAdvertisedHost))
+                .contains("'db1.vip'")
+                .doesNotContain("'db1'");
     }
 }

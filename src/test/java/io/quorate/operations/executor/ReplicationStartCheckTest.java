@@ -26,7 +26,7 @@ class ReplicationStartCheckTest {
             """));
     private final FakeServer replica = servers.server("db2");
 
-    private Optional<String> await(Step.AwaitReplicating step) throws ServerException {
+    private Optional<String> runCheck(Step.AwaitReplicating step) throws ServerException {
         try (ServerConnections connections = new ServerConnections(servers)) {
             return new ReplicationStartCheck(connections, connections.to(REPLICA), new ManualTasks()).await(step);
         }
@@ -41,7 +41,7 @@ class ReplicationStartCheckTest {
         servers.server("db1").commit(NEW_SOURCE_TRANSACTION);
         replica.failOnNextTransaction();
         replica.receiveAfterStatusQueries(3);
-        assertThat(await(Step.AwaitReplicating.withSettleTime(REPLICA, "", TIMEOUT)))
+        assertThat(runCheck(Step.AwaitReplicating.withSettleTime(REPLICA, "", TIMEOUT)))
                 .contains("its SQL thread stopped with error 1062: Duplicate entry");
     }
 
@@ -49,15 +49,15 @@ class ReplicationStartCheckTest {
     void waitsUntilTheReplicaHasAppliedATransaction() throws ServerException {
         servers.server("db1").commit(NEW_SOURCE_TRANSACTION);
         replica.receiveAfterStatusQueries(3);
-        assertThat(await(Step.AwaitReplicating.withSettleTime(REPLICA, "", TIMEOUT)))
+        assertThat(runCheck(Step.AwaitReplicating.withSettleTime(REPLICA, "", TIMEOUT)))
                 .isEmpty();
         assertThat(replica.executed().contains(NEW_SOURCE_TRANSACTION)).isTrue();
         assertThat(statusQueryCount()).isEqualTo(4);
     }
 
     @Test
-    void doesNotWaitForAReplicaThatLacksNothing() throws ServerException {
-        assertThat(await(Step.AwaitReplicating.withSettleTime(REPLICA, "", TIMEOUT)))
+    void doesNotWaitForAReplicaThatIsUpToDate() throws ServerException {
+        assertThat(runCheck(Step.AwaitReplicating.withSettleTime(REPLICA, "", TIMEOUT)))
                 .isEmpty();
         assertThat(statusQueryCount()).isEqualTo(1);
     }
@@ -66,7 +66,7 @@ class ReplicationStartCheckTest {
     void passesOnceBothThreadsRunIfThereIsNoSettleTime() throws ServerException {
         servers.server("db1").commit(NEW_SOURCE_TRANSACTION);
         replica.receiveAfterStatusQueries(3);
-        assertThat(await(new Step.AwaitReplicating(REPLICA, "", TIMEOUT))).isEmpty();
+        assertThat(runCheck(new Step.AwaitReplicating(REPLICA, "", TIMEOUT))).isEmpty();
         assertThat(statusQueryCount()).isEqualTo(1);
         assertThat(servers.server("db1").calls()).isEmpty();
     }
@@ -74,13 +74,14 @@ class ReplicationStartCheckTest {
     @Test
     void failsIfTheThreadsRunButNoEventHasArrivedFromTheSource() throws ServerException {
         replica.withholdFirstEvent();
-        assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ZERO))).isPresent();
+        assertThat(runCheck(new Step.AwaitReplicating(REPLICA, "", Duration.ZERO)))
+                .isPresent();
     }
 
     @Test
     void doesNotWaitForAnUnreachableSource() throws ServerException {
         servers.server("db1").makeUnreachable();
-        assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ofHours(1))))
+        assertThat(runCheck(new Step.AwaitReplicating(REPLICA, "", Duration.ofHours(1))))
                 .contains("it does not replicate yet, because db1:3306 is unreachable");
         assertThat(statusQueryCount())
                 .as("status queries during about one second of waiting")
@@ -91,9 +92,9 @@ class ReplicationStartCheckTest {
     void waitsTheFullTimeoutForAReachableSource() throws ServerException {
         replica.stayDisconnected();
         servers.server("db1").makeUnreachable();
-        await(new Step.AwaitReplicating(REPLICA, "", Duration.ZERO));
+        runCheck(new Step.AwaitReplicating(REPLICA, "", Duration.ZERO));
         servers.server("db1").makeReachable();
-        assertThat(await(new Step.AwaitReplicating(REPLICA, "", Duration.ofMillis(100))))
+        assertThat(runCheck(new Step.AwaitReplicating(REPLICA, "", Duration.ofMillis(100))))
                 .contains("it does not replicate yet: I/O error 2003: cannot connect");
     }
 }

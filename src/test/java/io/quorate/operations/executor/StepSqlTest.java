@@ -23,16 +23,17 @@ class StepSqlTest {
 
     @ParameterizedTest
     @CsvSource({"5.7.22, master", "8.0.25, master", "8.0.26, source", "11.4.5-MariaDB, master"})
-    void usesTheSemiSyncVariableNamesOfTheServerVersion(String version, String variableInfix) {
+    void usesTheSemiSyncVariableNamesOfTheServerVersion(String version, String sourceKeyword) {
         assertThat(dryRun(version, new Step.SetSemiSync(SERVER, Step.SetSemiSync.Side.SOURCE, true)))
-                .containsExactly("SET GLOBAL rpl_semi_sync_" + variableInfix + "_enabled = 1");
+                .containsExactly("SET GLOBAL rpl_semi_sync_" + sourceKeyword + "_enabled = 1");
     }
 
     @ParameterizedTest
     @CsvSource({"8.0.31, SLAVE", "8.4.0, REPLICA", "11.4.5-MariaDB, SLAVE"})
     void disablesEventsWithTheSyntaxOfTheServerVersion(String version, String keyword) {
-        ServerAction disable = new ServerAction.SwitchEvents(List.of(new ScheduledEvents.Name("shop", "purge")), false);
-        assertThat(dryRun(version, new Step.Perform(SERVER, disable)))
+        ServerAction disableEvents =
+                new ServerAction.SwitchEvents(List.of(new ScheduledEvents.Name("shop", "purge")), false);
+        assertThat(dryRun(version, new Step.Perform(SERVER, disableEvents)))
                 .anyMatch(sql -> sql.endsWith("DISABLE ON " + keyword));
     }
 

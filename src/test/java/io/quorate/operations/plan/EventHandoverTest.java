@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class EventHandoverTest {
 
-    private static Instance server(String keywords) {
-        return Topologies.parse("db1 " + keywords)
+    private static Instance server(String topologyKeywords) {
+        return Topologies.parse("db1 " + topologyKeywords)
                 .members()
                 .iterator()
                 .next()
@@ -23,7 +23,7 @@ class EventHandoverTest {
         EventHandover handover = new EventHandover(server("runs-event=job"), server("has-event=job"), false);
         assertThat(List.of(handover.disablePlan(), handover.enablePlan(), handover.restorePlan()))
                 .allMatch(Plan::isEmpty);
-        assertThat(handover.obstacle()).isEmpty();
+        assertThat(handover.blockingReason()).isEmpty();
         assertThat(handover.warning()).isPresent();
     }
 

@@ -34,7 +34,7 @@ class ReplicationCompatibilityTest {
     }
 
     @Test
-    void anOlderReplicaCannotFollowANewerSource() {
+    void anOlderReplicaCannotReplicateFromANewerSource() {
         assertThat(incompatibilities("version=5.7.22", "version=8.0.31"))
                 .containsExactly("db2:3306 (5.7) is older than db3:3306 (8.0)");
         assertThat(incompatibilities("version=8.0.31", "version=5.7.22")).isEmpty();
@@ -47,7 +47,7 @@ class ReplicationCompatibilityTest {
     }
 
     @Test
-    void aStatementLoggingReplicaCannotFollowARowLoggingSource() {
+    void aStatementFormatReplicaCannotReplicateFromARowFormatSource() {
         assertThat(incompatibilities("format=STATEMENT", "format=ROW"))
                 .containsExactly("db2:3306 has binlog_format STATEMENT and cannot apply ROW events from db3:3306");
         assertThat(incompatibilities("format=STATEMENT no-log-updates", "format=ROW"))
@@ -74,20 +74,22 @@ class ReplicationCompatibilityTest {
     void filtersAreCheckedOnlyWhenEnabled() {
         assertThat(incompatibilities("", "filtered")).isEmpty();
         Topology topology = siblings("", "filtered");
-        ReplicationCompatibility strict = new ReplicationCompatibility(true, Duration.ofSeconds(20), false);
-        assertThat(strict.incompatibilities(instance(topology, "db2"), instance(topology, "db3")))
+        ReplicationCompatibility rulesThatCheckFilters =
+                new ReplicationCompatibility(true, Duration.ofSeconds(20), false);
+        assertThat(rulesThatCheckFilters.incompatibilities(instance(topology, "db2"), instance(topology, "db3")))
                 .containsExactly("db3:3306 has replication filters and db2:3306 has none");
-        assertThat(strict.canReplicateFrom(instance(topology, "db3"), instance(topology, "db2")))
+        assertThat(rulesThatCheckFilters.canReplicateFrom(instance(topology, "db3"), instance(topology, "db2")))
                 .isTrue();
     }
 
     @Test
-    void anOlderReplicaMayFollowANewerSourceIfConfigured() {
+    void anOlderReplicaMayReplicateFromANewerSourceIfConfigured() {
         Topology topology = siblings("version=5.7.44", "version=8.0.31");
-        ReplicationCompatibility lenient = new ReplicationCompatibility(false, Duration.ofSeconds(20), true);
+        ReplicationCompatibility rulesThatAllowOlderReplicas =
+                new ReplicationCompatibility(false, Duration.ofSeconds(20), true);
         assertThat(RULES.canReplicateFrom(instance(topology, "db2"), instance(topology, "db3")))
                 .isFalse();
-        assertThat(lenient.incompatibilities(instance(topology, "db2"), instance(topology, "db3")))
+        assertThat(rulesThatAllowOlderReplicas.incompatibilities(instance(topology, "db2"), instance(topology, "db3")))
                 .isEmpty();
     }
 
@@ -101,6 +103,8 @@ class ReplicationCompatibilityTest {
     }
 
     private static Instance instance(Topology topology, String name) {
-        return topology.member(Topologies.key(name)).flatMap(m -> m.instance()).orElseThrow();
+        return topology.member(Topologies.key(name))
+                .flatMap(member -> member.instance())
+                .orElseThrow();
     }
 }

@@ -30,12 +30,12 @@ class CorrelationTest {
     private List<Kind> logKinds = List.of(Kind.BINARY_LOG, Kind.RELAY_LOG);
     private Runnable onSleep = () -> {};
 
-    private static String pseudoGtid(int n) {
-        return "Query drop view `m`.`asc:%04d`".formatted(n);
+    private static String pseudoGtid(int number) {
+        return "Query drop view `m`.`asc:%04d`".formatted(number);
     }
 
-    private static String row(int n) {
-        return "Query insert " + n;
+    private static String insertEvent(int number) {
+        return "Query insert " + number;
     }
 
     private Optional<String> correlate(boolean isPrecheck) throws ServerException {
@@ -55,33 +55,33 @@ class CorrelationTest {
     @ValueSource(ints = {1, 2, 3, 5, 100})
     void matchesAcrossDifferentFileBoundaries(int pageSize) throws ServerException {
         eventsPerPage = pageSize;
-        replica.file("r.000001", pseudoGtid(1), row(1), row(2))
-                .file("r.000002", row(3), pseudoGtid(2), row(4))
-                .file("r.000003", row(5), row(6));
-        target.file("d.000017", pseudoGtid(1), row(1), row(2), row(3), pseudoGtid(2))
-                .file("d.000018", row(4), row(5))
-                .file("d.000019", row(6), row(7), row(8));
+        replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1), insertEvent(2))
+                .addBinaryLog("r.000002", insertEvent(3), pseudoGtid(2), insertEvent(4))
+                .addBinaryLog("r.000003", insertEvent(5), insertEvent(6));
+        target.addBinaryLog("d.000017", pseudoGtid(1), insertEvent(1), insertEvent(2), insertEvent(3), pseudoGtid(2))
+                .addBinaryLog("d.000018", insertEvent(4), insertEvent(5))
+                .addBinaryLog("d.000019", insertEvent(6), insertEvent(7), insertEvent(8));
         assertMatchesAt("d.000019", 24);
     }
 
     @Test
     void matchesAtTheNewFileAfterTheTargetRotates() throws ServerException {
-        replica.file("r.000001", pseudoGtid(1), row(1));
-        target.file("d.000001", pseudoGtid(1), row(1)).file("d.000002");
+        replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1));
+        target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1)).addBinaryLog("d.000002");
         assertMatchesAt("d.000002", 4);
     }
 
     @Test
     void matchesAtTheEndOfTheTargetLogWhenBothLogsEnd() throws ServerException {
-        replica.file("r.000001", pseudoGtid(1), row(1));
-        target.file("d.000001", pseudoGtid(1), row(1));
+        replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1));
+        target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1));
         assertMatchesAt("d.000001", 34);
     }
 
     @Test
     void refusesWhenTheTargetPurgedThePseudoGtidEntry() throws ServerException {
-        replica.file("r.000001", pseudoGtid(1), row(1));
-        target.file("d.000002", row(2), pseudoGtid(2), row(3));
+        replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1));
+        target.addBinaryLog("d.000002", insertEvent(2), pseudoGtid(2), insertEvent(3));
         assertThat(correlate(false))
                 .contains("the binary logs of db3:3306 lack 'drop view `m`.`asc:0001`', the last Pseudo-GTID entry"
                         + " of db2:3306: the target is lagging, has purged the entry, or never received it");
@@ -89,50 +89,53 @@ class CorrelationTest {
 
     @Test
     void fallsBackToRelayLogsWhenTheBinlogHasNoEntry() throws ServerException {
-        replica.file("r.000001", row(1));
-        replica.relayFile("relay.000004", "Rotate x", pseudoGtid(1)).relayFile("relay.000005", row(1));
-        target.file("d.000001", pseudoGtid(1), row(1), row(2));
+        replica.addBinaryLog("r.000001", insertEvent(1));
+        replica.addRelayLog("relay.000004", "Rotate x", pseudoGtid(1)).addRelayLog("relay.000005", insertEvent(1));
+        target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1), insertEvent(2));
         assertMatchesAt("d.000001", 34);
     }
 
     @Test
     void ignoresUnappliedRelayLogEvents() throws ServerException {
         logKinds = List.of(Kind.RELAY_LOG);
-        replica.relayFile("relay.000005", pseudoGtid(1), row(1), row(2), row(3)).executedUpTo("relay.000005", 34);
-        target.file("d.000001", pseudoGtid(1), row(1), row(2));
+        replica.addRelayLog("relay.000005", pseudoGtid(1), insertEvent(1), insertEvent(2), insertEvent(3))
+                .setExecutedCoordinates("relay.000005", 34);
+        target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1), insertEvent(2));
         assertMatchesAt("d.000001", 34);
     }
 
     @Test
     void refusesAPositionInsideAnEvent() throws ServerException {
         logKinds = List.of(Kind.RELAY_LOG);
-        replica.relayFile("relay.000005", pseudoGtid(1), row(1), row(2)).executedUpTo("relay.000005", 30);
-        target.file("d.000001", pseudoGtid(1), row(1), row(2), row(3));
+        replica.addRelayLog("relay.000005", pseudoGtid(1), insertEvent(1), insertEvent(2))
+                .setExecutedCoordinates("relay.000005", 30);
+        target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1), insertEvent(2), insertEvent(3));
         assertThat(correlate(false).orElseThrow())
                 .contains("no event of db2:3306 begins at its executed position relay.000005:30");
     }
 
     @Test
     void refusesWithoutAnyPseudoGtidEntry() throws ServerException {
-        replica.file("r.000001", row(1)).relayFile("relay.000001", row(1));
-        target.file("d.000001", pseudoGtid(1), row(1));
+        replica.addBinaryLog("r.000001", insertEvent(1)).addRelayLog("relay.000001", insertEvent(1));
+        target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1));
         assertThat(correlate(false)).contains("there is no Pseudo-GTID entry in its relay logs up to relay.000001:24");
     }
 
     @Test
     void waitsForALaggingTargetThatReplicates() throws ServerException {
-        replica.file("r.000001", pseudoGtid(1), row(1), row(2));
-        target.file("d.000001").replicates(true);
-        List<String> pendingEvents = new ArrayList<>(List.of(pseudoGtid(1), row(1), row(2), row(3)));
-        onSleep = () -> target.write("d.000001", pendingEvents.remove(0));
+        replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1), insertEvent(2));
+        target.addBinaryLog("d.000001").setReplicating(true);
+        List<String> pendingEvents =
+                new ArrayList<>(List.of(pseudoGtid(1), insertEvent(1), insertEvent(2), insertEvent(3)));
+        onSleep = () -> target.appendEvents("d.000001", pendingEvents.remove(0));
         assertMatchesAt("d.000001", 44);
         assertThat(pendingEvents).isNotEmpty();
     }
 
     @Test
     void refusesALaggingTargetThatIsStopped() throws ServerException {
-        replica.file("r.000001", pseudoGtid(1), row(1), row(2));
-        target.file("d.000001", pseudoGtid(1), row(1));
+        replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1), insertEvent(2));
+        target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1));
         assertThat(correlate(false))
                 .contains("db3:3306 is behind db2:3306, which has executed more: r.000001:34 Query 'insert 2' of"
                         + " server 1; match db3:3306 below db2:3306 instead");
@@ -140,8 +143,8 @@ class CorrelationTest {
 
     @Test
     void reportsBothEventsWhenTheLogsDiffer() throws ServerException {
-        replica.file("r.000001", pseudoGtid(1), row(1), row(2));
-        target.file("d.000001", pseudoGtid(1), row(1), row(3));
+        replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1), insertEvent(2));
+        target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1), insertEvent(3));
         assertThat(correlate(false))
                 .contains("the logs of db2:3306 and db3:3306 differ after 2 matching events: the replica has"
                         + " r.000001:34 Query 'insert 2' of server 1, the target has d.000001:34 Query"
@@ -150,39 +153,41 @@ class CorrelationTest {
 
     @Test
     void resumesWhereThePrecheckStopped() throws ServerException {
-        replica.file("r.000001", pseudoGtid(1), row(1));
-        target.file("d.000001", pseudoGtid(1)).replicates(true);
+        replica.addBinaryLog("r.000001", pseudoGtid(1), insertEvent(1));
+        target.addBinaryLog("d.000001", pseudoGtid(1)).setReplicating(true);
         assertThat(correlate(true)).isEmpty();
         assertThat(correlationCache.matchedCoordinates(REPLICA, TARGET)).isEmpty();
-        replica.write("r.000001", row(2));
-        target.write("d.000001", row(1), row(2), row(3));
-        replica.reads = 0;
+        replica.appendEvents("r.000001", insertEvent(2));
+        target.appendEvents("d.000001", insertEvent(1), insertEvent(2), insertEvent(3));
+        replica.readCount = 0;
         assertMatchesAt("d.000001", 44);
-        assertThat(replica.reads).as("reads of the replica's log").isLessThan(4);
+        assertThat(replica.readCount).as("reads of the replica's log").isLessThan(4);
     }
 
     @Test
     void toleratesARelayLogPurgedSinceThePrecheck() throws ServerException {
         logKinds = List.of(Kind.RELAY_LOG);
-        replica.relayFile("relay.000001", pseudoGtid(1), row(1));
-        target.file("d.000001", pseudoGtid(1), row(1), pseudoGtid(2), row(2), row(3));
+        replica.addRelayLog("relay.000001", pseudoGtid(1), insertEvent(1));
+        target.addBinaryLog("d.000001", pseudoGtid(1), insertEvent(1), pseudoGtid(2), insertEvent(2), insertEvent(3));
         assertThat(correlate(true)).isEmpty();
-        replica.purge("relay.000001").relayFile("relay.000002", pseudoGtid(2), row(2));
+        replica.purge("relay.000001").addRelayLog("relay.000002", pseudoGtid(2), insertEvent(2));
         assertMatchesAt("d.000001", 54);
     }
 
     @Test
-    void findsAscendingEntriesByBinarySearch() throws ServerException {
-        replica.file("r.000001", pseudoGtid(5), row(1));
+    void usesBinarySearchIfPseudoGtidEntriesAreAscending() throws ServerException {
+        replica.addBinaryLog("r.000001", pseudoGtid(5), insertEvent(1));
         for (int i = 1; i <= 100; i++) {
-            target.file(
+            target.addBinaryLog(
                     "d.%06d".formatted(i),
-                    i % 3 == 0 ? row(i) : pseudoGtid(i * 2 - 1),
-                    row(i),
-                    i == 3 ? pseudoGtid(5) : row(0));
+                    i % 3 == 0 ? insertEvent(i) : pseudoGtid(i * 2 - 1),
+                    insertEvent(i),
+                    i == 3 ? pseudoGtid(5) : insertEvent(0));
         }
-        target.write("d.000003", row(1), row(7));
+        target.appendEvents("d.000003", insertEvent(1), insertEvent(7));
         assertMatchesAt("d.000003", 54);
-        assertThat(target.reads).as("reads needed to search 100 binary logs").isLessThan(40);
+        assertThat(target.readCount)
+                .as("reads needed to search 100 binary logs")
+                .isLessThan(40);
     }
 }

@@ -31,25 +31,25 @@ final class FakeLogs implements LogServer, EmptyLogs {
     private final Map<String, List<BinlogEvent>> binaryLogFiles = new TreeMap<>();
     private final Map<String, List<BinlogEvent>> relayLogFiles = new TreeMap<>();
     private boolean isReplicating;
-    private BinlogCoordinates executed = BinlogCoordinates.NONE;
-    int reads;
+    private BinlogCoordinates executedCoordinates = BinlogCoordinates.NONE;
+    int readCount;
 
     /** Creates a binary log with the given events. */
-    FakeLogs file(String name, String... lines) {
+    FakeLogs addBinaryLog(String name, String... lines) {
         binaryLogFiles.put(name, new ArrayList<>(List.of(formatDescription(name, Kind.BINARY_LOG))));
-        return write(name, lines);
+        return appendEvents(name, lines);
     }
 
-    FakeLogs write(String name, String... lines) {
-        add(eventsOf(name), name, Kind.BINARY_LOG, lines);
+    FakeLogs appendEvents(String name, String... lines) {
+        addEvents(eventsOf(name), name, Kind.BINARY_LOG, lines);
         return this;
     }
 
     /** Creates a relay log with the given events and marks all of them as executed. */
-    FakeLogs relayFile(String name, String... lines) {
+    FakeLogs addRelayLog(String name, String... lines) {
         relayLogFiles.put(name, new ArrayList<>(List.of(formatDescription(name, Kind.RELAY_LOG))));
-        add(relayLogFiles.get(name), name, Kind.RELAY_LOG, lines);
-        executed = BinlogCoordinates.relay(name, end(relayLogFiles.get(name)));
+        addEvents(relayLogFiles.get(name), name, Kind.RELAY_LOG, lines);
+        executedCoordinates = BinlogCoordinates.relay(name, endPosition(relayLogFiles.get(name)));
         return this;
     }
 
@@ -57,8 +57,8 @@ final class FakeLogs implements LogServer, EmptyLogs {
         return binaryLogFiles.getOrDefault(name, new ArrayList<>());
     }
 
-    FakeLogs executedUpTo(String file, long position) {
-        executed = BinlogCoordinates.relay(file, position);
+    FakeLogs setExecutedCoordinates(String file, long position) {
+        executedCoordinates = BinlogCoordinates.relay(file, position);
         return this;
     }
 
@@ -68,7 +68,7 @@ final class FakeLogs implements LogServer, EmptyLogs {
         return this;
     }
 
-    FakeLogs replicates(boolean isReplicating) {
+    FakeLogs setReplicating(boolean isReplicating) {
         this.isReplicating = isReplicating;
         return this;
     }
@@ -77,9 +77,9 @@ final class FakeLogs implements LogServer, EmptyLogs {
         return new BinlogEvent(new BinlogCoordinates(name, 4, kind), "Format_desc", 99, 14, "Server ver: 8");
     }
 
-    private static void add(List<BinlogEvent> events, String file, Kind kind, String... lines) {
+    private static void addEvents(List<BinlogEvent> events, String file, Kind kind, String... lines) {
         for (String line : lines) {
-            long position = end(events);
+            long position = endPosition(events);
             int spaceIndex = line.indexOf(' ');
             events.add(new BinlogEvent(
                     new BinlogCoordinates(file, position, kind),
@@ -90,7 +90,7 @@ final class FakeLogs implements LogServer, EmptyLogs {
         }
     }
 
-    private static long end(List<BinlogEvent> events) {
+    private static long endPosition(List<BinlogEvent> events) {
         return events.isEmpty()
                 ? 4
                 : events.get(events.size() - 1).coordinates().position() + 10;
@@ -104,30 +104,33 @@ final class FakeLogs implements LogServer, EmptyLogs {
     @Override
     public Optional<BinlogCoordinates> logEnd() {
         return binaryLogFiles.keySet().stream()
-                .reduce((a, b) -> b)
-                .map(name -> BinlogCoordinates.binary(name, end(eventsOf(name))));
+                .reduce((earlier, later) -> later)
+                .map(name -> BinlogCoordinates.binary(name, endPosition(eventsOf(name))));
     }
 
     @Override
     public ReplicationStatus status() {
-        ThreadState sql = isReplicating ? ThreadState.RUNNING : ThreadState.STOPPED;
+        ThreadState threadState = isReplicating ? ThreadState.RUNNING : ThreadState.STOPPED;
         return new ReplicationStatus(
-                executed.isEmpty() && !isReplicating ? List.of() : List.of(channel(sql)), Optional.empty(), true, true);
+                executedCoordinates.isEmpty() && !isReplicating ? List.of() : List.of(channel(threadState)),
+                Optional.empty(),
+                true,
+                true);
     }
 
-    private ReplicationChannel channel(ThreadState sql) {
+    private ReplicationChannel channel(ThreadState threadState) {
         return new ReplicationChannel(
                 "",
                 new InstanceKey("source", 3306),
                 "",
                 "repl",
-                sql,
-                sql,
+                threadState,
+                threadState,
                 ReplicationError.NONE,
                 ReplicationError.NONE,
                 BinlogCoordinates.NONE,
                 BinlogCoordinates.NONE,
-                executed,
+                executedCoordinates,
                 Optional.empty(),
                 ReplicationChannel.Positioning.FILE_AND_POSITION,
                 ReplicationLag.UNKNOWN,
@@ -139,32 +142,32 @@ final class FakeLogs implements LogServer, EmptyLogs {
     @Override
     public List<BinaryLogFile> list() {
         return binaryLogFiles.keySet().stream()
-                .map(name -> new BinaryLogFile(name, end(eventsOf(name))))
+                .map(name -> new BinaryLogFile(name, endPosition(eventsOf(name))))
                 .toList();
     }
 
     @Override
     public List<BinlogEvent> events(BinlogCoordinates from, String channel, int limit) throws ServerException {
-        reads++;
+        readCount++;
         List<BinlogEvent> fileEvents =
                 (from.kind() == Kind.RELAY_LOG ? relayLogFiles : binaryLogFiles).get(from.file());
         if (fileEvents == null) {
-            throw noSuchPosition(from);
+            throw noSuchPositionError(from);
         }
-        int first = 0;
-        while (first < fileEvents.size()
-                && fileEvents.get(first).coordinates().position() < Math.max(4, from.position())) {
-            first++;
+        int firstIndex = 0;
+        while (firstIndex < fileEvents.size()
+                && fileEvents.get(firstIndex).coordinates().position() < Math.max(4, from.position())) {
+            firstIndex++;
         }
-        boolean isEventStart = first < fileEvents.size()
-                && fileEvents.get(first).coordinates().position() == Math.max(4, from.position());
+        boolean isEventStart = firstIndex < fileEvents.size()
+                && fileEvents.get(firstIndex).coordinates().position() == Math.max(4, from.position());
         if (!isEventStart) {
-            throw noSuchPosition(from);
+            throw noSuchPositionError(from);
         }
-        return fileEvents.subList(first, Math.min(fileEvents.size(), first + limit));
+        return fileEvents.subList(firstIndex, Math.min(fileEvents.size(), firstIndex + limit));
     }
 
-    private static ServerException noSuchPosition(BinlogCoordinates from) {
+    private static ServerException noSuchPositionError(BinlogCoordinates from) {
         String message = "Could not find target log: " + from;
         return new ServerException(
                 new ProbeFailure(ProbeFailure.Kind.SERVER_ERROR, message, false), 1220, new Exception(message));

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class PositionWatchTest {
 
-    private static final BinlogCoordinates EXECUTED = BinlogCoordinates.binary("bin.000002", 900);
+    private static final BinlogCoordinates EXECUTED_COORDINATES = BinlogCoordinates.binary("bin.000002", 900);
 
     private final ManualTasks tasks = new ManualTasks();
 
-    private CompletionStage<Checked<BinlogCoordinates>> watch(String channel, String server, long position) {
+    private CompletionStage<Checked<BinlogCoordinates>> awaitPosition(String channel, String server, long position) {
         Topology topology = Topologies.parse("db1 primary\n+ db2 read=bin.000002:900 exec=bin.000002:900");
         FakeServers servers = FakeServers.of(topology);
         servers.server("db2").setChannelName(channel);
@@ -44,27 +44,30 @@ class PositionWatchTest {
 
     @Test
     void returnsThePositionOfTheDefaultChannel() {
-        assertThat(tasks.await(watch("", "db2", 4)).value()).contains(EXECUTED);
+        assertThat(tasks.await(awaitPosition("", "db2", 4)).value()).contains(EXECUTED_COORDINATES);
     }
 
     @Test
     void returnsThePositionOfANamedChannel() {
-        assertThat(tasks.await(watch("eu", "db2", 4)).value()).contains(EXECUTED);
+        assertThat(tasks.await(awaitPosition("eu", "db2", 4)).value()).contains(EXECUTED_COORDINATES);
     }
 
     @Test
     void refusesAPrimary() {
-        assertThat(tasks.await(watch("", "db1", 4)).refusal().orElseThrow().code())
+        assertThat(tasks.await(awaitPosition("", "db1", 4))
+                        .refusal()
+                        .orElseThrow()
+                        .code())
                 .isEqualTo(RefusalCode.NOT_A_REPLICA);
     }
 
     @Test
     void pollsUntilTheTimeout() {
-        CompletionStage<Checked<BinlogCoordinates>> result = watch("", "db2", 901);
+        CompletionStage<Checked<BinlogCoordinates>> result = awaitPosition("", "db2", 901);
 
         tasks.sleep(Duration.ofSeconds(4));
         assertThat(result).isNotDone();
         tasks.sleep(Duration.ofSeconds(1));
-        assertThat(tasks.await(result).refusal().orElseThrow().code()).isEqualTo(RefusalCode.LAGS);
+        assertThat(tasks.await(result).refusal().orElseThrow().code()).isEqualTo(RefusalCode.REPLICATION_LAG);
     }
 }

@@ -30,7 +30,8 @@ class BinlogPurgeTest {
     @Test
     void refusesAndListsTheHostsIfAnUnknownClientReadsTheBinlog() throws ServerException {
         assertThat(purge("bin.000002", OptionalInt.of(1)))
-                .contains("2 connection(s) read its binary log, but it has only 1 known replica(s); the readers' hosts: [db2, backup]");
+                .contains(
+                        "2 connection(s) read its binary log, but it has only 1 known replica(s); the readers' hosts: [db2, backup]");
         assertThat(logs.files).hasSize(3);
         assertThat(purge("bin.000002", OptionalInt.empty())).isEmpty();
     }
@@ -42,8 +43,8 @@ class BinlogPurgeTest {
     }
 
     @Test
-    void reportsFilesThatTheServerKept() throws ServerException {
-        logs.inUse = Optional.of("bin.000001");
+    void reportsFilesThatTheServerDidNotPurge() throws ServerException {
+        logs.fileInUse = Optional.of("bin.000001");
         assertThat(purge("bin.000003", OptionalInt.of(2)))
                 .get()
                 .asString()
@@ -53,7 +54,7 @@ class BinlogPurgeTest {
     private static final class FakeLogs implements EmptyLogs {
 
         private List<String> files = List.of("bin.000001", "bin.000002", "bin.000003");
-        private Optional<String> inUse = Optional.empty();
+        private Optional<String> fileInUse = Optional.empty();
 
         @Override
         public List<BinaryLogFile> list() {
@@ -62,8 +63,8 @@ class BinlogPurgeTest {
 
         @Override
         public void purgeTo(String file) {
-            String oldest = inUse.orElse(file);
-            files = new ArrayList<>(files.subList(files.indexOf(oldest), files.size()));
+            String oldestRemainingFile = fileInUse.orElse(file);
+            files = new ArrayList<>(files.subList(files.indexOf(oldestRemainingFile), files.size()));
         }
 
         @Override

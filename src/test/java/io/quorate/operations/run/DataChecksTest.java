@@ -58,7 +58,7 @@ class DataChecksTest {
     }
 
     @Test
-    void allowsTheMoveIfTheReplicasPositionIsPastItsOwnEvents() {
+    void allowsTheMoveIfTheReplicaIsPastAllEventsWithItsOwnServerId() {
         assertThat(refusal("server-id=3 gtid=0-1-38,1-3-2")).isEmpty();
     }
 }

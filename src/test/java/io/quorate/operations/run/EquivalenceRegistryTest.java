@@ -22,15 +22,15 @@ class EquivalenceRegistryTest {
     @Test
     void findsEquivalentCoordinatesInBothDirections() {
         registry.add(coordinatesOn("db1", 10), coordinatesOn("db2", 20), NOW);
-        assertThat(registry.of(
+        assertThat(registry.find(
                         coordinatesOn("db1", 10).server(),
                         coordinatesOn("db1", 10).coordinates()))
                 .containsExactly(coordinatesOn("db2", 20));
-        assertThat(registry.of(
+        assertThat(registry.find(
                         coordinatesOn("db2", 20).server(),
                         coordinatesOn("db2", 20).coordinates()))
                 .containsExactly(coordinatesOn("db1", 10));
-        assertThat(registry.of(
+        assertThat(registry.find(
                         coordinatesOn("db1", 11).server(),
                         coordinatesOn("db1", 11).coordinates()))
                 .isEmpty();
@@ -40,7 +40,7 @@ class EquivalenceRegistryTest {
     void entriesExpireAfterADay() {
         registry.add(coordinatesOn("db1", 10), coordinatesOn("db2", 20), NOW);
         registry.add(coordinatesOn("db1", 11), coordinatesOn("db2", 21), NOW.plus(Duration.ofHours(25)));
-        assertThat(registry.of(
+        assertThat(registry.find(
                         coordinatesOn("db1", 10).server(),
                         coordinatesOn("db1", 10).coordinates()))
                 .isEmpty();

@@ -12,7 +12,7 @@ import java.util.Optional;
 final class FakeHistory implements TransactionHistory {
 
     @Override
-    public void continueNumbering() {}
+    public void continueSequenceNumbers() {}
 
     @Override
     public void mergeBinlogPosition() {}

@@ -45,9 +45,9 @@ public final class FakeServer {
     private final List<String> calls = new ArrayList<>();
     private final Map<String, Runnable> actionsByCall = new HashMap<>();
     private final Map<String, ServerException> failuresByCall = new HashMap<>();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CountDownLatch connectionClosed = new CountDownLatch(1);
     private Optional<GtidSet> executed;
-    private Optional<GtidSet> received;
+    private Optional<GtidSet> receivedGtids;
     private Optional<InstanceKey> source;
     private boolean isIoThreadRunning;
     private boolean isSqlThreadRunning;
@@ -56,12 +56,12 @@ public final class FakeServer {
     private int statusQueriesBeforeReceiving;
     private Optional<BinlogCoordinates> executedCoordinates = Optional.empty();
     private boolean isApplierPaused;
-    private volatile boolean awaitsFirstEvent;
-    volatile boolean endsWaitsEarly;
+    private volatile boolean isFirstEventWithheld;
+    volatile boolean gtidWaitsAlwaysSucceed;
     private volatile boolean waitsInRealTime;
-    private int blockageChecks;
+    private int blockageCheckCount;
     private Optional<Blockage> blockage = Optional.empty();
-    private boolean isDiverged;
+    private boolean failsOnNextTransaction;
     private ReplicationError sqlError = ReplicationError.NONE;
     private boolean isUp;
     private boolean readOnly;
@@ -76,12 +76,14 @@ public final class FakeServer {
         this.instance = instance;
         this.isUp = isUp;
         this.executed = instance.gtid().executed();
-        this.received = instance.channel().flatMap(ReplicationChannel::retrievedGtids);
+        this.receivedGtids = instance.channel().flatMap(ReplicationChannel::retrievedGtids);
         this.source = instance.channel().map(ReplicationChannel::source);
-        this.isIoThreadRunning =
-                instance.channel().map(c -> c.ioThread() != ThreadState.STOPPED).orElse(false);
-        this.isSqlThreadRunning =
-                instance.channel().map(c -> c.sqlThread().isRunning()).orElse(false);
+        this.isIoThreadRunning = instance.channel()
+                .map(channel -> channel.ioThread() != ThreadState.STOPPED)
+                .orElse(false);
+        this.isSqlThreadRunning = instance.channel()
+                .map(channel -> channel.sqlThread().isRunning())
+                .orElse(false);
         this.readOnly = instance.isReadOnly();
         this.channelTemplate = instance.channel();
     }
@@ -116,15 +118,15 @@ public final class FakeServer {
     }
 
     /** Runs the action once, before the next call of this name. */
-    public synchronized void before(String call, Runnable action) {
+    public synchronized void beforeCall(String call, Runnable action) {
         actionsByCall.put(call, action);
     }
 
     /** Makes the next call with this name hang until the connection is closed, and then time out. */
     public void hangOn(String call) {
-        before(call, () -> {
+        beforeCall(call, () -> {
             try {
-                closed.await();
+                connectionClosed.await();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -138,15 +140,15 @@ public final class FakeServer {
     }
 
     /**
-     * Blocks the SQL thread until {@link #unblock} is called. Depending on the cause, the thread applies nothing,
+     * Blocks the SQL thread until {@link #unblockSqlThread} is called. Depending on the cause, the thread applies nothing,
      * cannot be stopped, or both.
      */
-    public synchronized void block(Blockage cause) {
+    public synchronized void blockSqlThread(Blockage cause) {
         blockage = Optional.of(cause);
         isApplierPaused = cause != Blockage.BACKUP_LOCK;
     }
 
-    public synchronized void unblock() {
+    public synchronized void unblockSqlThread() {
         blockage = Optional.empty();
         isApplierPaused = false;
     }
@@ -158,28 +160,28 @@ public final class FakeServer {
 
     /** Makes the I/O thread report that it is connected but has received no event from the source. */
     public void withholdFirstEvent() {
-        awaitsFirstEvent = true;
+        isFirstEventWithheld = true;
     }
 
     /** Makes every GTID wait succeed, as MariaDB does once the sequence number is reached, even if transactions are missing. */
-    public void endWaitsEarly() {
-        endsWaitsEarly = true;
+    public void makeGtidWaitsAlwaysSucceed() {
+        gtidWaitsAlwaysSucceed = true;
     }
 
-    boolean finishWait(boolean isDone, Duration limit) {
-        if (!isDone && waitsInRealTime) {
-            LockSupport.parkNanos(limit.toNanos());
+    boolean simulateWait(boolean isConditionMet, Duration timeout) {
+        if (!isConditionMet && waitsInRealTime) {
+            LockSupport.parkNanos(timeout.toNanos());
         }
-        return isDone;
+        return isConditionMet;
     }
 
     /** Returns how often the server was queried for what blocks its SQL thread. */
-    public synchronized int blockageChecks() {
-        return blockageChecks;
+    public synchronized int blockageCheckCount() {
+        return blockageCheckCount;
     }
 
     synchronized Optional<Blockage> blockage() {
-        blockageChecks++;
+        blockageCheckCount++;
         return blockage;
     }
 
@@ -191,18 +193,18 @@ public final class FakeServer {
     }
 
     /** Models MySQL, which keeps the relay logs if the source is changed while only the SQL thread is running. */
-    synchronized boolean changeSourceKeepingRelayLogs(InstanceKey to) {
-        boolean isPossible =
+    synchronized boolean changeSourceKeepingRelayLogs(InstanceKey newSource) {
+        boolean canKeepRelayLogs =
                 isSqlThreadRunning && !isIoThreadRunning && !instance.version().isMariaDb();
-        if (isPossible) {
-            source = Optional.of(to);
+        if (canKeepRelayLogs) {
+            source = Optional.of(newSource);
         }
-        return isPossible;
+        return canKeepRelayLogs;
     }
 
     /** Makes the next new transaction stop the SQL thread with a duplicate-key error. */
     public synchronized void failOnNextTransaction() {
-        isDiverged = true;
+        failsOnNextTransaction = true;
     }
 
     /** Keeps the I/O thread disconnected until a reconnect is requested, as a long retry interval would. */
@@ -210,7 +212,7 @@ public final class FakeServer {
         staysDisconnected = true;
     }
 
-    synchronized void retryNow() {
+    synchronized void allowReconnect() {
         staysDisconnected = false;
     }
 
@@ -220,8 +222,8 @@ public final class FakeServer {
     }
 
     /** Sets the executed coordinates in the source's binary log. */
-    public synchronized void setExecutedCoordinates(BinlogCoordinates end) {
-        executedCoordinates = Optional.of(end);
+    public synchronized void setExecutedCoordinates(BinlogCoordinates coordinates) {
+        executedCoordinates = Optional.of(coordinates);
     }
 
     /** Stops the I/O thread, as an operator would. */
@@ -277,7 +279,7 @@ public final class FakeServer {
         return source.isPresent() && isIoThreadRunning && isSqlThreadRunning;
     }
 
-    public synchronized boolean isIoRunning() {
+    public synchronized boolean isIoThreadRunning() {
         return isIoThreadRunning;
     }
 
@@ -290,8 +292,8 @@ public final class FakeServer {
     }
 
     /** Sets the channel to use if this server has none and later becomes a replica. */
-    synchronized void setDefaultChannelTemplate(ReplicationChannel other) {
-        channelTemplate = channelTemplate.or(() -> Optional.of(other));
+    synchronized void setDefaultChannelTemplate(ReplicationChannel template) {
+        channelTemplate = channelTemplate.or(() -> Optional.of(template));
     }
 
     // Called by gateways.
@@ -301,7 +303,7 @@ public final class FakeServer {
         Runnable action;
         synchronized (this) {
             calls.add(call);
-            action = actionsByCall.remove(nameOf(call));
+            action = actionsByCall.remove(callNameOf(call));
         }
         if (action != null) {
             action.run();
@@ -310,14 +312,14 @@ public final class FakeServer {
             if (!isUp) {
                 throw error(ProbeFailure.Kind.REFUSED, key + " refused or broke the connection");
             }
-            ServerException failure = failuresByCall.get(nameOf(call));
+            ServerException failure = failuresByCall.get(callNameOf(call));
             if (failure != null) {
                 throw failure;
             }
         }
     }
 
-    private static String nameOf(String call) {
+    private static String callNameOf(String call) {
         int spaceIndex = call.indexOf(' ');
         return spaceIndex < 0 ? call : call.substring(0, spaceIndex);
     }
@@ -328,7 +330,7 @@ public final class FakeServer {
     }
 
     void close() {
-        closed.countDown();
+        connectionClosed.countDown();
     }
 
     synchronized Instance instance() {
@@ -358,13 +360,13 @@ public final class FakeServer {
                 instance.semiSync(),
                 instance.group(),
                 instance.replicas(),
-                instance.place(),
+                instance.location(),
                 instance.promotionRule(),
                 instance.clusterAlias(),
                 instance.clusterDomain(),
                 instance.usesPseudoGtid(),
                 instance.replicationCredentialsAvailable(),
-                instance.hindrances(),
+                instance.impairments(),
                 instance.events(),
                 instance.settings());
     }
@@ -374,52 +376,54 @@ public final class FakeServer {
     }
 
     /** Receives the source's transactions and applies them, as far as the thread states and faults allow. */
-    synchronized void advanceReplication(boolean isSourceUp, Optional<GtidSet> fromSource) {
+    synchronized void advanceReplication(boolean isSourceUp, Optional<GtidSet> sourceGtids) {
         isConnected = isSourceUp && !staysDisconnected;
         if (statusQueriesBeforeReceiving > 0) {
             statusQueriesBeforeReceiving--;
-        } else if (isIoThreadRunning && fromSource.isPresent()) {
-            received = Optional.of(received.map(r -> r.union(fromSource.get())).orElse(fromSource.get()));
+        } else if (isIoThreadRunning && sourceGtids.isPresent()) {
+            receivedGtids = Optional.of(
+                    receivedGtids.map(gtids -> gtids.union(sourceGtids.get())).orElse(sourceGtids.get()));
         }
-        if (isSqlThreadRunning && !isApplierPaused && received.isPresent() && executed.isPresent()) {
-            if (isDiverged && !executed.get().contains(received.get())) {
+        if (isSqlThreadRunning && !isApplierPaused && receivedGtids.isPresent() && executed.isPresent()) {
+            if (failsOnNextTransaction && !executed.get().contains(receivedGtids.get())) {
                 isSqlThreadRunning = false;
                 sqlError = DUPLICATE_KEY_ERROR;
                 return;
             }
-            executed = Optional.of(executed.get().union(received.get()));
+            executed = Optional.of(executed.get().union(receivedGtids.get()));
         }
     }
 
-    synchronized Optional<GtidSet> executedIfUp() {
+    synchronized Optional<GtidSet> executedGtidsIfUp() {
         return isUp ? executed : Optional.empty();
     }
 
-    synchronized boolean hasApplied() {
-        return executed.flatMap(e -> received.map(e::contains)).orElse(true);
+    synchronized boolean hasAppliedAllReceivedGtids() {
+        return executed.flatMap(executedGtids -> receivedGtids.map(executedGtids::contains))
+                .orElse(true);
     }
 
-    synchronized void setThreadsRunning(boolean io, boolean sql, boolean running) {
-        sqlError = running && sql ? ReplicationError.NONE : sqlError;
-        isIoThreadRunning = io ? running : isIoThreadRunning;
-        isSqlThreadRunning = sql ? running : isSqlThreadRunning;
+    synchronized void setThreadsRunning(boolean affectsIoThread, boolean affectsSqlThread, boolean running) {
+        sqlError = running && affectsSqlThread ? ReplicationError.NONE : sqlError;
+        isIoThreadRunning = affectsIoThread ? running : isIoThreadRunning;
+        isSqlThreadRunning = affectsSqlThread ? running : isSqlThreadRunning;
     }
 
-    synchronized void changeSource(InstanceKey to, Optional<BinlogCoordinates> from) {
+    synchronized void changeSource(InstanceKey newSource, Optional<BinlogCoordinates> startCoordinates) {
         if (isIoThreadRunning || isSqlThreadRunning) {
             throw new IllegalStateException(key + " cannot change its source while replication is running");
         }
-        source = Optional.of(to);
-        executedCoordinates = from;
-        received = received.map(r -> r.subtract(r));
+        source = Optional.of(newSource);
+        executedCoordinates = startCoordinates;
+        receivedGtids = receivedGtids.map(gtids -> gtids.subtract(gtids));
     }
 
-    synchronized void reset() {
+    synchronized void resetReplication() {
         if (isIoThreadRunning || isSqlThreadRunning) {
             throw new IllegalStateException(key + " cannot reset replication while it is running");
         }
         source = Optional.empty();
-        received = Optional.empty();
+        receivedGtids = Optional.empty();
     }
 
     synchronized void setReadOnly(boolean value) {
@@ -428,7 +432,7 @@ public final class FakeServer {
 
     synchronized ReplicationStatus status() {
         List<ReplicationChannel> channels = source.flatMap(
-                        from -> channelTemplate.map(baseChannel -> channel(baseChannel, from)))
+                        sourceKey -> channelTemplate.map(baseChannel -> channel(baseChannel, sourceKey)))
                 .map(List::of)
                 .orElse(List.of());
         return new ReplicationStatus(channels, executed, readOnly, false);
@@ -441,20 +445,20 @@ public final class FakeServer {
         return isConnected ? ThreadState.RUNNING : ThreadState.CONNECTING;
     }
 
-    private ReplicationChannel channel(ReplicationChannel channelTemplate, InstanceKey from) {
+    private ReplicationChannel channel(ReplicationChannel channelTemplate, InstanceKey sourceKey) {
         return new ReplicationChannel(
                 channelName.orElse(channelTemplate.name()),
-                from,
+                sourceKey,
                 channelTemplate.sourceUuid(),
                 channelTemplate.user(),
                 ioThread(),
                 isSqlThreadRunning ? ThreadState.RUNNING : ThreadState.STOPPED,
                 ioThread() == ThreadState.CONNECTING ? CONNECT_ERROR : ReplicationError.NONE,
                 sqlError,
-                awaitsFirstEvent ? BinlogCoordinates.NONE : channelTemplate.readCoordinates(),
+                isFirstEventWithheld ? BinlogCoordinates.NONE : channelTemplate.readCoordinates(),
                 executedCoordinates.orElse(channelTemplate.executedCoordinates()),
                 channelTemplate.relayCoordinates(),
-                received,
+                receivedGtids,
                 channelTemplate.gtidMode(),
                 channelTemplate.lag(),
                 channelTemplate.configuredDelay(),

@@ -46,7 +46,8 @@ public final class FakeServers implements ServerGateways {
         FakeServers fakes = new FakeServers();
         for (Member member : topology.members()) {
             member.instance()
-                    .ifPresent(i -> fakes.servers.put(member.key(), new FakeServer(i, member.isLastCheckValid())));
+                    .ifPresent(instance ->
+                            fakes.servers.put(member.key(), new FakeServer(instance, member.isLastCheckValid())));
         }
         topology.members().stream()
                 .flatMap(member -> member.instance().stream())
@@ -67,7 +68,9 @@ public final class FakeServers implements ServerGateways {
 
     /** A count above one means a split brain. */
     public long countWritableReachableServers() {
-        return servers.values().stream().filter(s -> s.isUp() && s.isWritable()).count();
+        return servers.values().stream()
+                .filter(server -> server.isUp() && server.isWritable())
+                .count();
     }
 
     /** Returns the cluster as probes would see it now. Reachable servers without a source are left out. */
@@ -92,10 +95,10 @@ public final class FakeServers implements ServerGateways {
         Optional<FakeServer> source = replica.source()
                 .map(InstanceKey::toString)
                 .flatMap(name -> servers.values().stream()
-                        .filter(s -> s.key.toString().equals(name))
+                        .filter(server -> server.key.toString().equals(name))
                         .findFirst());
         replica.advanceReplication(
-                source.map(FakeServer::isUp).orElse(false), source.flatMap(FakeServer::executedIfUp));
+                source.map(FakeServer::isUp).orElse(false), source.flatMap(FakeServer::executedGtidsIfUp));
     }
 
     @Override
@@ -153,12 +156,13 @@ public final class FakeServers implements ServerGateways {
         @Override
         public Optional<BinlogCoordinates> readBinlogEnd() throws ServerException {
             server.beginCall("readLogEnd");
-            return Optional.of(server.instance().binaryLog().coordinates()).filter(c -> !c.isEmpty());
+            return Optional.of(server.instance().binaryLog().coordinates())
+                    .filter(coordinates -> !coordinates.isEmpty());
         }
 
         @Override
-        public void startUntil(String channel, BinlogCoordinates until) throws ServerException {
-            server.beginCall("startUntil " + until);
+        public void startUntil(String channel, BinlogCoordinates endCoordinates) throws ServerException {
+            server.beginCall("startUntil " + endCoordinates);
             server.setThreadsRunning(true, false, true);
         }
 
@@ -179,8 +183,8 @@ public final class FakeServers implements ServerGateways {
         }
 
         @Override
-        public void restoreNetTimeout(long lowered, long original) throws ServerException {
-            server.beginCall("restoreNetTimeout " + original);
+        public void restoreNetTimeout(long loweredSeconds, long originalSeconds) throws ServerException {
+            server.beginCall("restoreNetTimeout " + originalSeconds);
         }
 
         @Override
@@ -211,7 +215,7 @@ public final class FakeServers implements ServerGateways {
 
         @Override
         public boolean reconnectReplication(String channel, Duration timeout) throws ServerException {
-            server.retryNow();
+            server.allowReconnect();
             startReplication(channel, ReplicationThreads.IO);
             return server.status()
                     .channel(channel)
@@ -223,14 +227,15 @@ public final class FakeServers implements ServerGateways {
         public boolean awaitRelayLogsApplied(String channel, Duration timeout) throws ServerException {
             server.beginCall("awaitApplied");
             advanceReplication(server);
-            return server.finishWait(server.hasApplied(), timeout);
+            return server.simulateWait(server.hasAppliedAllReceivedGtids(), timeout);
         }
 
         @Override
-        public boolean awaitExecuted(GtidSet set, Duration timeout) throws ServerException {
-            server.beginCall("awaitExecuted " + set.toLine());
+        public boolean awaitExecuted(GtidSet gtids, Duration timeout) throws ServerException {
+            server.beginCall("awaitExecuted " + gtids.toLine());
             advanceReplication(server);
-            return server.finishWait(server.endsWaitsEarly || server.executed().contains(set), timeout);
+            return server.simulateWait(
+                    server.gtidWaitsAlwaysSucceed || server.executed().contains(gtids), timeout);
         }
 
         @Override
@@ -246,11 +251,12 @@ public final class FakeServers implements ServerGateways {
         @Override
         public void resetReplication(String channel) throws ServerException {
             server.beginCall("reset");
-            server.reset();
+            server.resetReplication();
         }
 
         @Override
-        public void setReadOnly(boolean readOnly, boolean withSuper, Duration lockWaitTimeout) throws ServerException {
+        public void setReadOnly(boolean readOnly, boolean useSuperReadOnly, Duration lockWaitTimeout)
+                throws ServerException {
             server.beginCall("setReadOnly " + readOnly);
             server.setReadOnly(readOnly);
         }
@@ -304,12 +310,12 @@ public final class FakeServers implements ServerGateways {
         public Clients clients() {
             return new Clients() {
                 @Override
-                public Optional<Blockage> blockage(boolean hasBacklog) {
+                public Optional<Blockage> findBlockage(boolean hasBacklog) {
                     return server.blockage();
                 }
 
                 @Override
-                public List<BusyClient> busy(Duration minAge) throws ServerException {
+                public List<BusyClient> listBusyClients(Duration minAge) throws ServerException {
                     server.beginCall("busy");
                     return server.busyClients();
                 }

@@ -62,7 +62,7 @@ class OperationRunTest {
             "node1",
             log,
             servers,
-            key -> topology.member(key).map(m -> topology),
+            key -> topology.member(key).map(member -> topology),
             key -> {
                 refreshedServers.add(key);
                 return CompletableFuture.completedFuture(null);
@@ -89,8 +89,8 @@ class OperationRunTest {
         return run(OperationRequest.of(operation, "ann"));
     }
 
-    private OperationReport.Ended runToCompletion(Operation operation) {
-        return (OperationReport.Ended) run(operation);
+    private OperationReport.FinishedRun runToCompletion(Operation operation) {
+        return (OperationReport.FinishedRun) run(operation);
     }
 
     private String refusal(OperationRequest request) {
@@ -98,14 +98,14 @@ class OperationRunTest {
     }
 
     private Set<InstanceKey> lockedServers() {
-        return log.state().notes().maintenances().keySet();
+        return log.state().metadata().maintenances().keySet();
     }
 
     @Test
-    void locksDuringThePlanAndProbesAfterwards() {
+    void locksTheServerWhileThePlanRunsAndProbesItAfterwards() {
         List<Set<InstanceKey>> locksDuringChange = new ArrayList<>();
-        servers.server("db2").before("changeSource", () -> locksDuringChange.add(Set.copyOf(lockedServers())));
-        OperationReport.Ended report = runToCompletion(relocation);
+        servers.server("db2").beforeCall("changeSource", () -> locksDuringChange.add(Set.copyOf(lockedServers())));
+        OperationReport.FinishedRun report = runToCompletion(relocation);
         assertThat(report.isDone()).isTrue();
         assertThat(report.moved()).containsExactly(key("db2"));
         assertThat(servers.server("db2").source()).contains(key("db3"));
@@ -120,7 +120,7 @@ class OperationRunTest {
                 new Downtime(key("db2"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, NOW.plusSeconds(60))));
         servers.server("db2").setThreadsRunning(true, true, false);
         assertThat(runToCompletion(new Rejoin(key("db2"), key("db1"))).errors()).isEmpty();
-        assertThat(log.state().notes().downtimes()).isEmpty();
+        assertThat(log.state().metadata().downtimes()).isEmpty();
     }
 
     private List<String> previewStatements(Operation operation) {
@@ -138,12 +138,12 @@ class OperationRunTest {
         FakeServer formerPrimary = servers.server("db2");
         formerPrimary.setThreadsRunning(true, true, false);
         Operation rejoin = new Rejoin(key("db2"), key("db1"));
-        PastRecoveries past = new PastRecoveries(log);
-        String uid = past.addCompleted("db2", "db1");
+        PastRecoveries pastRecoveries = new PastRecoveries(log);
+        String recoveryUid = pastRecoveries.addCompleted("db2", "db1");
         assertThat(previewStatements(rejoin)).noneMatch(line -> line.contains("offline_mode"));
 
         log.propose(new RecoveryChange.RecordSteps(
-                uid,
+                recoveryUid,
                 List.of(new RecoveryChange.RecordSteps.Step(
                         NOW, "db2:3306: turn away all clients but administrators: 3 ms"))));
         assertThat(previewStatements(rejoin)).last().asString().contains("SET GLOBAL offline_mode = 0");
@@ -152,7 +152,7 @@ class OperationRunTest {
                 .containsSubsequence("setReadOnly true", "changeSource db1:3306", "start BOTH", "setOfflineMode false");
 
         formerPrimary.setThreadsRunning(true, true, false);
-        past.addCompleted("db2", "db1");
+        pastRecoveries.addCompleted("db2", "db1");
         assertThat(previewStatements(rejoin)).noneMatch(line -> line.contains("offline_mode"));
     }
 
@@ -177,13 +177,13 @@ class OperationRunTest {
     @Test
     void stopsBeforeTheNextStatementIfTheLockIsReleasedManually() {
         servers.server("db2")
-                .before(
+                .beforeCall(
                         "stop",
-                        () -> log.state().notes().maintenances().values().stream()
+                        () -> log.state().metadata().maintenances().values().stream()
                                 .map(lock -> new MetadataChange.EndMaintenance(lock.id()))
                                 .toList()
                                 .forEach(log::propose));
-        OperationReport.Ended report = runToCompletion(relocation);
+        OperationReport.FinishedRun report = runToCompletion(relocation);
         assertThat(report.isDone()).isFalse();
         assertThat(report.errors())
                 .singleElement()
@@ -197,7 +197,7 @@ class OperationRunTest {
     @Test
     void restartsReplicationFromTheOldSourceIfTheMoveFails() {
         servers.server("db2").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
-        OperationReport.Ended report = runToCompletion(relocation);
+        OperationReport.FinishedRun report = runToCompletion(relocation);
         assertThat(report.isDone()).isFalse();
         assertThat(report.moved()).isEmpty();
         assertThat(report.errors())
@@ -210,11 +210,11 @@ class OperationRunTest {
     }
 
     @Test
-    void movesAReplicaBackIfTheNewSourcesFirstTransactionFailsToApply() {
+    void movesAReplicaBackIfTheFirstTransactionFromTheNewSourceFails() {
         servers.server("db3").commit(GtidSet.parse("33333333-3333-3333-3333-333333333333:1"));
         servers.server("db2").failOnNextTransaction();
         servers.server("db2").receiveAfterStatusQueries(6);
-        OperationReport.Ended report = runToCompletion(relocation);
+        OperationReport.FinishedRun report = runToCompletion(relocation);
         assertThat(report.moved()).isEmpty();
         assertThat(report.errors())
                 .singleElement()
@@ -228,7 +228,7 @@ class OperationRunTest {
     @Test
     void oneFailedReplicaDoesNotStopTheOthers() {
         servers.server("db4").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
-        OperationReport.Ended report = runToCompletion(new MoveReplicasByGtid(key("db1"), key("db3"), ""));
+        OperationReport.FinishedRun report = runToCompletion(new MoveReplicasByGtid(key("db1"), key("db3"), ""));
         assertThat(report.moved()).containsExactly(key("db2"));
         assertThat(report.failed()).containsOnlyKeys(key("db4"));
     }
@@ -256,7 +256,7 @@ class OperationRunTest {
                 .startsWith("the topology has changed since plan " + preview.planId() + " was shown: previously: ")
                 .contains("threads STOPPED and STOPPED");
         servers.server("db2").setThreadsRunning(true, true, true);
-        assertThat(((OperationReport.Ended) run(applyRequest)).isDone()).isTrue();
+        assertThat(((OperationReport.FinishedRun) run(applyRequest)).isDone()).isTrue();
     }
 
     @Test
@@ -264,8 +264,8 @@ class OperationRunTest {
         Preview preview = ((OperationReport.Previewed)
                         run(new OperationRequest(relocation, "ann", true, Optional.empty())))
                 .preview();
-        Operation other = new Relocate(key("db2"), key("db4"));
-        assertThat(refusal(new OperationRequest(other, "ann", false, Optional.of(preview.planId()))))
+        Operation otherOperation = new Relocate(key("db2"), key("db4"));
+        assertThat(refusal(new OperationRequest(otherOperation, "ann", false, Optional.of(preview.planId()))))
                 .startsWith(
                         "plan " + preview.planId() + " is for a different operation: relocate db2:3306 below db3:3306");
     }
@@ -278,8 +278,9 @@ class OperationRunTest {
                         run(new OperationRequest(relocation, "ann", true, Optional.empty())))
                 .preview();
         assertThat(preview.risks())
-                .containsExactly("db2:3306 is in maintenance, started by bob: disk check; the operation is refused until"
-                        + " that has finished");
+                .containsExactly(
+                        "db2:3306 is in maintenance, started by bob: disk check; the operation is refused until"
+                                + " that has finished");
     }
 
     @Test
@@ -292,21 +293,21 @@ class OperationRunTest {
     }
 
     @Test
-    void reattachMovesTheServersAliasToTheClusterUnlessTheClusterHasOne() {
+    void reattachTransfersTheAliasOfTheServerToAClusterWithoutAnAlias() {
         assertThat(runToCompletion(new Detach(key("db2"))).isDone()).isTrue();
         log.propose(new MetadataChange.SetAliasOverride("db2:3306", "shop"));
         assertThat(runToCompletion(new Reattach(key("db2"))).isDone()).isTrue();
-        assertThat(log.state().notes().aliasOverrides()).isEqualTo(Map.of("db1:3306", "shop"));
+        assertThat(log.state().metadata().aliasOverrides()).isEqualTo(Map.of("db1:3306", "shop"));
         assertThat(runToCompletion(new Detach(key("db2"))).isDone()).isTrue();
         log.propose(new MetadataChange.SetAliasOverride("db2:3306", "other"));
         assertThat(runToCompletion(new Reattach(key("db2"))).isDone()).isTrue();
-        assertThat(log.state().notes().aliasOverrides().get("db1:3306")).isEqualTo("shop");
+        assertThat(log.state().metadata().aliasOverrides().get("db1:3306")).isEqualTo("shop");
     }
 
     // ---- repeated requests
 
     private OperationRequest withRequestId(Operation operation) {
-        return OperationRequest.of(operation, "ann").underId("r1");
+        return OperationRequest.of(operation, "ann").withRequestId("r1");
     }
 
     private long changeSourceCount(String server) {
@@ -317,23 +318,23 @@ class OperationRunTest {
 
     @Test
     void aRepeatedRequestRunsOnce() {
-        OperationReport.Concluded first = (OperationReport.Concluded) run(withRequestId(relocation));
-        OperationReport.Concluded second = (OperationReport.Concluded) run(withRequestId(relocation));
-        assertThat(second).isInstanceOf(OperationReport.Recalled.class);
-        assertThat(second.isDone()).isTrue();
-        assertThat(second.moved()).isEqualTo(first.moved()).containsExactly(key("db2"));
+        OperationReport.RunResult firstReport = (OperationReport.RunResult) run(withRequestId(relocation));
+        OperationReport.RunResult secondReport = (OperationReport.RunResult) run(withRequestId(relocation));
+        assertThat(secondReport).isInstanceOf(OperationReport.EarlierRun.class);
+        assertThat(secondReport.isDone()).isTrue();
+        assertThat(secondReport.moved()).isEqualTo(firstReport.moved()).containsExactly(key("db2"));
         assertThat(changeSourceCount("db2")).isEqualTo(1);
-        assertThat(run(relocation)).isInstanceOf(OperationReport.Ended.class);
+        assertThat(run(relocation)).isInstanceOf(OperationReport.FinishedRun.class);
     }
 
     @Test
     void repeatingAFailedRequestReturnsTheSameErrors() {
         servers.server("db2").failOn("changeSource", ProbeFailure.Kind.TIMEOUT);
-        OperationReport.Concluded first = (OperationReport.Concluded) run(withRequestId(relocation));
-        OperationReport.Concluded second = (OperationReport.Concluded) run(withRequestId(relocation));
-        assertThat(first.isDone()).isFalse();
-        assertThat(second.errors()).isEqualTo(first.errors()).isNotEmpty();
-        assertThat(second.moved()).isEmpty();
+        OperationReport.RunResult firstReport = (OperationReport.RunResult) run(withRequestId(relocation));
+        OperationReport.RunResult secondReport = (OperationReport.RunResult) run(withRequestId(relocation));
+        assertThat(firstReport.isDone()).isFalse();
+        assertThat(secondReport.errors()).isEqualTo(firstReport.errors()).isNotEmpty();
+        assertThat(secondReport.moved()).isEmpty();
     }
 
     @Test
@@ -350,7 +351,7 @@ class OperationRunTest {
                 key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(60))));
         assertThat(refusal(withRequestId(relocation))).contains("disk check");
         log.propose(new MetadataChange.EndMaintenance(1));
-        assertThat(((OperationReport.Concluded) run(withRequestId(relocation))).isDone())
+        assertThat(((OperationReport.RunResult) run(withRequestId(relocation))).isDone())
                 .isTrue();
     }
 
@@ -374,16 +375,17 @@ class OperationRunTest {
     @Test
     void aDryRunDoesNotUseUpItsRequestId() {
         run(new OperationRequest(relocation, "ann", true, Optional.empty(), Optional.of("r1")));
-        assertThat(((OperationReport.Concluded) run(withRequestId(relocation))).isDone())
+        assertThat(((OperationReport.RunResult) run(withRequestId(relocation))).isDone())
                 .isTrue();
     }
 
     @Test
-    void allowsOneServerOperationAtATimeDuringMaintenanceWithoutEndingIt() {
+    void maintenanceAllowsSingleServerOperationsOneAtATimeAndStaysActive() {
         log.propose(new MetadataChange.BeginMaintenance(
                 key("db2"), "bob", "disk check", NOW, Optional.of(NOW.plusSeconds(600))));
         List<OperationReport> concurrentReports = new ArrayList<>();
-        servers.server("db2").before("stop", () -> concurrentReports.add(run(new SwitchReadOnly(key("db2"), true))));
+        servers.server("db2")
+                .beforeCall("stop", () -> concurrentReports.add(run(new SwitchReadOnly(key("db2"), true))));
 
         assertThat(runToCompletion(new StopReplica(key("db2"))).isDone()).isTrue();
         assertThat(concurrentReports).isNotEmpty().hasOnlyElementsOfType(OperationReport.Refused.class);
@@ -394,9 +396,9 @@ class OperationRunTest {
     }
 
     @Test
-    void refusesAServerOperationWhileAnotherOperationHoldsTheLock() {
+    void refusesASingleServerOperationWhileAnotherOperationHoldsTheLock() {
         List<OperationReport> concurrentReports = new ArrayList<>();
-        servers.server("db2").before("changeSource", () -> concurrentReports.add(run(new StopReplica(key("db2")))));
+        servers.server("db2").beforeCall("changeSource", () -> concurrentReports.add(run(new StopReplica(key("db2")))));
 
         assertThat(runToCompletion(relocation).isDone()).isTrue();
         assertThat(concurrentReports).singleElement().isInstanceOf(OperationReport.Refused.class);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class OperationsTest {
 
     private static final OperationRequest RELOCATE =
-            OperationRequest.of(new Relocate(key("db2"), key("db3")), "ann").underId("r1");
+            OperationRequest.of(new Relocate(key("db2"), key("db3")), "ann").withRequestId("r1");
 
     private final Topology topology = Topologies.parse("""
             db1 primary gtid=1-900
@@ -32,13 +32,13 @@ class OperationsTest {
     private final FakeServer replica = servers.server("db2");
     private final FakeLog log = new FakeLog();
     private final ManualTasks tasks = new ManualTasks();
-    private final CompletableFuture<Void> refreshed = new CompletableFuture<>();
+    private final CompletableFuture<Void> serverRefreshed = new CompletableFuture<>();
     private final Operations operations = new Operations(new OperationServices(
             "node1",
             log,
             servers,
             key -> topology.member(key).map(member -> topology),
-            key -> CompletableFuture.completedFuture(refreshed.complete(null)),
+            key -> CompletableFuture.completedFuture(serverRefreshed.complete(null)),
             () -> OperationPolicy.DEFAULTS,
             tasks));
 
@@ -48,53 +48,55 @@ class OperationsTest {
 
     @Test
     void renewsTheLocksOnlyWhileTheOperationRuns() {
-        replica.before("stop", () -> tasks.sleep(ServerLocks.LEASE.plusSeconds(1)));
+        replica.beforeCall("stop", () -> tasks.sleep(ServerLocks.LEASE.plusSeconds(1)));
 
-        assertThat(((OperationReport.Ended) run(RELOCATE)).errors()).isEmpty();
+        assertThat(((OperationReport.FinishedRun) run(RELOCATE)).errors()).isEmpty();
 
-        int proposalCount = log.proposed().size();
+        int proposalCount = log.proposedChanges().size();
         tasks.sleep(ServerLocks.LEASE);
-        assertThat(log.proposed()).hasSize(proposalCount);
-        assertThat(log.state().notes().maintenances()).isEmpty();
+        assertThat(log.proposedChanges()).hasSize(proposalCount);
+        assertThat(log.state().metadata().maintenances()).isEmpty();
     }
 
     @Test
     void aRequestRepeatedWhileItRunsGetsTheSameReport() {
         List<CompletionStage<OperationReport>> concurrentReports = new ArrayList<>();
         OperationRequest requestWithSameId =
-                OperationRequest.of(new Relocate(key("db3"), key("db2")), "ann").underId("r1");
-        replica.before(
+                OperationRequest.of(new Relocate(key("db3"), key("db2")), "ann").withRequestId("r1");
+        replica.beforeCall(
                 "changeSource",
                 () -> concurrentReports.addAll(List.of(operations.run(RELOCATE), operations.run(requestWithSameId))));
 
         OperationReport report = run(RELOCATE);
 
-        assertThat(tasks.await(concurrentReports.get(0))).isSameAs(report).isInstanceOf(OperationReport.Ended.class);
+        assertThat(tasks.await(concurrentReports.get(0)))
+                .isSameAs(report)
+                .isInstanceOf(OperationReport.FinishedRun.class);
         assertThat(((OperationReport.Refused) tasks.await(concurrentReports.get(1)))
                         .refusal()
                         .code())
                 .isEqualTo(RefusalCode.BAD_ARGUMENT);
         assertThat(operations.progress("r1")).isNotEmpty();
-        assertThat(run(RELOCATE)).isInstanceOf(OperationReport.Recalled.class);
+        assertThat(run(RELOCATE)).isInstanceOf(OperationReport.EarlierRun.class);
     }
 
     @Test
-    void shutdownReportsARunningOperationAtOnceAndStopsFurtherChanges() {
-        CompletableFuture<Void> started = new CompletableFuture<>();
-        CompletableFuture<Void> released = new CompletableFuture<>();
-        replica.before("stop", () -> {
-            started.complete(null);
-            released.join();
+    void shutdownFailsARunningOperationAtOnceAndPreventsFurtherChanges() {
+        CompletableFuture<Void> stopCallStarted = new CompletableFuture<>();
+        CompletableFuture<Void> stopCallReleased = new CompletableFuture<>();
+        replica.beforeCall("stop", () -> {
+            stopCallStarted.complete(null);
+            stopCallReleased.join();
         });
-        CompletionStage<OperationReport> running = operations.run(RELOCATE);
-        tasks.await(started);
+        CompletionStage<OperationReport> pendingReport = operations.run(RELOCATE);
+        tasks.await(stopCallStarted);
 
         operations.close();
 
-        assertThat(tasks.await(running)).isInstanceOf(OperationReport.Broken.class);
-        assertThat(((OperationReport.Refused) run(RELOCATE)).refusal().code()).isEqualTo(RefusalCode.NOT_LEADING);
-        released.complete(null);
-        tasks.await(refreshed);
+        assertThat(tasks.await(pendingReport)).isInstanceOf(OperationReport.InterruptedRun.class);
+        assertThat(((OperationReport.Refused) run(RELOCATE)).refusal().code()).isEqualTo(RefusalCode.NOT_LEADER);
+        stopCallReleased.complete(null);
+        tasks.await(serverRefreshed);
         assertThat(replica.source()).contains(key("db1"));
         assertThat(replica.calls()).noneMatch(call -> call.startsWith("changeSource") || call.startsWith("start"));
     }

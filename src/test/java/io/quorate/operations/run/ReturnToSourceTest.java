@@ -49,7 +49,7 @@ class ReturnToSourceTest {
 
     @Test
     void replicaMovesBackIfItAppliedNothingFromTheNewSource() {
-        replica.before("start", servers.server("db2")::makeUnreachable);
+        replica.beforeCall("start", servers.server("db2")::makeUnreachable);
         ServerStepsReport report = move();
         assertThat(replica.source()).contains(OLD_SOURCE);
         assertThat(report.isRolledBack()).isTrue();
@@ -57,13 +57,13 @@ class ReturnToSourceTest {
 
     @Test
     void replicaStaysIfMovingBackWouldApplyEventsTwice() {
-        replica.before("start", () -> {
+        replica.beforeCall("start", () -> {
             replica.setExecutedCoordinates(BinlogCoordinates.binary("bin.000004", 950));
             servers.server("db2").makeUnreachable();
         });
         ServerStepsReport report = move();
         assertThat(replica.source()).contains(NEW_SOURCE);
-        assertThat(replica.isIoRunning()).isTrue();
+        assertThat(replica.isIoThreadRunning()).isTrue();
         assertThat(report.isRolledBack()).isFalse();
         assertThat(report.describeState())
                 .contains("it has since applied the binary log of db2:3306 from bin.000004:700 to bin.000004:950")

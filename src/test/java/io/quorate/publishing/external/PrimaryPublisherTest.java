@@ -45,7 +45,7 @@ class PrimaryPublisherTest {
                 configuration(), log, readModel, new FakeHostResolver(), InstantSource.fixed(NOW))) {
             log.elect(2);
             assertThat(publisher.status()).isEmpty();
-            assertThat(log.proposed()).isEmpty();
+            assertThat(log.proposedChanges()).isEmpty();
             log.confirmLeadership();
             await().atMost(Duration.ofSeconds(10))
                     .until(() -> log.state()
@@ -56,7 +56,7 @@ class PrimaryPublisherTest {
     }
 
     @Test
-    void aLeaderThatWasElectedBeforeTheStartPublishesWhenItGetsItsLease() throws IOException {
+    void aLeaderElectedBeforeThePublisherStartsPublishesOnceItHasALease() throws IOException {
         FakeNodeCluster raftCluster = FakeNodeCluster.ofThree().ledBy("n1");
         raftCluster.loseLease();
         try (PrimaryPublisher publisher = PrimaryPublisher.start(
@@ -66,7 +66,7 @@ class PrimaryPublisherTest {
                 new FakeHostResolver(),
                 InstantSource.fixed(NOW))) {
             assertThat(publisher.status()).isEmpty();
-            assertThat(log.proposed()).isEmpty();
+            assertThat(log.proposedChanges()).isEmpty();
             raftCluster.ledBy("n1");
             await().atMost(Duration.ofSeconds(10))
                     .until(() -> log.state()

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Cluster {@code shop} has primary db1 and replica db2. {@code pay1} is the primary of another cluster. */
 class PrimarySubmissionTest {
 
-    private static final String SHOP = "mysql/master/shop";
+    private static final String SHOP_KEY = "mysql/master/shop";
 
     private final FakeLog log = new FakeLog();
     private final FakeHostResolver resolver = new FakeHostResolver();
@@ -44,12 +44,12 @@ class PrimarySubmissionTest {
 
         submission.submit();
 
-        assertThat(store())
-                .containsEntry(SHOP, "db1:3306")
-                .containsEntry(SHOP + "/hostname", "db1")
-                .containsEntry(SHOP + "/port", "3306")
-                .containsEntry(SHOP + "/ipv4", "10.1.2.3")
-                .containsEntry(SHOP + "/ipv6", "");
+        assertThat(storedPairs())
+                .containsEntry(SHOP_KEY, "db1:3306")
+                .containsEntry(SHOP_KEY + "/hostname", "db1")
+                .containsEntry(SHOP_KEY + "/port", "3306")
+                .containsEntry(SHOP_KEY + "/ipv4", "10.1.2.3")
+                .containsEntry(SHOP_KEY + "/ipv6", "");
     }
 
     @Test
@@ -66,65 +66,65 @@ class PrimarySubmissionTest {
     @Test
     void replacesAPublishedServerThatIsReadOnly() {
         readModel.publish(SampleServers.shop());
-        put("db2:3306");
+        storePrimary("db2:3306");
 
         submission.submit();
 
-        assertThat(store()).containsEntry(SHOP, "db1:3306");
+        assertThat(storedPairs()).containsEntry(SHOP_KEY, "db1:3306");
     }
 
     @Test
     void updatesTheKeyOfAFormerAlias() {
         readModel.publish(SampleServers.shop());
-        put("db2:3306");
+        storePrimary("db2:3306");
         log.propose(new PutKeyValues(new TreeMap<>(Map.of("mysql/master/store", "db2:3306"))));
 
         submission.submit();
 
-        assertThat(store()).containsEntry("mysql/master/store", "db1:3306");
+        assertThat(storedPairs()).containsEntry("mysql/master/store", "db1:3306");
     }
 
     @Test
     void replacesAPublishedServerThatIsNotMonitored() {
         readModel.publish(SampleServers.shop());
-        put("gone:3306");
+        storePrimary("gone:3306");
 
         submission.submit();
 
-        assertThat(store()).containsEntry(SHOP, "db1:3306");
+        assertThat(storedPairs()).containsEntry(SHOP_KEY, "db1:3306");
     }
 
     @Test
     void keepsAPublishedServerThatIsWritable() {
         readModel.publish(SampleServers.shop());
         readModel.publish(SampleServers.payments());
-        put("pay1:3306");
+        storePrimary("pay1:3306");
 
         submission.submit();
 
-        assertThat(store()).containsEntry(SHOP, "pay1:3306");
+        assertThat(storedPairs()).containsEntry(SHOP_KEY, "pay1:3306");
     }
 
     @Test
     void keepsAPublishedServerThatIsUnreachable() {
         readModel.publish(SampleServers.shop());
         readModel.publish(
-                SampleServers.topology("dead:3306", SampleServers.failed(SampleServers.primary("dead", "other"))));
-        put("dead:3306");
+                SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "other"))));
+        storePrimary("dead:3306");
 
         submission.submit();
 
-        assertThat(store()).containsEntry(SHOP, "dead:3306");
+        assertThat(storedPairs()).containsEntry(SHOP_KEY, "dead:3306");
     }
 
     @Test
     void doesNotPublishAnUnreachablePrimary() {
         readModel.publish(
-                SampleServers.topology("dead:3306", SampleServers.failed(SampleServers.primary("dead", "shop"))));
+                SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "shop"))));
 
         submission.submit();
 
-        assertThat(store()).isEmpty();
+        assertThat(storedPairs()).isEmpty();
     }
 
     @Test
@@ -147,7 +147,7 @@ class PrimarySubmissionTest {
 
         submission.submit();
 
-        assertThat(store()).isEmpty();
+        assertThat(storedPairs()).isEmpty();
     }
 
     @Test
@@ -155,41 +155,41 @@ class PrimarySubmissionTest {
         resolver.addresses = new CompletableFuture<>();
         readModel.publish(SampleServers.shop());
         submission.submit();
-        put("db2:3306");
+        storePrimary("db2:3306");
 
         resolver.addresses.complete(List.of());
 
-        assertThat(store()).containsEntry(SHOP, "db2:3306").doesNotContainKey(SHOP + "/hostname");
+        assertThat(storedPairs()).containsEntry(SHOP_KEY, "db2:3306").doesNotContainKey(SHOP_KEY + "/hostname");
     }
 
     @Test
     void addsAddressesThatARecoveryOmitted() throws UnknownHostException {
         resolver.addresses = CompletableFuture.completedFuture(List.of(InetAddress.getByName("10.1.2.3")));
         TreeMap<String, String> pairs =
-                new TreeMap<>(Map.of(SHOP, "db2:3306", SHOP + "/hostname", "db2", SHOP + "/port", "3306"));
+                new TreeMap<>(Map.of(SHOP_KEY, "db2:3306", SHOP_KEY + "/hostname", "db2", SHOP_KEY + "/port", "3306"));
         log.propose(new PutKeyValues(pairs));
 
-        submission.addMissingAddresses(List.of(new Publication(SHOP, pairs, new Stamp("abcd", 1))));
+        submission.addMissingAddresses(List.of(new Publication(SHOP_KEY, pairs, new Stamp("abcd", 1))));
 
-        assertThat(store()).containsEntry(SHOP, "db2:3306").containsEntry(SHOP + "/ipv4", "10.1.2.3");
+        assertThat(storedPairs()).containsEntry(SHOP_KEY, "db2:3306").containsEntry(SHOP_KEY + "/ipv4", "10.1.2.3");
     }
 
     @Test
-    void theKeyFollowsAManualPromotionWhileTheOldPrimaryIsDead() {
+    void publishesAManuallyPromotedPrimaryWhileTheOldPrimaryIsDead() {
         readModel.publish(SampleServers.shop());
         readModel.publish(
-                SampleServers.topology("dead:3306", SampleServers.failed(SampleServers.primary("dead", "shop"))));
-        log.propose(new ClusterChange.Identify(
+                SampleServers.topology("dead:3306", SampleServers.failedProbe(SampleServers.primary("dead", "shop"))));
+        log.propose(new ClusterChange.RegisterCluster(
                 "dead:3306",
                 "c-1",
                 "shop",
                 new TreeSet<>(List.of(SampleServers.key("dead"), SampleServers.key("db1")))));
-        put("dead:3306");
+        storePrimary("dead:3306");
         submission.submitChanged();
-        assertThat(store()).containsEntry(SHOP, "dead:3306");
-        log.propose(new ClusterChange.Follow("dead:3306", "db1:3306", ""));
+        assertThat(storedPairs()).containsEntry(SHOP_KEY, "dead:3306");
+        log.propose(new ClusterChange.RenameCluster("dead:3306", "db1:3306", ""));
         submission.submitChanged();
-        assertThat(store()).containsEntry(SHOP, "db1:3306");
+        assertThat(storedPairs()).containsEntry(SHOP_KEY, "db1:3306");
     }
 
     @Test
@@ -199,14 +199,14 @@ class PrimarySubmissionTest {
         log.propose(
                 new RecoveryChange.SetServerStatus(uid, SampleServers.key("db1"), ServerStatus.Event.FENCE, NOW, ""));
         submission.submit();
-        assertThat(store()).isEmpty();
+        assertThat(storedPairs()).isEmpty();
     }
 
-    private void put(String primary) {
-        log.propose(new PutKeyValues(new TreeMap<>(Map.of(SHOP, primary))));
+    private void storePrimary(String primary) {
+        log.propose(new PutKeyValues(new TreeMap<>(Map.of(SHOP_KEY, primary))));
     }
 
-    private SortedMap<String, String> store() {
+    private SortedMap<String, String> storedPairs() {
         return log.state().keyValues().pairs();
     }
 }

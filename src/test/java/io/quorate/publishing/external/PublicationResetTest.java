@@ -13,25 +13,29 @@ class PublicationResetTest {
 
     @Test
     void startsANewSeriesWithoutRepublishingAReplacedPrimary() {
-        ReplicatedState rewound = apply(
+        ReplicatedState rewoundState = apply(
                 ReplicatedState.EMPTY,
                 List.of(put(StoredPrimaries.SERIES_KEY, "00000000"), put("p/a", "db1:3306"), put("p/b", "db7:3306")));
-        ReplicatedState stateBeforeRewind = apply(rewound, List.of(put("p/a", "db2:3306")));
+        ReplicatedState stateBeforeRewind = apply(rewoundState, List.of(put("p/a", "db2:3306")));
 
-        KeyValues reset = apply(rewound, PublicationReset.of("p/", stateBeforeRewind.keyValues(), rewound.keyValues()))
+        KeyValues keyValuesAfterReset = apply(
+                        rewoundState,
+                        PublicationReset.of("p/", stateBeforeRewind.keyValues(), rewoundState.keyValues()))
                 .keyValues();
 
-        assertThat(new StoredPrimaries("p/").all(reset)).singleElement().satisfies(publication -> {
-            assertThat(publication.pairs()).containsOnlyKeys("p/b");
-            assertThat(publication.stamp().series()).isNotEqualTo("00000000");
-        });
+        assertThat(new StoredPrimaries("p/").all(keyValuesAfterReset))
+                .singleElement()
+                .satisfies(publication -> {
+                    assertThat(publication.pairs()).containsOnlyKeys("p/b");
+                    assertThat(publication.stamp().series()).isNotEqualTo("00000000");
+                });
     }
 
     private static ReplicatedState apply(ReplicatedState state, List<Change> changes) {
-        ReplicatedState next = state;
+        ReplicatedState nextState = state;
         for (Change change : changes) {
-            next = change.applyTo(next).state();
+            nextState = change.applyTo(nextState).state();
         }
-        return next;
+        return nextState;
     }
 }

@@ -21,7 +21,7 @@ class StoredPrimariesTest {
     private ReplicatedState state = ReplicatedState.EMPTY;
 
     @Test
-    void aClustersKeysAreOnePublicationStampedWithTheirNewestWrite() {
+    void theKeysOfAClusterFormOnePublicationWithTheRevisionOfTheLatestWrite() {
         put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
         put(Map.of("other", "x"));
         put(primaryKeys("orders", "db1"));
@@ -39,17 +39,17 @@ class StoredPrimariesTest {
     }
 
     @Test
-    void sinceReturnsOnlyLaterWrites() {
+    void listsOnlyPublicationsWrittenAfterTheGivenRevision() {
         put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
         put(primaryKeys("orders", "db1"));
         long earlierRevision = store().revision();
         put(primaryKeys("users", "db9"));
         put(Map.of("other", "x"));
 
-        assertThat(PRIMARIES.since(earlierRevision, store()))
+        assertThat(PRIMARIES.changedSince(earlierRevision, store()))
                 .extracting(Publication::base)
                 .containsExactly("mysql/master/users");
-        assertThat(PRIMARIES.since(store().revision(), store())).isEmpty();
+        assertThat(PRIMARIES.changedSince(store().revision(), store())).isEmpty();
     }
 
     @Test
@@ -60,11 +60,11 @@ class StoredPrimariesTest {
 
         put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
 
-        assertThat(PRIMARIES.since(earlierRevision, store())).hasSize(1);
+        assertThat(PRIMARIES.changedSince(earlierRevision, store())).hasSize(1);
     }
 
     @Test
-    void hostPortNamesAndNamesEndingInPortAreSeparatePublications() {
+    void aClusterNameMayContainAPortNumberOrEndInSlashPort() {
         put(Map.of(StoredPrimaries.SERIES_KEY, "abcd"));
         put(Map.of("mysql/master/db1.example.com:3306", "db1.example.com:3306", "mysql/master/odd/port", "db7:3306"));
 

@@ -9,17 +9,17 @@ import org.junit.jupiter.api.Test;
 class AppendLatencyMonitorTest {
 
     private final AppendLatencyMonitor monitor = new AppendLatencyMonitor();
-    private long now = 7_000;
+    private long nowNanos = 7_000;
 
     private Optional<AppendLatencyMonitor.Notice> append(long millis) {
-        monitor.begin(now);
-        now += Duration.ofMillis(millis).toNanos();
-        return monitor.done(now);
+        monitor.begin(nowNanos);
+        nowNanos += Duration.ofMillis(millis).toNanos();
+        return monitor.finish(nowNanos);
     }
 
     private Optional<AppendLatencyMonitor.Notice> checkAfter(Duration delay) {
-        now += delay.toNanos();
-        return monitor.check(now);
+        nowNanos += delay.toNanos();
+        return monitor.check(nowNanos);
     }
 
     @Test
@@ -43,24 +43,24 @@ class AppendLatencyMonitorTest {
                 checkAfter(Duration.ofSeconds(1)).orElseThrow();
         assertThat(recoveryNotice.isSlow()).isFalse();
         assertThat(recoveryNotice.message()).contains("2 appends", "the slowest 1900 ms");
-        assertThat(monitor.latency().slowest()).isEmpty();
+        assertThat(monitor.latency().slowestAppend()).isEmpty();
         assertThat(append(600).orElseThrow().isSlow()).isTrue();
     }
 
     @Test
     void aHungAppendIsReportedBeforeItCompletes() {
-        monitor.begin(now);
+        monitor.begin(nowNanos);
         assertThat(checkAfter(Duration.ofMillis(499))).isEmpty();
         assertThat(checkAfter(Duration.ofMillis(1)).orElseThrow().message()).contains("has taken 500 ms");
         assertThat(checkAfter(Duration.ofMinutes(2))).isEmpty();
-        assertThat(monitor.latency().slowest()).contains(Duration.ofMillis(120_500));
-        assertThat(monitor.done(now)).isEmpty();
+        assertThat(monitor.latency().slowestAppend()).contains(Duration.ofMillis(120_500));
+        assertThat(monitor.finish(nowNanos)).isEmpty();
         assertThat(monitor.latency().slowAppends()).isEqualTo(1);
     }
 
     @Test
-    void aCompletionWithoutABeginIsIgnored() {
-        assertThat(monitor.done(now)).isEmpty();
+    void theCompletionOfAnAppendThatNeverStartedIsIgnored() {
+        assertThat(monitor.finish(nowNanos)).isEmpty();
         assertThat(monitor.latency()).isEqualTo(DiskLatency.UNKNOWN);
     }
 }

@@ -58,7 +58,7 @@ class CoreDriverSnapshotTest {
     }
 
     private CoreDriver coreDriver() {
-        RaftNodeSettings settings = RaftNodeSettings.at("127.0.0.1", 1, List.of(SELF.text(), LEADER.text()));
+        RaftNodeSettings settings = RaftNodeSettings.defaults("127.0.0.1", 1, List.of(SELF.text(), LEADER.text()));
         RaftCore core = new RaftCore(settings.raft(), SELF, INCARNATION);
         return new CoreDriver(
                 settings,
@@ -82,7 +82,7 @@ class CoreDriverSnapshotTest {
             public void send(String address, WireMessage message) {}
 
             @Override
-            public void receive(Consumer<WireMessage> sink) {}
+            public void setReceiver(Consumer<WireMessage> sink) {}
         };
     }
 
@@ -99,14 +99,15 @@ class CoreDriverSnapshotTest {
                 2,
                 1));
         coreDriver.takeSnapshot(Optional.of(result));
-        SnapshotMeta applied = snapshot(2);
-        coreDriver.onCaptured(new Applier.Captured(Optional.of(applied), () -> new StoredSnapshot(Bytes.EMPTY)));
+        SnapshotMeta appliedSnapshot = snapshot(2);
+        coreDriver.onCaptured(
+                new Applier.Captured(Optional.of(appliedSnapshot), () -> new StoredSnapshot(Bytes.EMPTY)));
         assertThat(coreDriver.state().commitIndex()).isEqualTo(2);
-        assertThat(saved()).isEmpty();
-        sync();
-        assertThat(saved()).containsExactly(applied);
-        coreDriver.onStored(applied, 1);
-        assertThat(coreDriver.state().snapshot()).contains(applied);
+        assertThat(snapshotsSentToWriter()).isEmpty();
+        completePendingLogWrites();
+        assertThat(snapshotsSentToWriter()).containsExactly(appliedSnapshot);
+        coreDriver.onStored(appliedSnapshot, 1);
+        assertThat(coreDriver.state().snapshot()).contains(appliedSnapshot);
         assertThat(result).isCompletedWithValue(2L);
     }
 
@@ -117,7 +118,7 @@ class CoreDriverSnapshotTest {
         SnapshotMeta second = snapshot(20);
         receiveFromLeader(singleChunk(first));
         receiveFromLeader(singleChunk(second));
-        assertThat(saved()).containsExactly(first, second);
+        assertThat(snapshotsSentToWriter()).containsExactly(first, second);
         coreDriver.onStored(first, 1);
         assertThat(coreDriver.failure()).isEmpty();
         assertThat(coreDriver.state().snapshot()).isEmpty();
@@ -127,21 +128,22 @@ class CoreDriverSnapshotTest {
     }
 
     @Test
-    void aLargeStateIsSnapshottedAgainWhenTheLogReachesAQuarterOfItsSize() {
+    void theNextSnapshotOfALargeStateWaitsUntilTheLogReachesAQuarterOfTheStateSize() {
         receiveFromLeader(new AppendRequest(1, 0, 0, List.of(new Entry(1, 1, 0, new Entry.Membership(MEMBERS))), 1, 1));
-        sync();
+        completePendingLogWrites();
         coreDriver.takeSnapshot(Optional.empty());
         coreDriver.onCaptured(new Applier.Captured(Optional.of(snapshot(1)), () -> new StoredSnapshot(Bytes.EMPTY)));
         coreDriver.onStored(snapshot(1), 100 * MIB);
         applier.getAllReceived();
         for (int index = 2; index <= 4; index++) {
-            assertThat(received(applier, Applier.Capture.class)).isEmpty();
-            Entry large = new Entry(index, 1, 0, new Entry.Command(Optional.empty(), Bytes.owning(new byte[9 * MIB])));
-            receiveFromLeader(new AppendRequest(1, index - 1, 1, List.of(large), index, index));
-            sync();
+            assertThat(receivedMessages(applier, Applier.Capture.class)).isEmpty();
+            Entry largeEntry =
+                    new Entry(index, 1, 0, new Entry.Command(Optional.empty(), Bytes.wrap(new byte[9 * MIB])));
+            receiveFromLeader(new AppendRequest(1, index - 1, 1, List.of(largeEntry), index, index));
+            completePendingLogWrites();
             coreDriver.step(new Input.Applied(index));
         }
-        assertThat(received(applier, Applier.Capture.class)).hasSize(1);
+        assertThat(receivedMessages(applier, Applier.Capture.class)).hasSize(1);
     }
 
     private static SnapshotMeta snapshot(long index) {
@@ -150,7 +152,7 @@ class CoreDriverSnapshotTest {
 
     private static SnapshotChunk singleChunk(SnapshotMeta snapshot) {
         return new ChunkSender(snapshot, WordListStateMachine.bytes("state"), 100, Duration.ofSeconds(1))
-                .next(0, 100, 1, 1)
+                .nextChunks(0, 100, 1, 1)
                 .get(0);
     }
 
@@ -158,20 +160,20 @@ class CoreDriverSnapshotTest {
         coreDriver.step(new Input.Received(LEADER, LEADER_INCARNATION, message));
     }
 
-    private List<SnapshotMeta> saved() {
-        return received(snapshotWriter, SnapshotWriter.Save.class)
+    private List<SnapshotMeta> snapshotsSentToWriter() {
+        return receivedMessages(snapshotWriter, SnapshotWriter.Save.class)
                 .map(SnapshotWriter.Save::meta)
                 .toList();
     }
 
-    private void sync() {
-        received(logWriter, LogWriter.Append.class).forEach(append -> {
+    private void completePendingLogWrites() {
+        receivedMessages(logWriter, LogWriter.Append.class).forEach(append -> {
             coreDriver.onWritten(append.token());
-            sync();
+            completePendingLogWrites();
         });
     }
 
-    private static <T, M extends T> Stream<M> received(TestInbox<T> inbox, Class<M> kind) {
-        return inbox.getAllReceived().stream().filter(kind::isInstance).map(kind::cast);
+    private static <T, M extends T> Stream<M> receivedMessages(TestInbox<T> inbox, Class<M> messageType) {
+        return inbox.getAllReceived().stream().filter(messageType::isInstance).map(messageType::cast);
     }
 }

@@ -13,26 +13,26 @@ class DeadlinesTest {
 
     @Test
     void failsOnlyExpiredRequests() {
-        CompletableFuture<String> answered = new CompletableFuture<>();
-        CompletableFuture<String> expired = new CompletableFuture<>();
-        CompletableFuture<String> pending = new CompletableFuture<>();
-        deadlines.add(answered, 0);
-        deadlines.add(expired, 10);
-        deadlines.add(pending, 11);
-        answered.complete("in time");
+        CompletableFuture<String> answeredRequest = new CompletableFuture<>();
+        CompletableFuture<String> expiredRequest = new CompletableFuture<>();
+        CompletableFuture<String> pendingRequest = new CompletableFuture<>();
+        deadlines.add(answeredRequest, 0);
+        deadlines.add(expiredRequest, 10);
+        deadlines.add(pendingRequest, 11);
+        answeredRequest.complete("in time");
         deadlines.failExpired(110);
-        assertThat(answered).isCompletedWithValue("in time");
-        assertThatThrownBy(expired::join)
+        assertThat(answeredRequest).isCompletedWithValue("in time");
+        assertThatThrownBy(expiredRequest::join)
                 .hasCauseInstanceOf(OutcomeUnclear.class)
                 .hasMessageContaining("no answer");
-        assertThat(pending).isNotDone();
+        assertThat(pendingRequest).isNotDone();
     }
 
     @Test
-    void failAllFailsPendingRequests() {
-        CompletableFuture<String> pending = new CompletableFuture<>();
-        deadlines.add(pending, 0);
+    void allPendingRequestsCanBeFailedWithAReason() {
+        CompletableFuture<String> pendingRequest = new CompletableFuture<>();
+        deadlines.add(pendingRequest, 0);
         deadlines.failAll("the log has stopped");
-        assertThatThrownBy(pending::join).hasMessageContaining("the log has stopped");
+        assertThatThrownBy(pendingRequest::join).hasMessageContaining("the log has stopped");
     }
 }

@@ -35,47 +35,47 @@ class EarlyMessagesTest {
     private static final Duration OBSERVATION_PERIOD = ADVERTISEMENT_INTERVAL.multipliedBy(20);
 
     /** Tells a system's guardian actor to start the transport. */
-    private record Open(CompletableFuture<RaftTransport> transport) {}
+    private record StartTransport(CompletableFuture<RaftTransport> transport) {}
 
-    private final AtomicLong sent = new AtomicLong();
-    private final AtomicLong deadLetters = new AtomicLong();
-    private final AtomicLong received = new AtomicLong();
+    private final AtomicLong sentCount = new AtomicLong();
+    private final AtomicLong deadLetterCount = new AtomicLong();
+    private final AtomicLong receivedCount = new AtomicLong();
 
     @Test
     void messagesSentBeforeTheTransportStartsDoNotBreakLaterDelivery() {
-        RaftNodeSettings sender = settings();
-        RaftNodeSettings receiver = settings();
-        ActorSystem<Open> senderSystem = system(sender);
-        ActorSystem<Open> receiverSystem = system(receiver);
+        RaftNodeSettings senderSettings = settings();
+        RaftNodeSettings receiverSettings = settings();
+        ActorSystem<StartTransport> senderSystem = system(senderSettings);
+        ActorSystem<StartTransport> receiverSystem = system(receiverSettings);
         try {
-            RaftTransport senderTransport = open(senderSystem);
+            RaftTransport senderTransport = startTransport(senderSystem);
             countDeadLetters(receiverSystem);
             InProcessNodes.waitUntil("a message arrives before the transport has started", () -> {
-                senderTransport.send(receiver.address(), message(sender));
-                return deadLetters.get() > 0;
+                senderTransport.send(receiverSettings.address(), message(senderSettings));
+                return deadLetterCount.get() > 0;
             });
-            open(receiverSystem).receive(message -> received.incrementAndGet());
-            long end = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
-            while (System.nanoTime() - end < 0) {
-                long before = received.get();
+            startTransport(receiverSystem).setReceiver(message -> receivedCount.incrementAndGet());
+            long deadlineNanos = System.nanoTime() + OBSERVATION_PERIOD.toNanos();
+            while (System.nanoTime() - deadlineNanos < 0) {
+                long previousCount = receivedCount.get();
                 InProcessNodes.waitUntil("the next message is received", () -> {
-                    senderTransport.send(receiver.address(), message(sender));
-                    return received.get() > before;
+                    senderTransport.send(receiverSettings.address(), message(senderSettings));
+                    return receivedCount.get() > previousCount;
                 });
             }
         } finally {
             senderSystem.terminate();
             receiverSystem.terminate();
-            InProcessNodes.get(senderSystem.getWhenTerminated());
-            InProcessNodes.get(receiverSystem.getWhenTerminated());
+            InProcessNodes.awaitResult(senderSystem.getWhenTerminated());
+            InProcessNodes.awaitResult(receiverSystem.getWhenTerminated());
         }
     }
 
     private static RaftNodeSettings settings() {
-        return RaftNodeSettings.at("127.0.0.1", FreePort.take(), List.of());
+        return RaftNodeSettings.defaults("127.0.0.1", FreePort.allocate(), List.of());
     }
 
-    private static ActorSystem<Open> system(RaftNodeSettings settings) {
+    private static ActorSystem<StartTransport> system(RaftNodeSettings settings) {
         var config = ConfigFactory.parseMap(Map.of(
                         "akka.remote.artery.advanced.compression.actor-refs.advertisement-interval",
                                 ADVERTISEMENT_INTERVAL,
@@ -86,8 +86,8 @@ class EarlyMessagesTest {
         return ActorSystem.create(
                 Behaviors.receive((context, command) -> {
                     context.spawn(
-                            Behaviors.setup(raft -> {
-                                command.transport().complete(ArteryTransport.start(raft));
+                            Behaviors.setup(raftContext -> {
+                                command.transport().complete(ArteryTransport.start(raftContext));
                                 return Behaviors.empty();
                             }),
                             RaftNode.NAME);
@@ -97,17 +97,17 @@ class EarlyMessagesTest {
                 config);
     }
 
-    private static RaftTransport open(ActorSystem<Open> system) {
+    private static RaftTransport startTransport(ActorSystem<StartTransport> system) {
         CompletableFuture<RaftTransport> transport = new CompletableFuture<>();
-        system.tell(new Open(transport));
-        return InProcessNodes.get(transport);
+        system.tell(new StartTransport(transport));
+        return InProcessNodes.awaitResult(transport);
     }
 
     private void countDeadLetters(ActorSystem<?> system) {
         ActorRef<DeadLetter> counter = system.systemActorOf(
                 Behaviors.receiveMessage(letter -> {
                     if (letter.message() instanceof WireMessage) {
-                        deadLetters.incrementAndGet();
+                        deadLetterCount.incrementAndGet();
                     }
                     return Behaviors.same();
                 }),
@@ -125,8 +125,8 @@ class EarlyMessagesTest {
                         from.address(),
                         Optional.empty(),
                         1,
-                        sent.incrementAndGet(),
+                        sentCount.incrementAndGet(),
                         System.nanoTime()),
-                new Payload.Refused("none", "arbitrary test message"));
+                new Payload.ProposalRefused("none", "arbitrary test message"));
     }
 }

@@ -33,19 +33,19 @@ final class InProcessNodes implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Shorter timeouts than in production, to keep the tests fast. */
-    static final RaftSettings FAST = RaftSettings.of(Duration.ofMillis(500));
+    static final RaftSettings FAST_SETTINGS = RaftSettings.of(Duration.ofMillis(500));
 
-    record Running(ActorSystem<Void> system, RaftNode<List<String>> node) {}
+    record RunningNode(ActorSystem<Void> system, RaftNode<List<String>> node) {}
 
     private final Path folder;
     private final List<String> addresses = new ArrayList<>();
-    private final Map<String, Running> running = new LinkedHashMap<>();
+    private final Map<String, RunningNode> runningNodes = new LinkedHashMap<>();
     final LinkFaults faults = new LinkFaults();
 
     InProcessNodes(Path folder, int count) {
         this.folder = folder;
         for (int i = 0; i < count; i++) {
-            addresses.add("127.0.0.1:" + FreePort.take());
+            addresses.add("127.0.0.1:" + FreePort.allocate());
         }
     }
 
@@ -55,7 +55,7 @@ final class InProcessNodes implements AutoCloseable {
 
     RaftNodeSettings settings(String address) {
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-        return RaftNodeSettings.at("127.0.0.1", port, addresses).withRaft(FAST);
+        return RaftNodeSettings.defaults("127.0.0.1", port, addresses).withRaft(FAST_SETTINGS);
     }
 
     Path database(String address) {
@@ -66,10 +66,12 @@ final class InProcessNodes implements AutoCloseable {
         return start(address, UnaryOperator.identity());
     }
 
-    RaftNode<List<String>> start(String address, UnaryOperator<RaftNodeSettings> change) {
-        RaftNodeSettings settings = change.apply(settings(address));
+    RaftNode<List<String>> start(String address, UnaryOperator<RaftNodeSettings> customizer) {
+        RaftNodeSettings settings = customizer.apply(settings(address));
         RaftNode<List<String>> node = new RaftNode<>(
-                settings, new WordListStateMachine(), context -> faults.wrap(settings.address(), artery(context)));
+                settings,
+                new WordListStateMachine(),
+                context -> faults.wrap(settings.address(), startArteryTransport(context)));
         var config = ConfigFactory.parseMap(Map.of(
                         "quorate.journal.store.sqlite.file",
                         database(address).toString(),
@@ -88,11 +90,11 @@ final class InProcessNodes implements AutoCloseable {
                 }),
                 AkkaSettings.SYSTEM,
                 config);
-        running.put(address, new Running(system, node));
+        runningNodes.put(address, new RunningNode(system, node));
         return node;
     }
 
-    private static ArteryTransport artery(ActorContext<?> context) {
+    private static ArteryTransport startArteryTransport(ActorContext<?> context) {
         return ArteryTransport.start(context);
     }
 
@@ -101,29 +103,29 @@ final class InProcessNodes implements AutoCloseable {
         addresses.forEach(this::start);
         waitUntil(
                 "every node knows the incarnation of every member",
-                () -> all().stream()
-                        .allMatch(node -> node.raft()
+                () -> allNodes().stream()
+                        .allMatch(node -> node.raftState()
                                 .flatMap(raft -> raft.configuration())
-                                .filter(known -> known.members().stream()
+                                .filter(knownConfiguration -> knownConfiguration.members().stream()
                                         .allMatch(member -> member.incarnation().isPresent()))
                                 .isPresent()));
     }
 
     RaftNode<List<String>> node(String address) {
-        return Objects.requireNonNull(running.get(address)).node();
+        return Objects.requireNonNull(runningNodes.get(address)).node();
     }
 
-    RaftNode<List<String>> node(int number) {
-        return node(addresses.get(number));
+    RaftNode<List<String>> node(int index) {
+        return node(addresses.get(index));
     }
 
-    List<RaftNode<List<String>>> all() {
-        return running.values().stream().map(Running::node).toList();
+    List<RaftNode<List<String>>> allNodes() {
+        return runningNodes.values().stream().map(RunningNode::node).toList();
     }
 
     /** The number of members that are up in the given node's view of the Akka cluster. */
     long clusterSize(String address) {
-        return Cluster.get(Objects.requireNonNull(running.get(address)).system())
+        return Cluster.get(Objects.requireNonNull(runningNodes.get(address)).system())
                 .state()
                 .members()
                 .filter(member -> member.status().equals(MemberStatus.up()))
@@ -131,34 +133,35 @@ final class InProcessNodes implements AutoCloseable {
     }
 
     void stop(String address) {
-        Running stopped = Objects.requireNonNull(running.remove(address));
-        stopped.system().terminate();
-        get(stopped.system().getWhenTerminated());
+        RunningNode runningNode = Objects.requireNonNull(runningNodes.remove(address));
+        runningNode.system().terminate();
+        awaitResult(runningNode.system().getWhenTerminated());
     }
 
     /** Stops the node as SIGTERM does, so that it also leaves the Akka cluster. */
     void shutDownGracefully(String address) {
-        Running ended = Objects.requireNonNull(running.remove(address));
-        get(CoordinatedShutdown.get(ended.system()).runAll(CoordinatedShutdown.unknownReason()));
+        RunningNode runningNode = Objects.requireNonNull(runningNodes.remove(address));
+        awaitResult(CoordinatedShutdown.get(runningNode.system()).runAll(CoordinatedShutdown.unknownReason()));
     }
 
     /** Waits for a leader that holds a lease. */
     RaftNode<List<String>> leader() {
         List<RaftNode<List<String>>> leaders = new ArrayList<>();
         waitUntil("a leader is elected", () -> {
-            all().stream().filter(RaftNode::leadsNow).findFirst().ifPresent(leaders::add);
+            allNodes().stream().filter(RaftNode::holdsLeaderLease).findFirst().ifPresent(leaders::add);
             return !leaders.isEmpty();
         });
         return leaders.get(0);
     }
 
     /** Repeats the transfer until the node leads, because a transfer can time out on a busy machine. */
-    void transferLeadershipTo(RaftNode<List<String>> next) {
+    void transferLeadershipTo(RaftNode<List<String>> target) {
         waitUntil("the target node is the leader", () -> {
-            if (!next.leadsNow()) {
-                var unused = leader().transfer(Optional.of(next.settings().node()));
+            if (!target.holdsLeaderLease()) {
+                var unused = leader().transferLeadership(
+                                Optional.of(target.settings().node()));
             }
-            return next.leadsNow();
+            return target.holdsLeaderLease();
         });
     }
 
@@ -166,11 +169,11 @@ final class InProcessNodes implements AutoCloseable {
         RaftNode<List<String>> leader = leader();
         waitUntil(
                 "all nodes agree on the leader",
-                () -> all().stream()
+                () -> allNodes().stream()
                         .allMatch(n -> n.leaderInfo()
                                 .leader()
                                 .equals(leader.leaderInfo().leader())));
-        return all().stream().filter(node -> node != leader).findFirst().orElseThrow();
+        return allNodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
     }
 
     /** Retries until the proposal is accepted, because leadership can move at any time on a busy machine. */
@@ -180,7 +183,7 @@ final class InProcessNodes implements AutoCloseable {
 
     /** Throws if the node refuses the proposal. */
     static String proposeOnce(RaftNode<List<String>> node, String word) {
-        return WordListStateMachine.text(get(node.propose(WordListStateMachine.bytes(word), Optional.empty())));
+        return WordListStateMachine.text(awaitResult(node.propose(WordListStateMachine.bytes(word), Optional.empty())));
     }
 
     static <T> T retryWhileNotProposed(Supplier<T> request) {
@@ -189,31 +192,31 @@ final class InProcessNodes implements AutoCloseable {
             try {
                 answers.add(request.get());
                 return true;
-            } catch (NotProposed notYet) {
+            } catch (NotProposed e) {
                 return false;
             }
         });
         return answers.get(0);
     }
 
-    static <T> T get(CompletionStage<T> stage) {
+    static <T> T awaitResult(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException | TimeoutException e) {
             throw new AssertionError("the request did not complete: " + e, e);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException known) {
-                throw known;
+            if (e.getCause() instanceof RuntimeException runtimeException) {
+                throw runtimeException;
             }
             throw new AssertionError(e.getCause());
         }
     }
 
-    static void waitUntil(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
+    static void waitUntil(String description, BooleanSupplier condition) {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError("timed out after " + TIMEOUT + " while waiting until: " + what);
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new AssertionError("timed out after " + TIMEOUT + " while waiting until: " + description);
             }
             LockSupport.parkNanos(5_000_000);
         }
@@ -221,7 +224,9 @@ final class InProcessNodes implements AutoCloseable {
 
     @Override
     public void close() {
-        running.values().forEach(runningNode -> runningNode.system().terminate());
-        running.values().forEach(runningNode -> get(runningNode.system().getWhenTerminated()));
+        runningNodes.values().forEach(runningNode -> runningNode.system().terminate());
+        runningNodes
+                .values()
+                .forEach(runningNode -> awaitResult(runningNode.system().getWhenTerminated()));
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A snapshot of 100 MB reaches an empty node while proposals continue, without causing an election. */
 class LargeSnapshotIT {
 
-    private static final int WORDS = 1_000;
+    private static final int WORD_COUNT = 1_000;
     private static final String WORD = "x".repeat(100_000);
 
     @TempDir
@@ -26,32 +26,37 @@ class LargeSnapshotIT {
             nodes.start(nodes.addresses().get(0), LargeSnapshotIT::withLongTimeouts);
             nodes.start(nodes.addresses().get(1), LargeSnapshotIT::withLongTimeouts);
             RaftNode<List<String>> leader = nodes.leader();
-            for (int i = 0; i < WORDS; i++) {
+            for (int i = 0; i < WORD_COUNT; i++) {
                 InProcessNodes.propose(leader, WORD);
             }
             // On a busy machine, this request times out while 100 MB are stored, but the snapshot is still taken.
-            var unused = leader.snapshot();
+            var unused = leader.takeSnapshot();
             InProcessNodes.waitUntil(
                     "the leader has compacted its log",
-                    () -> leader.raft().orElseThrow().log().firstIndex() > WORDS / 2);
+                    () -> leader.raftState().orElseThrow().log().firstIndex() > WORD_COUNT / 2);
             long term = leader.leaderInfo().term();
             RaftNode<List<String>> emptyNode = nodes.start(nodes.addresses().get(2), LargeSnapshotIT::withLongTimeouts);
             int smallProposals = 0;
-            CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
-            while (emptyNode.state().size() < WORDS) {
-                InProcessNodes.get(pending);
-                pending = leader.propose(WordListStateMachine.bytes("small " + smallProposals++), Optional.empty());
-                assertThat(leader.leadsNow()).as("the leader keeps its lease").isTrue();
+            CompletableFuture<?> pendingProposal = CompletableFuture.completedFuture(null);
+            while (emptyNode.state().size() < WORD_COUNT) {
+                InProcessNodes.awaitResult(pendingProposal);
+                pendingProposal =
+                        leader.propose(WordListStateMachine.bytes("small " + smallProposals++), Optional.empty());
+                assertThat(leader.holdsLeaderLease())
+                        .as("the leader keeps its lease")
+                        .isTrue();
             }
-            InProcessNodes.get(pending);
-            int totalEntries = WORDS + smallProposals;
+            InProcessNodes.awaitResult(pendingProposal);
+            int totalEntries = WORD_COUNT + smallProposals;
             InProcessNodes.waitUntil(
                     "the new node has applied every entry",
                     () -> emptyNode.state().size() == totalEntries);
             assertThat(smallProposals)
                     .as("proposals completed during the snapshot transfer")
                     .isGreaterThan(20);
-            assertThat(leader.leaderInfo().term()).as("the term is unchanged, so no election took place").isEqualTo(term);
+            assertThat(leader.leaderInfo().term())
+                    .as("the term is unchanged, so no election took place")
+                    .isEqualTo(term);
         }
     }
 

@@ -15,7 +15,7 @@ final class LinkFaults {
     private record Link(String from, String to) {}
 
     private final Set<Link> cutLinks = ConcurrentHashMap.newKeySet();
-    private final Set<String> isolated = ConcurrentHashMap.newKeySet();
+    private final Set<String> isolatedAddresses = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean isolatesFirstLeader = new AtomicBoolean();
 
@@ -24,7 +24,7 @@ final class LinkFaults {
     }
 
     void isolate(String address) {
-        isolated.add(address);
+        isolatedAddresses.add(address);
     }
 
     /** Isolates the first leader before it has replicated any entry. */
@@ -32,32 +32,34 @@ final class LinkFaults {
         isolatesFirstLeader.set(true);
     }
 
-    Set<String> isolated() {
-        return isolated;
+    Set<String> isolatedAddresses() {
+        return isolatedAddresses;
     }
 
     void heal() {
         cutLinks.clear();
-        isolated.clear();
+        isolatedAddresses.clear();
     }
 
-    RaftTransport wrap(String self, RaftTransport real) {
+    RaftTransport wrap(String ownAddress, RaftTransport delegate) {
         return new RaftTransport() {
             @Override
             public void send(String address, WireMessage message) {
                 if (message.payload() instanceof Payload.Protocol protocol
                         && protocol.message() instanceof AppendRequest
                         && isolatesFirstLeader.compareAndSet(true, false)) {
-                    isolate(self);
+                    isolate(ownAddress);
                 }
-                if (!cutLinks.contains(new Link(self, address)) && !isolated.contains(self) && !isolated.contains(address)) {
-                    real.send(address, message);
+                if (!cutLinks.contains(new Link(ownAddress, address))
+                        && !isolatedAddresses.contains(ownAddress)
+                        && !isolatedAddresses.contains(address)) {
+                    delegate.send(address, message);
                 }
             }
 
             @Override
-            public void receive(Consumer<WireMessage> sink) {
-                real.receive(sink);
+            public void setReceiver(Consumer<WireMessage> sink) {
+                delegate.setReceiver(sink);
             }
         };
     }

@@ -29,7 +29,7 @@ class MembershipChangeTextTest {
                 .isEqualTo("node n4 at 10.0.0.4:10008 is added as a learner, and becomes a voter once"
                         + " it has caught up");
         assertThat(MembershipChangeText.of(new MembershipChange.Remove(NODE))).isEqualTo("node n4 is removed");
-        assertThat(MembershipChangeText.of(new MembershipChange.Prefer(NODE, 7)))
+        assertThat(MembershipChangeText.of(new MembershipChange.SetPriority(NODE, 7)))
                 .isEqualTo("node n4 is given priority 7");
     }
 }

@@ -30,36 +30,38 @@ class MembershipPlannerTest {
 
     private static final String SELF = "127.0.0.1:1";
     private static final String OTHER = "127.0.0.1:2";
-    private static final String LOST = "127.0.0.1:3";
-    private static final String NEWCOMER = "127.0.0.1:4";
-    private static final List<String> NEW_LIST = List.of(SELF, OTHER, NEWCOMER);
+    private static final String LOST_NODE = "127.0.0.1:3";
+    private static final String NEW_NODE = "127.0.0.1:4";
+    private static final List<String> NEW_NODE_LIST = List.of(SELF, OTHER, NEW_NODE);
     private static final RaftClusterId CLUSTER_ID = new RaftClusterId(new UUID(9, 9));
     private static final long NOW = 1;
 
-    private final RaftNodeSettings settings = RaftNodeSettings.at("127.0.0.1", 1, NEW_LIST);
+    private final RaftNodeSettings settings = RaftNodeSettings.defaults("127.0.0.1", 1, NEW_NODE_LIST);
     private final MembershipPlanner membershipPlanner = new MembershipPlanner(settings, incarnation(SELF));
 
     @Test
     void addsTheReplacementOfALostNodeIfNoEarlierListWasRecorded() {
-        RaftState bootstrapped = stateWithVoters(SELF, OTHER, LOST);
+        RaftState bootstrappedState = stateWithVoters(SELF, OTHER, LOST_NODE);
         receiveHelloFrom(OTHER);
-        receiveHelloFrom(NEWCOMER);
+        receiveHelloFrom(NEW_NODE);
 
-        assertThat(membershipPlanner.canRecordList(bootstrapped.configuration().orElseThrow(), Optional.empty(), NOW))
+        assertThat(membershipPlanner.canRecordNodeList(
+                        bootstrappedState.configuration().orElseThrow(), Optional.empty(), NOW))
                 .isFalse();
-        assertThat(membershipPlanner.nextChange(bootstrapped, Optional.empty(), NOW))
+        assertThat(membershipPlanner.nextChange(bootstrappedState, Optional.empty(), NOW))
                 .containsInstanceOf(MembershipChange.AddLearner.class)
                 .map(MembershipChange::node)
-                .contains(new NodeId(NEWCOMER));
+                .contains(new NodeId(NEW_NODE));
     }
 
     @Test
     void manualMembershipChangesAreKeptWhileTheNodeListIsUnchanged() {
-        RaftState changed = stateWithVoters(SELF, OTHER, LOST);
+        RaftState manuallyChangedState = stateWithVoters(SELF, OTHER, LOST_NODE);
         receiveHelloFrom(OTHER);
-        receiveHelloFrom(NEWCOMER);
+        receiveHelloFrom(NEW_NODE);
 
-        assertThat(membershipPlanner.nextChange(changed, Optional.of(membershipPlanner.listText()), NOW))
+        assertThat(membershipPlanner.nextChange(
+                        manuallyChangedState, Optional.of(membershipPlanner.nodeListText()), NOW))
                 .isEmpty();
     }
 
@@ -67,33 +69,34 @@ class MembershipPlannerTest {
     void theNodeListCanBeRecordedWhenTheMembersMatchIt() {
         receiveHelloFrom(OTHER);
 
-        assertThat(membershipPlanner.canRecordList(
-                        stateWithVoters(SELF, OTHER, NEWCOMER).configuration().orElseThrow(), Optional.empty(), NOW))
+        assertThat(membershipPlanner.canRecordNodeList(
+                        stateWithVoters(SELF, OTHER, NEW_NODE).configuration().orElseThrow(), Optional.empty(), NOW))
                 .isTrue();
     }
 
     /** Otherwise a restarted node could not tell whether its bootstrap entry was ever committed. */
     @Test
     void aCommittedBootstrapIsConfirmedByASecondConfiguration() {
-        RaftState bootstrapped = bootstrapped(
-                stateWithVoters(SELF, OTHER, NEWCOMER).configuration().orElseThrow());
+        RaftState bootstrappedState = bootstrappedState(
+                stateWithVoters(SELF, OTHER, NEW_NODE).configuration().orElseThrow());
 
-        assertThat(membershipPlanner.nextChange(bootstrapped, Optional.of(membershipPlanner.listText()), NOW))
+        assertThat(membershipPlanner.nextChange(bootstrappedState, Optional.of(membershipPlanner.nodeListText()), NOW))
                 .contains(new MembershipChange.Relabel(settings.node(), settings.labels()));
     }
 
     /** One of the bootstrapping nodes may have died since, so the majority may depend on the missing node. */
     @Test
-    void aNodeMissingAtBootstrapIsBoundBeforeAnyOtherChange() {
+    void theIncarnationOfANodeMissingAtBootstrapIsRecordedBeforeAnyOtherChange() {
         Configuration members = stateWithVoters(SELF, OTHER).configuration().orElseThrow();
-        RaftState bootstrapped = bootstrapped(
-                members.with(new Member(new NodeId(NEWCOMER), Optional.empty(), Suffrage.VOTER, 0, labels(NEWCOMER))));
-        Optional<String> appliedList = Optional.of(membershipPlanner.listText());
+        RaftState bootstrappedState = bootstrappedState(
+                members.with(new Member(new NodeId(NEW_NODE), Optional.empty(), Suffrage.VOTER, 0, labels(NEW_NODE))));
+        Optional<String> appliedList = Optional.of(membershipPlanner.nodeListText());
 
-        assertThat(membershipPlanner.nextChange(bootstrapped, appliedList, NOW)).isEmpty();
-        receiveHelloFrom(NEWCOMER);
-        assertThat(membershipPlanner.nextChange(bootstrapped, appliedList, NOW))
-                .contains(new MembershipChange.Bind(new NodeId(NEWCOMER), incarnation(NEWCOMER)));
+        assertThat(membershipPlanner.nextChange(bootstrappedState, appliedList, NOW))
+                .isEmpty();
+        receiveHelloFrom(NEW_NODE);
+        assertThat(membershipPlanner.nextChange(bootstrappedState, appliedList, NOW))
+                .contains(new MembershipChange.BindIncarnation(new NodeId(NEW_NODE), incarnation(NEW_NODE)));
     }
 
     /**
@@ -101,23 +104,24 @@ class MembershipPlannerTest {
      * data.
      */
     @Test
-    void aKnownClusterBlocksBootstrapUntilItsMemberReportsAnEmptyLog() {
+    void aPeerInAnExistingClusterBlocksBootstrapUntilItReportsAnEmptyLog() {
         long later = NOW + Duration.ofMinutes(5).toNanos();
         receiveHelloFrom(OTHER);
-        assertThat(membershipPlanner.bootstrapObstacle(NOW))
-                .hasValueSatisfying(
-                        why -> assertThat(why).endsWith("already belongs to a Raft cluster, which must add this node"));
+        assertThat(membershipPlanner.reasonCannotBootstrap(NOW))
+                .hasValueSatisfying(reason ->
+                        assertThat(reason).endsWith("already belongs to a Raft cluster, which must add this node"));
 
-        receiveHelloFrom(NEWCOMER, Optional.empty(), false, later);
-        assertThat(membershipPlanner.bootstrapObstacle(later))
-                .hasValueSatisfying(why -> assertThat(why).contains(OTHER, "is now unreachable", "restart this node"));
+        receiveHelloFrom(NEW_NODE, Optional.empty(), false, later);
+        assertThat(membershipPlanner.reasonCannotBootstrap(later))
+                .hasValueSatisfying(
+                        reason -> assertThat(reason).contains(OTHER, "is now unreachable", "restart this node"));
 
         receiveHelloFrom(OTHER, Optional.empty(), false, later);
-        assertThat(membershipPlanner.bootstrapObstacle(later)).isEmpty();
+        assertThat(membershipPlanner.reasonCannotBootstrap(later)).isEmpty();
     }
 
     /** Returns the state of a follower whose bootstrap entry is committed. */
-    private RaftState bootstrapped(Configuration members) {
+    private RaftState bootstrappedState(Configuration members) {
         Entry bootstrapEntry = new Entry(1, 1, 0, new Entry.Membership(members));
         AppendRequest request = new AppendRequest(1, 0, 0, List.of(bootstrapEntry), 1, 1);
         return core().step(
@@ -134,7 +138,7 @@ class MembershipPlannerTest {
     private void receiveHelloFrom(String node, Optional<RaftClusterId> clusterId, boolean isMember, long now) {
         WireMessage.Header header = new WireMessage.Header(
                 clusterId, new NodeId(node), incarnation(node), node, Optional.of(new NodeId(SELF)), 1, 1, now);
-        List<String> nodes = NEW_LIST.stream().sorted().toList();
+        List<String> nodes = NEW_NODE_LIST.stream().sorted().toList();
         membershipPlanner.onHello(header, new Payload.Hello(false, isMember, nodes, labels(node)), now);
     }
 
@@ -147,8 +151,8 @@ class MembershipPlannerTest {
                 .map(node ->
                         new Member(new NodeId(node), Optional.of(incarnation(node)), Suffrage.VOTER, 0, labels(node)))
                 .toList();
-        RaftState empty = core().start(DurableState.EMPTY, NOW, 1);
-        return core().step(empty, NOW, new Input.Bootstrap(new Configuration(CLUSTER_ID, members)))
+        RaftState emptyState = core().start(DurableState.EMPTY, NOW, 1);
+        return core().step(emptyState, NOW, new Input.Bootstrap(new Configuration(CLUSTER_ID, members)))
                 .state();
     }
 

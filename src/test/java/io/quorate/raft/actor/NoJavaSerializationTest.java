@@ -32,9 +32,11 @@ class NoJavaSerializationTest {
         Serialization serialization = SerializationExtension.get(kit.system());
         assertThat(serialization.serialize(new ArrayList<>(List.of("anything"))).isFailure())
                 .isTrue();
-        byte[] stream = {(byte) 0xac, (byte) 0xed, 0, 5, 't', 0, 1, 'x'};
-        int javaSerializer = 1;
-        assertThat(serialization.deserialize(stream, javaSerializer, "").isFailure())
+        byte[] serializedString = {(byte) 0xac, (byte) 0xed, 0, 5, 't', 0, 1, 'x'};
+        int javaSerializerId = 1;
+        assertThat(serialization
+                        .deserialize(serializedString, javaSerializerId, "")
+                        .isFailure())
                 .isTrue();
     }
 

@@ -40,21 +40,22 @@ import org.slf4j.LoggerFactory;
 class PeerRouterTest {
 
     private static final NodeId SELF = new NodeId("127.0.0.1:1");
-    private static final NodeId BOUND = new NodeId("127.0.0.1:2");
-    private static final NodeId UNBOUND = new NodeId("127.0.0.1:3");
+    private static final NodeId BOUND_VOTER = new NodeId("127.0.0.1:2");
+    private static final NodeId UNBOUND_VOTER = new NodeId("127.0.0.1:3");
     private static final Incarnation INCARNATION = new Incarnation(new UUID(1, 1));
     private static final Incarnation OTHER_INCARNATION = new Incarnation(new UUID(2, 2));
     private static final RaftClusterId OWN_CLUSTER = new RaftClusterId(new UUID(3, 3));
     private static final RaftClusterId OTHER_CLUSTER = new RaftClusterId(new UUID(4, 4));
 
     private static final Payload HELLO = new Payload.Hello(true, true, List.of(), Map.of());
-    private static final Payload ENTRIES = new Payload.Protocol(new AppendRequest(2, 1, 2, List.of(), 1, 1));
+    private static final Payload APPEND_REQUEST = new Payload.Protocol(new AppendRequest(2, 1, 2, List.of(), 1, 1));
     private static final Payload APPEND_RESPONSE = new Payload.Protocol(new AppendResponse(2, true, 1, 0, 1));
-    private static final Payload VOTE = new Payload.Protocol(new VoteRequest(2, false, 1, 2, OptionalLong.empty()));
+    private static final Payload VOTE_REQUEST =
+            new Payload.Protocol(new VoteRequest(2, false, 1, 2, OptionalLong.empty()));
 
     private final RaftNodeSettings settings =
-            RaftNodeSettings.at("127.0.0.1", 1, List.of(SELF.text(), BOUND.text(), UNBOUND.text()));
-    private final List<WireMessage> sent = new ArrayList<>();
+            RaftNodeSettings.defaults("127.0.0.1", 1, List.of(SELF.text(), BOUND_VOTER.text(), UNBOUND_VOTER.text()));
+    private final List<WireMessage> sentMessages = new ArrayList<>();
     private final PeerRouter router = new PeerRouter(settings, INCARNATION, recordingTransport(), 1);
     private long sequence;
 
@@ -62,11 +63,11 @@ class PeerRouterTest {
         return new RaftTransport() {
             @Override
             public void send(String address, WireMessage message) {
-                sent.add(message);
+                sentMessages.add(message);
             }
 
             @Override
-            public void receive(Consumer<WireMessage> sink) {}
+            public void setReceiver(Consumer<WireMessage> sink) {}
         };
     }
 
@@ -74,22 +75,22 @@ class PeerRouterTest {
             OWN_CLUSTER,
             List.of(
                     voter(SELF, Optional.of(INCARNATION)),
-                    voter(BOUND, Optional.of(INCARNATION)),
-                    voter(UNBOUND, Optional.empty())));
+                    voter(BOUND_VOTER, Optional.of(INCARNATION)),
+                    voter(UNBOUND_VOTER, Optional.empty())));
 
     /** A follower with the bootstrap entry in its log. */
-    private RaftState bootstrapped(long commit) {
-        return follower(commit, membership(1));
+    private RaftState bootstrappedState(long commitIndex) {
+        return followerState(commitIndex, membershipEntry(1));
     }
 
-    private RaftState follower(long commit, Entry... entries) {
+    private RaftState followerState(long commitIndex, Entry... entries) {
         RaftCore core = new RaftCore(settings.raft(), SELF, INCARNATION);
-        AppendRequest request = new AppendRequest(1, 0, 0, List.of(entries), commit, 1);
-        return core.step(core.start(DurableState.EMPTY, 0, 1), 1, new Input.Received(BOUND, INCARNATION, request))
+        AppendRequest request = new AppendRequest(1, 0, 0, List.of(entries), commitIndex, 1);
+        return core.step(core.start(DurableState.EMPTY, 0, 1), 1, new Input.Received(BOUND_VOTER, INCARNATION, request))
                 .state();
     }
 
-    private static Entry membership(long index) {
+    private static Entry membershipEntry(long index) {
         return new Entry(index, 1, 0, new Entry.Membership(MEMBERS));
     }
 
@@ -115,28 +116,29 @@ class PeerRouterTest {
     }
 
     private Optional<RaftClusterId> advertisedClusterId() {
-        router.sendTo(BOUND.text(), HELLO, 0);
-        return sent.get(sent.size() - 1).header().clusterId();
+        router.sendToAddress(BOUND_VOTER.text(), HELLO, 0);
+        return sentMessages.get(sentMessages.size() - 1).header().clusterId();
     }
 
     @Test
     void membersMayUseAnotherClusterIdUntilTheBootstrapIsCommitted() {
-        router.update(bootstrapped(0));
-        assertThat(accepts(BOUND, INCARNATION, ENTRIES)).isTrue();
-        assertThat(accepts(BOUND, OTHER_INCARNATION, ENTRIES)).isFalse();
-        assertThat(accepts(UNBOUND, OTHER_INCARNATION, ENTRIES)).isTrue();
-        assertThat(accepts(new NodeId("127.0.0.1:4"), INCARNATION, ENTRIES)).isFalse();
+        router.update(bootstrappedState(0));
+        assertThat(accepts(BOUND_VOTER, INCARNATION, APPEND_REQUEST)).isTrue();
+        assertThat(accepts(BOUND_VOTER, OTHER_INCARNATION, APPEND_REQUEST)).isFalse();
+        assertThat(accepts(UNBOUND_VOTER, OTHER_INCARNATION, APPEND_REQUEST)).isTrue();
+        assertThat(accepts(new NodeId("127.0.0.1:4"), INCARNATION, APPEND_REQUEST))
+                .isFalse();
     }
 
     /** This happens after {@code raft recover}, when members of the old cluster are added again with their old logs. */
     @Test
     void anotherClusterIdIsRejectedOnceTheBootstrapIsCommitted() {
-        router.update(bootstrapped(1));
-        for (Payload payload : List.of(HELLO, VOTE, ENTRIES, APPEND_RESPONSE)) {
-            assertThat(accepts(BOUND, INCARNATION, payload))
+        router.update(bootstrappedState(1));
+        for (Payload payload : List.of(HELLO, VOTE_REQUEST, APPEND_REQUEST, APPEND_RESPONSE)) {
+            assertThat(accepts(BOUND_VOTER, INCARNATION, payload))
                     .as("member: %s", payload)
                     .isFalse();
-            assertThat(accepts(UNBOUND, OTHER_INCARNATION, payload))
+            assertThat(accepts(UNBOUND_VOTER, OTHER_INCARNATION, payload))
                     .as("member without a known incarnation: %s", payload)
                     .isFalse();
         }
@@ -145,22 +147,22 @@ class PeerRouterTest {
     /** After {@code raft recover}, the leader's log begins with the old cluster's ID. */
     @Test
     void anEmptyNodeAdoptsItsLeadersClusterIdRegardlessOfTheFirstEntry() {
-        assertThat(accepts(BOUND, INCARNATION, ENTRIES)).isTrue();
-        router.update(bootstrapped(1));
+        assertThat(accepts(BOUND_VOTER, INCARNATION, APPEND_REQUEST)).isTrue();
+        router.update(bootstrappedState(1));
         assertThat(advertisedClusterId()).contains(OTHER_CLUSTER);
-        assertThat(accepts(BOUND, INCARNATION, ENTRIES)).isTrue();
-        assertThat(accepts(Optional.of(OWN_CLUSTER), BOUND, INCARNATION, ENTRIES))
+        assertThat(accepts(BOUND_VOTER, INCARNATION, APPEND_REQUEST)).isTrue();
+        assertThat(accepts(Optional.of(OWN_CLUSTER), BOUND_VOTER, INCARNATION, APPEND_REQUEST))
                 .isFalse();
     }
 
     /** The cluster that the other nodes bootstrapped replaces the node's uncommitted bootstrap entry. */
     @Test
     void aNodeWithAnUncommittedBootstrapAdoptsItsLeadersClusterId() {
-        assertThat(accepts(Optional.of(OWN_CLUSTER), BOUND, INCARNATION, ENTRIES))
+        assertThat(accepts(Optional.of(OWN_CLUSTER), BOUND_VOTER, INCARNATION, APPEND_REQUEST))
                 .isTrue();
-        router.update(bootstrapped(0));
-        assertThat(accepts(UNBOUND, INCARNATION, ENTRIES)).isTrue();
-        router.update(bootstrapped(1));
+        router.update(bootstrappedState(0));
+        assertThat(accepts(UNBOUND_VOTER, INCARNATION, APPEND_REQUEST)).isTrue();
+        router.update(bootstrappedState(1));
         assertThat(advertisedClusterId()).contains(OTHER_CLUSTER);
     }
 
@@ -172,11 +174,11 @@ class PeerRouterTest {
         log.start();
         logger.addAppender(log);
         try {
-            router.update(bootstrapped(1));
-            assertThat(accepts(Optional.empty(), UNBOUND, OTHER_INCARNATION, VOTE))
+            router.update(bootstrappedState(1));
+            assertThat(accepts(Optional.empty(), UNBOUND_VOTER, OTHER_INCARNATION, VOTE_REQUEST))
                     .isFalse();
             assertThat(log.list).isEmpty();
-            assertThat(accepts(Optional.empty(), new NodeId("127.0.0.1:4"), INCARNATION, VOTE))
+            assertThat(accepts(Optional.empty(), new NodeId("127.0.0.1:4"), INCARNATION, VOTE_REQUEST))
                     .isFalse();
             assertThat(log.list).singleElement().asString().contains("127.0.0.1:4");
         } finally {
@@ -186,16 +188,16 @@ class PeerRouterTest {
 
     @Test
     void aRestartedNodeInfersACommittedBootstrapFromASecondConfiguration() {
-        router.update(follower(0, membership(1), membership(2)));
+        router.update(followerState(0, membershipEntry(1), membershipEntry(2)));
         assertThat(advertisedClusterId()).contains(OWN_CLUSTER);
-        assertThat(accepts(BOUND, INCARNATION, ENTRIES)).isFalse();
+        assertThat(accepts(BOUND_VOTER, INCARNATION, APPEND_REQUEST)).isFalse();
     }
 
     @Test
     void theClusterIdIsAdvertisedOnceTheBootstrapIsCommitted() {
-        router.update(bootstrapped(0));
+        router.update(bootstrappedState(0));
         assertThat(advertisedClusterId()).isEmpty();
-        router.update(bootstrapped(1));
+        router.update(bootstrappedState(1));
         assertThat(advertisedClusterId()).contains(OWN_CLUSTER);
     }
 
@@ -205,12 +207,17 @@ class PeerRouterTest {
      */
     @Test
     void aNodeWithoutAClusterIdMayJoinButOnlyAMemberMayLead() {
-        router.update(bootstrapped(1));
-        Optional<RaftClusterId> none = Optional.empty();
-        assertThat(accepts(none, UNBOUND, OTHER_INCARNATION, HELLO)).isTrue();
-        assertThat(accepts(none, UNBOUND, OTHER_INCARNATION, APPEND_RESPONSE)).isTrue();
-        assertThat(accepts(none, UNBOUND, OTHER_INCARNATION, VOTE)).isFalse();
-        assertThat(accepts(none, UNBOUND, OTHER_INCARNATION, ENTRIES)).isFalse();
-        assertThat(accepts(none, BOUND, INCARNATION, ENTRIES)).isTrue();
+        router.update(bootstrappedState(1));
+        Optional<RaftClusterId> noClusterId = Optional.empty();
+        assertThat(accepts(noClusterId, UNBOUND_VOTER, OTHER_INCARNATION, HELLO))
+                .isTrue();
+        assertThat(accepts(noClusterId, UNBOUND_VOTER, OTHER_INCARNATION, APPEND_RESPONSE))
+                .isTrue();
+        assertThat(accepts(noClusterId, UNBOUND_VOTER, OTHER_INCARNATION, VOTE_REQUEST))
+                .isFalse();
+        assertThat(accepts(noClusterId, UNBOUND_VOTER, OTHER_INCARNATION, APPEND_REQUEST))
+                .isFalse();
+        assertThat(accepts(noClusterId, BOUND_VOTER, INCARNATION, APPEND_REQUEST))
+                .isTrue();
     }
 }

@@ -19,7 +19,7 @@ class PendingRequestsTest {
             }
 
             @Override
-            public void failed(String reason, boolean unknown) {
+            public void failed(String reason, boolean isOutcomeUnknown) {
                 answer.completeExceptionally(new NotProposed(reason));
             }
 
@@ -37,35 +37,36 @@ class PendingRequestsTest {
 
     @Test
     void sweepRemovesAbandonedRequests() {
-        CompletableFuture<String> waiting = new CompletableFuture<>();
-        CompletableFuture<String> abandoned = new CompletableFuture<>();
-        long number = requests.add(callback(waiting));
-        requests.add(callback(abandoned));
-        abandoned.completeExceptionally(new OutcomeUnclear("no answer within 10000 ms"));
-        requests.sweep();
-        assertThat(requests.pendingCallbacks()).isEqualTo(1);
-        requests.complete(Payload.Answered.done(number, "n2"));
-        assertThat(waiting).isCompletedWithValue("n2");
-        assertThat(requests.pendingCallbacks()).isZero();
+        CompletableFuture<String> pendingRequest = new CompletableFuture<>();
+        CompletableFuture<String> abandonedRequest = new CompletableFuture<>();
+        long requestNumber = requests.add(callback(pendingRequest));
+        requests.add(callback(abandonedRequest));
+        abandonedRequest.completeExceptionally(new OutcomeUnclear("no answer within 10000 ms"));
+        requests.removeAbandonedCallbacks();
+        assertThat(requests.pendingCallbackCount()).isEqualTo(1);
+        requests.complete(Payload.LeaderResponse.done(requestNumber, "n2"));
+        assertThat(pendingRequest).isCompletedWithValue("n2");
+        assertThat(requests.pendingCallbackCount()).isZero();
     }
 
     @Test
     void aRefusalIsDistinguishedFromAnUnreachableLeader() {
         CompletableFuture<String> refused = new CompletableFuture<>();
         CompletableFuture<String> failed = new CompletableFuture<>();
-        requests.complete(Payload.Answered.refused(requests.add(callback(refused)), "n2 is a learner"));
-        requests.complete(Payload.Answered.failed(requests.add(callback(failed)), "the leader does not answer", false));
+        requests.complete(Payload.LeaderResponse.refused(requests.add(callback(refused)), "n2 is a learner"));
+        requests.complete(
+                Payload.LeaderResponse.failed(requests.add(callback(failed)), "the leader does not answer", false));
         assertThat(refused).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(RefusedByLeader.class);
         assertThat(failed).failsWithin(Duration.ZERO).withThrowableThat().withCauseInstanceOf(NotProposed.class);
     }
 
     @Test
     void aLateResponseToAnAbandonedRequestIsIgnored() {
-        CompletableFuture<String> abandoned = new CompletableFuture<>();
-        long number = requests.add(callback(abandoned));
-        abandoned.cancel(false);
-        requests.sweep();
-        requests.complete(Payload.Answered.done(number, "n2"));
-        assertThat(abandoned).isCancelled();
+        CompletableFuture<String> abandonedRequest = new CompletableFuture<>();
+        long requestNumber = requests.add(callback(abandonedRequest));
+        abandonedRequest.cancel(false);
+        requests.removeAbandonedCallbacks();
+        requests.complete(Payload.LeaderResponse.done(requestNumber, "n2"));
+        assertThat(abandonedRequest).isCancelled();
     }
 }

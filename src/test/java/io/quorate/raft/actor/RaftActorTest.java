@@ -58,16 +58,16 @@ class RaftActorTest {
             new SnapshotMeta(7, 1, 0, new Configuration(new RaftClusterId(new UUID(3, 3)), List.of()), 1);
 
     /** The actor below starts with an empty log and has had no contact with its peers. */
-    private final TestInbox<LogWriter.Command> writer = TestInbox.create();
+    private final TestInbox<LogWriter.Command> logWriter = TestInbox.create();
 
-    private final List<WireMessage> sent = new ArrayList<>();
+    private final List<WireMessage> sentMessages = new ArrayList<>();
     private final PublishedState<List<String>> publishedState = new PublishedState<>(List.of());
     private final BehaviorTestKit<RaftActor.Command> actor = BehaviorTestKit.create(Behaviors.setup(context -> {
-        RaftNodeSettings settings =
-                RaftNodeSettings.at("127.0.0.1", 1, List.of(SELF, OTHER, THIRD)).withRaft(InProcessNodes.FAST);
+        RaftNodeSettings settings = RaftNodeSettings.defaults("127.0.0.1", 1, List.of(SELF, OTHER, THIRD))
+                .withRaft(InProcessNodes.FAST_SETTINGS);
         RaftCore core = new RaftCore(settings.raft(), settings.node(), INCARNATION);
         CoreDriver.Children children = new CoreDriver.Children(
-                writer.getRef(),
+                logWriter.getRef(),
                 TestInbox.<Applier.Command>create().getRef(),
                 TestInbox.<SnapshotWriter.Command>create().getRef(),
                 TestInbox.<SnapshotWriter.Answer>create().getRef(),
@@ -88,11 +88,11 @@ class RaftActorTest {
         return new RaftTransport() {
             @Override
             public void send(String address, WireMessage message) {
-                sent.add(message);
+                sentMessages.add(message);
             }
 
             @Override
-            public void receive(Consumer<WireMessage> sink) {
+            public void setReceiver(Consumer<WireMessage> sink) {
                 throw new AssertionError("RaftActor must not register a receiver with the transport");
             }
         };
@@ -104,16 +104,17 @@ class RaftActorTest {
                         Optional.empty(),
                         new LogCommand.ForStateMachine(WordListStateMachine.bytes("word")).encode(),
                         new CompletableFuture<>()),
-                new RaftActor.Barrier(new CompletableFuture<>()),
-                new RaftActor.Change(new MembershipChange.Remove(new NodeId(OTHER)), new CompletableFuture<>()),
-                new RaftActor.Transfer(Optional.empty(), new CompletableFuture<>()),
+                new RaftActor.ReadBarrier(new CompletableFuture<>()),
+                new RaftActor.RequestMembershipChange(
+                        new MembershipChange.Remove(new NodeId(OTHER)), new CompletableFuture<>()),
+                new RaftActor.TransferLeadership(Optional.empty(), new CompletableFuture<>()),
                 new RaftActor.TakeSnapshot(new CompletableFuture<>()),
                 new RaftActor.Abstain(Duration.ofSeconds(1)),
-                new RaftActor.Avoid(Set.of(new NodeId(OTHER))),
+                new RaftActor.AvoidAsLeader(Set.of(new NodeId(OTHER))),
                 new RaftActor.Inbound(wireMessage(new Payload.Hello(true, false, List.of(), Map.of()))),
                 new RaftActor.FromLogWriter(new LogWriter.Written(0)),
-                new RaftActor.FromSnapshotWriter(new SnapshotWriter.NotStored(SNAPSHOT, "the disk is full")),
-                new RaftActor.FromSnapshotLoader(new SnapshotLoader.NotLoaded(7, "the snapshot does not exist")),
+                new RaftActor.FromSnapshotWriter(new SnapshotWriter.StoreFailed(SNAPSHOT, "the disk is full")),
+                new RaftActor.FromSnapshotLoader(new SnapshotLoader.LoadFailed(7, "the snapshot does not exist")),
                 new RaftActor.FromApplier(new Applier.AppliedTo(0)),
                 new RaftActor.ChildStopped("applier"),
                 RaftActor.Tick.INSTANCE,
@@ -124,13 +125,13 @@ class RaftActorTest {
         return Stream.of(
                 new Payload.Protocol(new TimeoutNow(1, 1)),
                 new Payload.Hello(true, true, List.of(SELF, OTHER), Map.of()),
-                new Payload.Forward(new RequestId("request"), WordListStateMachine.bytes("word")),
-                new Payload.Refused("request", "no leader"),
+                new Payload.ForwardedProposal(new RequestId("request"), WordListStateMachine.bytes("word")),
+                new Payload.ProposalRefused("request", "no leader"),
                 new Payload.MembershipReport(1, List.of()),
-                new Payload.NotMember(1),
-                new Payload.AskChange(1, new MembershipChange.Remove(new NodeId(OTHER))),
-                new Payload.AskTransfer(1, Optional.empty()),
-                Payload.Answered.done(1, OTHER));
+                new Payload.RemovalNotice(1),
+                new Payload.ChangeRequest(1, new MembershipChange.Remove(new NodeId(OTHER))),
+                new Payload.TransferRequest(1, Optional.empty()),
+                Payload.LeaderResponse.done(1, OTHER));
     }
 
     private static WireMessage wireMessage(Payload payload) {
@@ -156,7 +157,7 @@ class RaftActorTest {
     }
 
     @Test
-    void thereIsAnExampleOfEachMessage() {
+    void theTestDataCoversEveryCommandAndPayloadType() {
         assertThat(commands().<Class<?>>map(Object::getClass))
                 .containsExactlyInAnyOrder(RaftActor.Command.class.getPermittedSubclasses());
         assertThat(payloads().<Class<?>>map(Object::getClass))
@@ -189,9 +190,9 @@ class RaftActorTest {
         CompletableFuture<Void> change = new CompletableFuture<>();
         CompletableFuture<NodeId> transfer = new CompletableFuture<>();
         actor.run(new RaftActor.Propose(Optional.empty(), WordListStateMachine.bytes("word"), proposal));
-        actor.run(new RaftActor.Barrier(barrier));
-        actor.run(new RaftActor.Change(new MembershipChange.Remove(new NodeId(OTHER)), change));
-        actor.run(new RaftActor.Transfer(Optional.empty(), transfer));
+        actor.run(new RaftActor.ReadBarrier(barrier));
+        actor.run(new RaftActor.RequestMembershipChange(new MembershipChange.Remove(new NodeId(OTHER)), change));
+        actor.run(new RaftActor.TransferLeadership(Optional.empty(), transfer));
         actor.run(RaftActor.Flush.INSTANCE);
         for (CompletableFuture<?> answer : List.of(proposal, barrier, change, transfer)) {
             assertThatThrownBy(answer::join).hasCauseInstanceOf(NotProposed.class);
@@ -214,7 +215,8 @@ class RaftActorTest {
         actor.run(fatalEvent);
         assertThat(actor.isAlive()).isFalse();
         assertThat(publishedState.isStopped()).isTrue();
-        assertThat(publishedState.failed()).isCompletedWithValueMatching(reason -> reason.contains("log writer"));
+        assertThat(publishedState.failureFuture())
+                .isCompletedWithValueMatching(reason -> reason.contains("log writer"));
         assertThatThrownBy(snapshot::join).hasCauseInstanceOf(NotProposed.class);
     }
 
@@ -222,10 +224,10 @@ class RaftActorTest {
     @Test
     void aHelloIsAnsweredAtOnce() {
         actor.run(new RaftActor.Inbound(wireMessage(new Payload.Hello(true, false, List.of(), Map.of()))));
-        assertThat(sent)
+        assertThat(sentMessages)
                 .singleElement()
                 .satisfies(message -> assertThat(message.payload()).isInstanceOf(Payload.Hello.class));
-        assertThat(writer.hasMessages()).isFalse();
+        assertThat(logWriter.hasMessages()).isFalse();
     }
 
     /** Two wiped nodes are a majority of the node list, but the third node still has the committed entries. */
@@ -237,7 +239,7 @@ class RaftActorTest {
 
         Payload memberHello = new Payload.Hello(false, true, List.of(SELF, OTHER, THIRD), Map.of());
         actor.run(new RaftActor.Inbound(
-                wireMessage(OTHER, Optional.of(SNAPSHOT.configuration().group()), memberHello)));
+                wireMessage(OTHER, Optional.of(SNAPSHOT.configuration().clusterId()), memberHello)));
         deliverFrom(THIRD, bootstrapVote);
         assertThat(sentTo(THIRD, Payload.Protocol.class)).hasSize(1);
 
@@ -253,11 +255,11 @@ class RaftActorTest {
         CompletableFuture<Bytes> answer = new CompletableFuture<>();
         actor.run(new RaftActor.Propose(Optional.empty(), WordListStateMachine.bytes("word"), answer));
         actor.run(RaftActor.Flush.INSTANCE);
-        assertThat(sentTo(OTHER, Payload.Forward.class)).hasSize(1);
+        assertThat(sentTo(OTHER, Payload.ForwardedProposal.class)).hasSize(1);
 
         deliverFrom(THIRD, new AppendRequest(2, 0, 0, List.of(), 0, 1));
         actor.run(RaftActor.Tick.INSTANCE);
-        assertThat(sentTo(THIRD, Payload.Forward.class)).isEmpty();
+        assertThat(sentTo(THIRD, Payload.ForwardedProposal.class)).isEmpty();
         ReadIndexRequest readIndexRequest = sentTo(THIRD, Payload.Protocol.class)
                 .map(Payload.Protocol::message)
                 .filter(ReadIndexRequest.class::isInstance)
@@ -267,10 +269,10 @@ class RaftActorTest {
 
         deliverFrom(THIRD, new ReadIndexResponse(2, readIndexRequest.context(), true, 0));
         actor.run(RaftActor.Tick.INSTANCE);
-        Payload.Forward resentProposal =
-                sentTo(THIRD, Payload.Forward.class).findFirst().orElseThrow();
+        Payload.ForwardedProposal resentProposal =
+                sentTo(THIRD, Payload.ForwardedProposal.class).findFirst().orElseThrow();
 
-        Payload refusal = new Payload.Refused(resentProposal.request().text(), "this node is not the leader");
+        Payload refusal = new Payload.ProposalRefused(resentProposal.request().text(), "this node is not the leader");
         actor.run(new RaftActor.Inbound(wireMessage(OTHER, refusal)));
         assertThat(answer).as("a refusal from the former leader is ignored").isNotDone();
         actor.run(new RaftActor.Inbound(wireMessage(THIRD, refusal)));
@@ -281,11 +283,11 @@ class RaftActorTest {
         actor.run(new RaftActor.Inbound(wireMessage(node, new Payload.Protocol(message))));
     }
 
-    private <P extends Payload> Stream<P> sentTo(String node, Class<P> kind) {
-        return sent.stream()
+    private <P extends Payload> Stream<P> sentTo(String node, Class<P> payloadType) {
+        return sentMessages.stream()
                 .filter(message -> message.header().to().equals(Optional.of(new NodeId(node))))
                 .map(WireMessage::payload)
-                .filter(kind::isInstance)
-                .map(kind::cast);
+                .filter(payloadType::isInstance)
+                .map(payloadType::cast);
     }
 }

@@ -35,16 +35,16 @@ class RaftNodeLifecycleIT {
     void aWipedNodeIsReplacedAndVotesAgain() throws IOException {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
-            RaftNode<List<String>> victim = nodes.follower();
+            RaftNode<List<String>> wipedNode = nodes.follower();
             InProcessNodes.propose(nodes.leader(), "one");
-            String address = victim.settings().address();
+            String address = wipedNode.settings().address();
             nodes.stop(address);
             deleteDatabase(nodes, address);
             nodes.start(address);
             InProcessNodes.waitUntil("the wiped node is a voter again", () -> isVoter(nodes, address));
             assertThat(nodes.node(address).state()).containsExactly("one");
             assertThat(nodes.leader()
-                            .raft()
+                            .raftState()
                             .orElseThrow()
                             .configuration()
                             .orElseThrow()
@@ -61,8 +61,8 @@ class RaftNodeLifecycleIT {
             nodes.addresses().forEach(nodes::start);
             InProcessNodes.waitUntil(
                     "the first leader is isolated",
-                    () -> !nodes.faults.isolated().isEmpty());
-            String firstLeader = nodes.faults.isolated().iterator().next();
+                    () -> !nodes.faults.isolatedAddresses().isEmpty());
+            String firstLeader = nodes.faults.isolatedAddresses().iterator().next();
             InProcessNodes.waitUntil(
                     "another node is the leader",
                     () -> !nodes.leader().settings().address().equals(firstLeader));
@@ -87,12 +87,12 @@ class RaftNodeLifecycleIT {
             nodes.start(nodes.addresses().get(1));
             InProcessNodes.waitUntil(
                     "the first leader is isolated",
-                    () -> !nodes.faults.isolated().isEmpty());
-            String firstLeader = nodes.faults.isolated().iterator().next();
+                    () -> !nodes.faults.isolatedAddresses().isEmpty());
+            String firstLeader = nodes.faults.isolatedAddresses().iterator().next();
             RaftNode<List<String>> lateNode = nodes.start(nodes.addresses().get(2));
             InProcessNodes.waitUntil(
                     "the other two nodes have bootstrapped a cluster",
-                    () -> nodes.all().stream()
+                    () -> nodes.allNodes().stream()
                             .filter(node -> !node.settings().address().equals(firstLeader))
                             .allMatch(node -> node.leaderInfo().leader().isPresent()));
             nodes.transferLeadershipTo(lateNode);
@@ -115,12 +115,16 @@ class RaftNodeLifecycleIT {
             for (int priority = 1; priority <= 5; priority++) {
                 for (RaftNode<List<String>> node : List.of(leader, follower)) {
                     NodeId nodeId = node.settings().node();
-                    answers.add(node.change(new MembershipChange.Prefer(nodeId, priority))
+                    answers.add(node.changeMembership(new MembershipChange.SetPriority(nodeId, priority))
                             .toCompletableFuture());
                 }
             }
             CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)).join();
-            assertThat(leader.raft().orElseThrow().configuration().orElseThrow().members())
+            assertThat(leader.raftState()
+                            .orElseThrow()
+                            .configuration()
+                            .orElseThrow()
+                            .members())
                     .filteredOn(member -> member.priority() == 5)
                     .hasSize(2);
         }
@@ -131,24 +135,24 @@ class RaftNodeLifecycleIT {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             InProcessNodes.propose(nodes.leader(), "one");
-            String first = nodes.addresses().get(0);
-            String second = nodes.addresses().get(1);
-            nodes.stop(first);
-            nodes.stop(second);
-            deleteDatabase(nodes, first);
-            Files.copy(nodes.database(second), nodes.database(first));
-            copyIfExists(nodes, second, first, "-wal");
-            nodes.start(second);
-            nodes.start(first);
-            InProcessNodes.waitUntil("the node is admitted with a new incarnation", () -> isVoter(nodes, first));
-            assertThat(nodes.node(first).state()).containsExactly("one");
+            String firstAddress = nodes.addresses().get(0);
+            String secondAddress = nodes.addresses().get(1);
+            nodes.stop(firstAddress);
+            nodes.stop(secondAddress);
+            deleteDatabase(nodes, firstAddress);
+            Files.copy(nodes.database(secondAddress), nodes.database(firstAddress));
+            copyIfExists(nodes, secondAddress, firstAddress, "-wal");
+            nodes.start(secondAddress);
+            nodes.start(firstAddress);
+            InProcessNodes.waitUntil("the node is admitted with a new incarnation", () -> isVoter(nodes, firstAddress));
+            assertThat(nodes.node(firstAddress).state()).containsExactly("one");
         }
     }
 
     @Test
     void aNodeGetsANewIncarnationIfItsJournalIsOlderThanItsMarkerFile() throws IOException {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
-            nodes.addresses().forEach(address -> nodes.start(address, s -> withMarkerFolder(s)));
+            nodes.addresses().forEach(address -> nodes.start(address, settings -> withDataFolder(settings)));
             InProcessNodes.propose(nodes.leader(), "one");
             String address = nodes.follower().settings().address();
             InProcessNodes.waitUntil("the follower is admitted as a voter", () -> isVoter(nodes, address));
@@ -156,24 +160,24 @@ class RaftNodeLifecycleIT {
             nodes.stop(address);
             Path backup = folder.resolve("backup.db");
             Files.copy(nodes.database(address), backup);
-            nodes.start(address, s -> withMarkerFolder(s));
+            nodes.start(address, settings -> withDataFolder(settings));
             InProcessNodes.propose(nodes.leader(), "two");
             InProcessNodes.waitUntil(
                     "the follower has applied both entries",
                     () -> nodes.node(address).state().size() == 2);
-            InProcessNodes.get(nodes.node(address).snapshot());
-            InProcessNodes.waitUntil("the marker file records a log index", () -> markerIndex(address) > 0);
+            InProcessNodes.awaitResult(nodes.node(address).takeSnapshot());
+            InProcessNodes.waitUntil("the marker file records a log index", () -> logIndexInMarkerFile(address) > 0);
             nodes.stop(address);
             deleteDatabase(nodes, address);
             Files.copy(backup, nodes.database(address));
-            nodes.start(address, s -> withMarkerFolder(s));
+            nodes.start(address, settings -> withDataFolder(settings));
             InProcessNodes.waitUntil("the follower is admitted as a voter", () -> isVoter(nodes, address));
             assertThat(incarnation(nodes, address)).isNotEqualTo(oldIncarnation);
             assertThat(nodes.node(address).state()).containsExactly("one", "two");
         }
     }
 
-    private long markerIndex(String address) {
+    private long logIndexInMarkerFile(String address) {
         Path marker = folder.resolve("data-" + address.substring(address.indexOf(':') + 1))
                 .resolve("raft-quorate.marker");
         try {
@@ -183,7 +187,7 @@ class RaftNodeLifecycleIT {
         }
     }
 
-    private RaftNodeSettings withMarkerFolder(RaftNodeSettings settings) {
+    private RaftNodeSettings withDataFolder(RaftNodeSettings settings) {
         Path dataFolder = folder.resolve("data-" + settings.advertisedPort());
         try {
             Files.createDirectories(dataFolder);
@@ -195,7 +199,7 @@ class RaftNodeLifecycleIT {
 
     private static Object incarnation(InProcessNodes nodes, String address) {
         return nodes.leader()
-                .raft()
+                .raftState()
                 .orElseThrow()
                 .configuration()
                 .orElseThrow()
@@ -216,28 +220,29 @@ class RaftNodeLifecycleIT {
                     .forEach(nodes::stop);
             InProcessNodes.waitUntil(
                     "the leader steps down", () -> !leader.leaderInfo().isSelf());
-            assertThat(leader.leadsNow()).isFalse();
+            assertThat(leader.holdsLeaderLease()).isFalse();
             assertThatThrownBy(() -> InProcessNodes.proposeOnce(leader, "lost")).isInstanceOf(NotProposed.class);
-            assertThatThrownBy(() -> InProcessNodes.get(leader.readBarrier())).isInstanceOf(NotProposed.class);
+            assertThatThrownBy(() -> InProcessNodes.awaitResult(leader.readBarrier()))
+                    .isInstanceOf(NotProposed.class);
         }
     }
 
     @Test
-    void anIsolatedLeaderIsReplacedAndFollowsAfterwards() {
+    void anIsolatedLeaderIsReplacedAndRejoinsAsAFollower() {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             // Until all nodes are admitted, there may be no majority without the leader.
             InProcessNodes.waitUntil(
                     "all peers are admitted",
-                    () -> nodes.leader().raft().orElseThrow().peers().values().stream()
+                    () -> nodes.leader().raftState().orElseThrow().peers().values().stream()
                             .allMatch(peer -> peer.isAdmitted()));
             InProcessNodes.propose(nodes.leader(), "zero");
             RaftNode<List<String>> oldLeader = nodes.leader();
             nodes.faults.isolate(oldLeader.settings().address());
             InProcessNodes.waitUntil(
                     "another node is the leader",
-                    () -> nodes.all().stream().anyMatch(n -> n != oldLeader && n.leadsNow()));
-            assertThat(oldLeader.leadsNow()).isFalse();
+                    () -> nodes.allNodes().stream().anyMatch(n -> n != oldLeader && n.holdsLeaderLease()));
+            assertThat(oldLeader.holdsLeaderLease()).isFalse();
             InProcessNodes.propose(nodes.leader(), "one");
             nodes.faults.heal();
             InProcessNodes.waitUntil(
@@ -249,7 +254,8 @@ class RaftNodeLifecycleIT {
     void aLaggingNodeReceivesASnapshotInChunks() {
         RaftSettings frequentSnapshots = snapshotsEvery(20);
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
-            nodes.addresses().forEach(address -> nodes.start(address, s -> s.withRaft(frequentSnapshots)));
+            nodes.addresses()
+                    .forEach(address -> nodes.start(address, settings -> settings.withRaft(frequentSnapshots)));
             String laggingAddress = nodes.follower().settings().address();
             nodes.stop(laggingAddress);
             String padding = "x".repeat(20_000);
@@ -258,15 +264,17 @@ class RaftNodeLifecycleIT {
             }
             InProcessNodes.waitUntil(
                     "the leader has compacted its log",
-                    () -> nodes.leader().raft().orElseThrow().log().firstIndex() > 50);
-            RaftNode<List<String>> restarted = nodes.start(laggingAddress, s -> s.withRaft(frequentSnapshots));
+                    () -> nodes.leader().raftState().orElseThrow().log().firstIndex() > 50);
+            RaftNode<List<String>> restartedNode =
+                    nodes.start(laggingAddress, settings -> settings.withRaft(frequentSnapshots));
             InProcessNodes.waitUntil(
                     "the lagging node has all 100 entries",
-                    () -> restarted.state().size() == 100);
+                    () -> restartedNode.state().size() == 100);
             nodes.stop(laggingAddress);
-            RaftNode<List<String>> restartedAgain = nodes.start(laggingAddress, s -> s.withRaft(frequentSnapshots));
-            InProcessNodes.get(restartedAgain.ready());
-            assertThat(restartedAgain.state()).hasSizeGreaterThan(50);
+            RaftNode<List<String>> nodeAfterSecondRestart =
+                    nodes.start(laggingAddress, settings -> settings.withRaft(frequentSnapshots));
+            InProcessNodes.awaitResult(nodeAfterSecondRestart.ready());
+            assertThat(nodeAfterSecondRestart.state()).hasSizeGreaterThan(50);
         }
     }
 
@@ -274,26 +282,28 @@ class RaftNodeLifecycleIT {
     void aJoiningNodeCanTakeOverLeadershipAndRemoveTheOldLeader() {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             nodes.startAll();
-            RaftNode<List<String>> first = nodes.leader();
-            InProcessNodes.propose(first, "one");
-            String second = "127.0.0.1:" + FreePort.take();
-            RaftNode<List<String>> joiner = nodes.start(
-                    second,
-                    s -> RaftNodeSettings.at("127.0.0.1", s.advertisedPort(), List.of())
-                            .withRaft(InProcessNodes.FAST)
+            RaftNode<List<String>> oldLeader = nodes.leader();
+            InProcessNodes.propose(oldLeader, "one");
+            String secondAddress = "127.0.0.1:" + FreePort.allocate();
+            RaftNode<List<String>> joiningNode = nodes.start(
+                    secondAddress,
+                    settings -> RaftNodeSettings.defaults("127.0.0.1", settings.advertisedPort(), List.of())
+                            .withRaft(InProcessNodes.FAST_SETTINGS)
                             .withWaitToJoin());
             Member learner = new Member(
-                    new NodeId(second),
+                    new NodeId(secondAddress),
                     Optional.empty(),
                     Suffrage.LEARNER,
                     0,
-                    new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, second)));
-            changeMembership(first, new MembershipChange.AddLearner(learner));
-            InProcessNodes.waitUntil("the node is a voter", () -> isVoter(nodes, second));
-            assertThat(joiner.state()).containsExactly("one");
-            nodes.transferLeadershipTo(joiner);
-            changeMembership(joiner, new MembershipChange.Remove(first.settings().node()));
-            assertThat(InProcessNodes.propose(joiner, "two")).isEqualTo("2");
+                    new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, secondAddress)));
+            changeMembership(oldLeader, new MembershipChange.AddLearner(learner));
+            InProcessNodes.waitUntil("the node is a voter", () -> isVoter(nodes, secondAddress));
+            assertThat(joiningNode.state()).containsExactly("one");
+            nodes.transferLeadershipTo(joiningNode);
+            changeMembership(
+                    joiningNode,
+                    new MembershipChange.Remove(oldLeader.settings().node()));
+            assertThat(InProcessNodes.propose(joiningNode, "two")).isEqualTo("2");
         }
     }
 
@@ -302,23 +312,26 @@ class RaftNodeLifecycleIT {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             RaftNode<List<String>> leader = nodes.leader();
-            RaftNode<List<String>> removed = nodes.follower();
-            String address = removed.settings().address();
-            changeMembership(leader, new MembershipChange.Remove(removed.settings().node()));
+            RaftNode<List<String>> removedNode = nodes.follower();
+            String address = removedNode.settings().address();
+            changeMembership(
+                    leader, new MembershipChange.Remove(removedNode.settings().node()));
             InProcessNodes.waitUntil(
-                    "the node learns of its removal", () -> removed.removed().isPresent());
-            assertThat(removed.removed().orElseThrow())
+                    "the node learns of its removal",
+                    () -> removedNode.removalMessage().isPresent());
+            assertThat(removedNode.removalMessage().orElseThrow())
                     .contains(address + ", was removed from the Raft cluster")
                     .contains("quorate raft add " + address);
             InProcessNodes.waitUntil(
                     "the removed node has no leader",
-                    () -> removed.leaderInfo().leader().isEmpty());
-            assertThatThrownBy(() -> InProcessNodes.proposeOnce(removed, "lost"))
+                    () -> removedNode.leaderInfo().leader().isEmpty());
+            assertThatThrownBy(() -> InProcessNodes.proposeOnce(removedNode, "lost"))
                     .isInstanceOf(NotProposed.class)
-                    .hasMessage(removed.removed().orElseThrow());
+                    .hasMessage(removedNode.removalMessage().orElseThrow());
             assertThat(InProcessNodes.propose(leader, "one")).isEqualTo("1");
 
-            changeMembership(leader,
+            changeMembership(
+                    leader,
                     new MembershipChange.AddLearner(new Member(
                             new NodeId(address),
                             Optional.empty(),
@@ -326,8 +339,8 @@ class RaftNodeLifecycleIT {
                             0,
                             new TreeMap<>(Map.of(RaftNodeSettings.ADDRESS, address)))));
             InProcessNodes.waitUntil("the removed node is a voter again", () -> isVoter(nodes, address));
-            assertThat(removed.removed()).isEmpty();
-            assertThat(removed.state()).containsExactly("one");
+            assertThat(removedNode.removalMessage()).isEmpty();
+            assertThat(removedNode.state()).containsExactly("one");
         }
     }
 
@@ -338,7 +351,7 @@ class RaftNodeLifecycleIT {
             nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettings::withAkkaCluster));
             InProcessNodes.waitUntil(
                     "all three nodes are up in the Akka cluster",
-                    () -> nodes.addresses().stream().allMatch(a -> nodes.clusterSize(a) == 3));
+                    () -> nodes.addresses().stream().allMatch(address -> nodes.clusterSize(address) == 3));
             nodes.stop(nodes.addresses().get(0));
             nodes.stop(nodes.addresses().get(1));
             long startNanos = System.nanoTime();
@@ -353,7 +366,8 @@ class RaftNodeLifecycleIT {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
             nodes.start(address, RaftNodeSettings::withAkkaCluster);
-            changeMembership(nodes.leader(),
+            changeMembership(
+                    nodes.leader(),
                     new MembershipChange.AddLearner(new Member(
                             new NodeId("odd"),
                             Optional.empty(),
@@ -372,18 +386,18 @@ class RaftNodeLifecycleIT {
         try (InProcessNodes nodes = new InProcessNodes(folder, 4)) {
             List<String> oldList = nodes.addresses().subList(0, 3);
             List<String> newList = nodes.addresses().subList(1, 4);
-            oldList.forEach(address -> nodes.start(address, s -> withNodeList(s, oldList)));
+            oldList.forEach(address -> nodes.start(address, settings -> withNodeList(settings, oldList)));
             InProcessNodes.propose(nodes.leader(), "one");
             InProcessNodes.waitUntil(
                     "the node list is recorded in the Raft log",
-                    () -> nodes.leader().applied().index() >= 3);
+                    () -> nodes.leader().stateAtIndex().index() >= 3);
             for (String address : oldList) {
                 nodes.stop(address);
                 if (newList.contains(address)) {
-                    nodes.start(address, s -> withNodeList(s, newList));
+                    nodes.start(address, settings -> withNodeList(settings, newList));
                 }
             }
-            nodes.start(newList.get(2), s -> withNodeList(s, newList));
+            nodes.start(newList.get(2), settings -> withNodeList(settings, newList));
             InProcessNodes.waitUntil(
                     "the voters match the new node list",
                     () -> voterIds(nodes.leader())
@@ -395,18 +409,19 @@ class RaftNodeLifecycleIT {
     @Test
     void nodesWithDifferentNodeListsDoNotBootstrap() {
         try (InProcessNodes nodes = new InProcessNodes(folder, 2)) {
-            String unstartedAddress = "127.0.0.1:" + FreePort.take();
+            String unstartedAddress = "127.0.0.1:" + FreePort.allocate();
             nodes.start(nodes.addresses().get(0));
             nodes.start(
                     nodes.addresses().get(1),
-                    s -> withNodeList(
-                            s,
+                    settings -> withNodeList(
+                            settings,
                             List.of(nodes.addresses().get(0), nodes.addresses().get(1), unstartedAddress)));
-            InProcessNodes.get(nodes.node(0).ready());
-            InProcessNodes.get(nodes.node(1).ready());
+            InProcessNodes.awaitResult(nodes.node(0).ready());
+            InProcessNodes.awaitResult(nodes.node(1).ready());
             assertThatThrownBy(() -> InProcessNodes.proposeOnce(nodes.node(0), "one"))
                     .isInstanceOf(NotProposed.class);
-            assertThat(nodes.node(0).raft().orElseThrow().configurationIndex()).isZero();
+            assertThat(nodes.node(0).raftState().orElseThrow().configurationIndex())
+                    .isZero();
         }
     }
 
@@ -422,29 +437,33 @@ class RaftNodeLifecycleIT {
             byte[] bytes = Files.readAllBytes(nodes.database(address));
             String text = new String(bytes, StandardCharsets.ISO_8859_1);
             // Free SQLite pages may hold copies of the text.
-            for (int at = text.indexOf("found again 7"); at >= 0; at = text.indexOf("found again 7", at + 1)) {
-                bytes[at] ^= 1;
+            for (int offset = text.indexOf("found again 7");
+                    offset >= 0;
+                    offset = text.indexOf("found again 7", offset + 1)) {
+                bytes[offset] ^= 1;
             }
             Files.write(nodes.database(address), bytes);
             RaftNode<List<String>> node = nodes.start(address);
-            assertThat(InProcessNodes.get(node.failed()))
+            assertThat(InProcessNodes.awaitResult(node.failed()))
                     .contains(nodes.database(address).getFileName().toString())
                     .contains("move")
                     .contains("rebuild");
-            assertThat(node.leadsNow()).isFalse();
+            assertThat(node.holdsLeaderLease()).isFalse();
         }
     }
 
     private static void changeMembership(RaftNode<List<String>> node, MembershipChange change) {
-        InProcessNodes.retryWhileNotProposed(() -> Optional.ofNullable(InProcessNodes.get(node.change(change))));
+        InProcessNodes.retryWhileNotProposed(
+                () -> Optional.ofNullable(InProcessNodes.awaitResult(node.changeMembership(change))));
     }
 
-    private static RaftNodeSettings withNodeList(RaftNodeSettings settings, List<String> list) {
-        return RaftNodeSettings.at("127.0.0.1", settings.advertisedPort(), list).withRaft(InProcessNodes.FAST);
+    private static RaftNodeSettings withNodeList(RaftNodeSettings settings, List<String> nodeList) {
+        return RaftNodeSettings.defaults("127.0.0.1", settings.advertisedPort(), nodeList)
+                .withRaft(InProcessNodes.FAST_SETTINGS);
     }
 
     private static List<String> voterIds(RaftNode<?> node) {
-        return node.raft().orElseThrow().configuration().orElseThrow().voters().stream()
+        return node.raftState().orElseThrow().configuration().orElseThrow().voters().stream()
                 .map(member -> member.id().text())
                 .toList();
     }
@@ -454,13 +473,13 @@ class RaftNodeLifecycleIT {
      * incarnation.
      */
     private static boolean isVoter(InProcessNodes nodes, String address) {
-        var raft = nodes.node(address).raft();
-        Optional<Configuration> seen = raft.flatMap(state -> state.configuration());
-        return seen.isPresent()
-                && seen.get().isVoter(new NodeId(address))
+        var raft = nodes.node(address).raftState();
+        Optional<Configuration> configuration = raft.flatMap(state -> state.configuration());
+        return configuration.isPresent()
+                && configuration.get().isVoter(new NodeId(address))
                 && raft.orElseThrow().commitIndex() >= raft.orElseThrow().configurationIndex()
                 && nodes.leader()
-                        .raft()
+                        .raftState()
                         .map(state ->
                                 state.configurationIndex() == raft.orElseThrow().configurationIndex()
                                         && (nodes.leader() == nodes.node(address)
@@ -473,20 +492,20 @@ class RaftNodeLifecycleIT {
     }
 
     private static RaftSettings snapshotsEvery(int entries) {
-        RaftSettings fast = RaftSettings.of(Duration.ofMillis(500));
+        RaftSettings defaults = RaftSettings.of(Duration.ofMillis(500));
         return new RaftSettings(
-                fast.electionTimeout(),
-                fast.heartbeat(),
-                fast.lease(),
-                fast.leaseReads(),
-                fast.maxAppendBytes(),
-                fast.maxAppendEntries(),
-                fast.maxInflightMessages(),
-                fast.maxInflightBytes(),
-                fast.maxPendingProposals(),
-                fast.maxPendingBytes(),
+                defaults.electionTimeout(),
+                defaults.heartbeat(),
+                defaults.lease(),
+                defaults.leaseReads(),
+                defaults.maxAppendBytes(),
+                defaults.maxAppendEntries(),
+                defaults.maxInflightMessages(),
+                defaults.maxInflightBytes(),
+                defaults.maxPendingProposals(),
+                defaults.maxPendingBytes(),
                 entries,
-                fast.snapshotBytes(),
+                defaults.snapshotBytes(),
                 entries / 4);
     }
 

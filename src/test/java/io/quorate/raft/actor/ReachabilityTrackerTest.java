@@ -13,52 +13,54 @@ import org.junit.jupiter.api.Test;
 
 class ReachabilityTrackerTest {
 
-    private static final NodeId ONE = new NodeId("n1");
-    private static final NodeId TWO = new NodeId("n2");
+    private static final NodeId NODE_1 = new NodeId("n1");
+    private static final NodeId NODE_2 = new NodeId("n2");
 
-    private final Map<NodeId, Long> lastHeard = new HashMap<>();
+    private final Map<NodeId, Long> lastContactNanos = new HashMap<>();
     private final ReachabilityTracker reachabilityTracker = new ReachabilityTracker();
 
-    private static long seconds(long count) {
+    private static long secondsAsNanos(long count) {
         return Duration.ofSeconds(count).toNanos();
     }
 
-    private List<ReachabilityTracker.ReachabilityChange> checkAt(long at, NodeId... members) {
+    private List<ReachabilityTracker.ReachabilityChange> checkAt(long nowSeconds, NodeId... members) {
         return reachabilityTracker.check(
                 Set.of(members),
-                node -> lastHeard.containsKey(node) ? OptionalLong.of(lastHeard.get(node)) : OptionalLong.empty(),
-                seconds(at));
+                node -> lastContactNanos.containsKey(node)
+                        ? OptionalLong.of(lastContactNanos.get(node))
+                        : OptionalLong.empty(),
+                secondsAsNanos(nowSeconds));
     }
 
     @Test
     void aMemberIsReportedOnceWhenUnreachableAndOnceWhenReachableAgain() {
-        lastHeard.put(ONE, seconds(105));
-        assertThat(checkAt(119, ONE)).isEmpty();
-        assertThat(checkAt(120, ONE))
-                .containsExactly(new ReachabilityTracker.ReachabilityChange(ONE, true, Duration.ofSeconds(15)));
-        assertThat(checkAt(300, ONE)).isEmpty();
-        lastHeard.put(ONE, seconds(305));
-        assertThat(checkAt(306, ONE))
-                .containsExactly(new ReachabilityTracker.ReachabilityChange(ONE, false, Duration.ofSeconds(200)));
-        assertThat(checkAt(307, ONE)).isEmpty();
+        lastContactNanos.put(NODE_1, secondsAsNanos(105));
+        assertThat(checkAt(119, NODE_1)).isEmpty();
+        assertThat(checkAt(120, NODE_1))
+                .containsExactly(new ReachabilityTracker.ReachabilityChange(NODE_1, true, Duration.ofSeconds(15)));
+        assertThat(checkAt(300, NODE_1)).isEmpty();
+        lastContactNanos.put(NODE_1, secondsAsNanos(305));
+        assertThat(checkAt(306, NODE_1))
+                .containsExactly(new ReachabilityTracker.ReachabilityChange(NODE_1, false, Duration.ofSeconds(200)));
+        assertThat(checkAt(307, NODE_1)).isEmpty();
     }
 
     @Test
     void theTimeoutStartsAtJoinTimeIfAMemberNeverSentAMessage() {
-        assertThat(checkAt(100, ONE)).isEmpty();
-        assertThat(checkAt(114, ONE, TWO)).isEmpty();
-        assertThat(checkAt(115, ONE, TWO))
-                .containsExactly(new ReachabilityTracker.ReachabilityChange(ONE, true, Duration.ofSeconds(15)));
-        assertThat(checkAt(129, ONE, TWO))
-                .containsExactly(new ReachabilityTracker.ReachabilityChange(TWO, true, Duration.ofSeconds(15)));
+        assertThat(checkAt(100, NODE_1)).isEmpty();
+        assertThat(checkAt(114, NODE_1, NODE_2)).isEmpty();
+        assertThat(checkAt(115, NODE_1, NODE_2))
+                .containsExactly(new ReachabilityTracker.ReachabilityChange(NODE_1, true, Duration.ofSeconds(15)));
+        assertThat(checkAt(129, NODE_1, NODE_2))
+                .containsExactly(new ReachabilityTracker.ReachabilityChange(NODE_2, true, Duration.ofSeconds(15)));
     }
 
     @Test
     void aRemovedMemberIsNotReported() {
-        assertThat(checkAt(100, ONE)).isEmpty();
-        assertThat(checkAt(115, ONE)).hasSize(1);
+        assertThat(checkAt(100, NODE_1)).isEmpty();
+        assertThat(checkAt(115, NODE_1)).hasSize(1);
         assertThat(checkAt(116)).isEmpty();
-        lastHeard.put(ONE, seconds(117));
-        assertThat(checkAt(118, ONE)).isEmpty();
+        lastContactNanos.put(NODE_1, secondsAsNanos(117));
+        assertThat(checkAt(118, NODE_1)).isEmpty();
     }
 }

@@ -13,17 +13,17 @@ class RemovalTrackerTest {
     private final RemovalTracker removalTracker = new RemovalTracker();
 
     @Test
-    void acceptsANoticeOnceAndExplainsHowToRejoin() {
+    void acceptsARemovalNoticeOnceAndExplainsHowToRejoin() {
         assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 7, true)).isTrue();
         assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 7, true)).isFalse();
         assertThat(removalTracker
-                        .message(RaftNodeSettings.at("h", 1, List.of("h:1")))
+                        .message(RaftNodeSettings.defaults("h", 1, List.of("h:1")))
                         .orElseThrow())
                 .contains("h:1, was removed", "leader n1, entry 10", "quorate raft add h:1");
     }
 
     @Test
-    void aReaddedNodeIgnoresAnOlderNotice() {
+    void aNodeThatWasAddedAgainIgnoresAnOlderRemovalNotice() {
         assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 11, true)).isFalse();
         assertThat(removalTracker.isRemoved()).isFalse();
     }

@@ -32,24 +32,24 @@ class RolledBackStoreIT {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             String rolledBackNode = address(nodes.follower());
-            copyStore(nodes, rolledBackNode);
-            RaftState leader = writeKeysUntilAcknowledgedBy(nodes, rolledBackNode);
-            Incarnation before = state(nodes, rolledBackNode).incarnation();
+            backUpStore(nodes, rolledBackNode);
+            RaftState leaderState = writeKeysUntilAcknowledgedBy(nodes, rolledBackNode);
+            Incarnation oldIncarnation = state(nodes, rolledBackNode).incarnation();
             nodes.stop(rolledBackNode);
             restoreStore(nodes, rolledBackNode);
 
             nodes.start(rolledBackNode);
             awaitReady(nodes, rolledBackNode);
 
-            Incarnation after = state(nodes, rolledBackNode).incarnation();
+            Incarnation newIncarnation = state(nodes, rolledBackNode).incarnation();
             // On a busy machine another leader may have been elected, which knows nothing of the acknowledgements.
-            if (state(nodes, rolledBackNode).term() == leader.term()) {
-                assertThat(after).isNotEqualTo(before);
+            if (state(nodes, rolledBackNode).term() == leaderState.term()) {
+                assertThat(newIncarnation).isNotEqualTo(oldIncarnation);
             }
             nodes.stop(rolledBackNode);
             nodes.start(rolledBackNode);
             awaitReady(nodes, rolledBackNode);
-            assertThat(state(nodes, rolledBackNode).incarnation()).isEqualTo(after);
+            assertThat(state(nodes, rolledBackNode).incarnation()).isEqualTo(newIncarnation);
 
             nodes.stop(addressOtherThan(nodes, rolledBackNode, address(nodes.leader())));
             InProcessNodes.propose(nodes.leader(), "last");
@@ -66,39 +66,40 @@ class RolledBackStoreIT {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             String rolledBackNode = address(nodes.follower());
-            copyStore(nodes, rolledBackNode);
+            backUpStore(nodes, rolledBackNode);
             nodes.transferLeadershipTo(nodes.node(rolledBackNode));
             String nodeWithKeys = addressOtherThan(nodes, rolledBackNode, rolledBackNode);
-            String lagging = addressOtherThan(nodes, rolledBackNode, nodeWithKeys);
-            nodes.faults.isolate(lagging);
+            String laggingNode = addressOtherThan(nodes, rolledBackNode, nodeWithKeys);
+            nodes.faults.isolate(laggingNode);
             writeKeysUntilAcknowledgedBy(nodes, nodeWithKeys);
-            InProcessNodes.get(nodes.node(nodeWithKeys).snapshot());
+            InProcessNodes.awaitResult(nodes.node(nodeWithKeys).takeSnapshot());
             nodes.stop(rolledBackNode);
             restoreStore(nodes, rolledBackNode);
 
             nodes.faults.cut(rolledBackNode, nodeWithKeys);
-            nodes.faults.cut(lagging, nodeWithKeys);
-            nodes.faults.isolated().clear();
+            nodes.faults.cut(laggingNode, nodeWithKeys);
+            nodes.faults.isolatedAddresses().clear();
             InProcessNodes.waitUntil(
                     "the lagging node reports that it is not ready",
-                    () -> state(nodes, lagging).whyNotReady().isPresent());
-            InProcessNodes.get(nodes.start(rolledBackNode).ready());
+                    () -> state(nodes, laggingNode).notReadyReason().isPresent());
+            InProcessNodes.awaitResult(nodes.start(rolledBackNode).ready());
 
             Awaitility.await()
                     .during(Duration.ofSeconds(5))
                     .atMost(InProcessNodes.TIMEOUT)
-                    .until(() -> nodes.all().stream().noneMatch(RaftNode::leadsNow));
-            assertThat(state(nodes, rolledBackNode).whyNotReady()).isPresent();
+                    .until(() -> nodes.allNodes().stream().noneMatch(RaftNode::holdsLeaderLease));
+            assertThat(state(nodes, rolledBackNode).notReadyReason()).isPresent();
 
             nodes.faults.heal();
             awaitReady(nodes, rolledBackNode);
             InProcessNodes.waitUntil(
                     "every node has the keys",
-                    () -> nodes.all().stream().allMatch(node -> node.state().containsAll(KEYS)));
+                    () -> nodes.allNodes().stream()
+                            .allMatch(node -> node.state().containsAll(KEYS)));
         }
     }
 
-    private void copyStore(InProcessNodes nodes, String address) throws IOException {
+    private void backUpStore(InProcessNodes nodes, String address) throws IOException {
         awaitReady(nodes, address);
         nodes.stop(address);
         for (Path file : files(folder, nodes, address)) {
@@ -127,33 +128,33 @@ class RolledBackStoreIT {
 
     private static RaftState writeKeysUntilAcknowledgedBy(InProcessNodes nodes, String address) {
         KEYS.forEach(key -> InProcessNodes.propose(nodes.leader(), key));
-        RaftState leader = state(nodes, address(nodes.leader()));
+        RaftState leaderState = state(nodes, address(nodes.leader()));
         InProcessNodes.waitUntil(
                 "the node has the keys", () -> nodes.node(address).state().containsAll(KEYS));
-        return leader;
+        return leaderState;
     }
 
     private static void awaitReady(InProcessNodes nodes, String address) {
         InProcessNodes.waitUntil(
                 address + " is ready",
                 () -> nodes.node(address)
-                        .raft()
+                        .raftState()
                         .filter(state -> state.leader().isPresent()
-                                && state.whyNotReady().isEmpty())
+                                && state.notReadyReason().isEmpty())
                         .isPresent());
     }
 
     private static RaftState state(InProcessNodes nodes, String address) {
-        return nodes.node(address).raft().orElseThrow();
+        return nodes.node(address).raftState().orElseThrow();
     }
 
     private static String address(RaftNode<?> node) {
         return node.settings().address();
     }
 
-    private static String addressOtherThan(InProcessNodes nodes, String one, String two) {
+    private static String addressOtherThan(InProcessNodes nodes, String firstExcluded, String secondExcluded) {
         return nodes.addresses().stream()
-                .filter(address -> !address.equals(one) && !address.equals(two))
+                .filter(address -> !address.equals(firstExcluded) && !address.equals(secondExcluded))
                 .findFirst()
                 .orElseThrow();
     }

@@ -29,7 +29,8 @@ class ThreeNodesIT {
             assertThat(InProcessNodes.propose(leader, "two")).isEqualTo("2");
             InProcessNodes.waitUntil(
                     "all nodes have both entries",
-                    () -> nodes.all().stream().allMatch(node -> node.state().equals(List.of("one", "two"))));
+                    () -> nodes.allNodes().stream()
+                            .allMatch(node -> node.state().equals(List.of("one", "two"))));
         }
     }
 
@@ -41,11 +42,12 @@ class ThreeNodesIT {
             assertThat(InProcessNodes.propose(follower, "one")).isEqualTo("1");
             assertThat(follower.state()).containsExactly("one");
             RequestId id = new RequestId("r-1");
-            String first = WordListStateMachine.text(InProcessNodes.retryWhileNotProposed(
-                    () -> InProcessNodes.get(follower.propose(WordListStateMachine.bytes("two"), Optional.of(id)))));
-            String retryResult = WordListStateMachine.text(InProcessNodes.retryWhileNotProposed(() ->
-                    InProcessNodes.get(nodes.leader().propose(WordListStateMachine.bytes("two"), Optional.of(id)))));
-            assertThat(first).isEqualTo("2").isEqualTo(retryResult);
+            String firstResult = WordListStateMachine.text(InProcessNodes.retryWhileNotProposed(() ->
+                    InProcessNodes.awaitResult(follower.propose(WordListStateMachine.bytes("two"), Optional.of(id)))));
+            String retryResult =
+                    WordListStateMachine.text(InProcessNodes.retryWhileNotProposed(() -> InProcessNodes.awaitResult(
+                            nodes.leader().propose(WordListStateMachine.bytes("two"), Optional.of(id)))));
+            assertThat(firstResult).isEqualTo("2").isEqualTo(retryResult);
             assertThat(nodes.leader().state()).containsExactly("one", "two");
         }
     }
@@ -54,9 +56,9 @@ class ThreeNodesIT {
     void theLargestCommandIsReplicatedAndALargerOneRefused() {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
-            String largest = "x".repeat(RaftNode.MAX_COMMAND_BYTES);
-            assertThat(InProcessNodes.propose(nodes.follower(), largest)).isEqualTo("1");
-            assertThatThrownBy(() -> InProcessNodes.propose(nodes.leader(), largest + "x"))
+            String largestCommand = "x".repeat(RaftNode.MAX_COMMAND_BYTES);
+            assertThat(InProcessNodes.propose(nodes.follower(), largestCommand)).isEqualTo("1");
+            assertThatThrownBy(() -> InProcessNodes.propose(nodes.leader(), largestCommand + "x"))
                     .isInstanceOf(IllegalArgumentException.class);
         }
     }
@@ -69,11 +71,12 @@ class ThreeNodesIT {
             InProcessNodes.propose(leader, "one");
             String address = leader.settings().address();
             nodes.stop(address);
-            RaftNode<List<String>> next = nodes.leader();
-            InProcessNodes.propose(next, "two");
-            RaftNode<List<String>> restarted = nodes.start(address);
+            RaftNode<List<String>> newLeader = nodes.leader();
+            InProcessNodes.propose(newLeader, "two");
+            RaftNode<List<String>> restartedNode = nodes.start(address);
             InProcessNodes.waitUntil(
-                    "the restarted node has caught up", () -> restarted.state().equals(List.of("one", "two")));
+                    "the restarted node has caught up",
+                    () -> restartedNode.state().equals(List.of("one", "two")));
         }
     }
 
@@ -87,7 +90,8 @@ class ThreeNodesIT {
             nodes.addresses().forEach(nodes::stop);
             nodes.startAll();
             RaftNode<List<String>> follower = nodes.follower();
-            InProcessNodes.retryWhileNotProposed(() -> Optional.ofNullable(InProcessNodes.get(follower.readBarrier())));
+            InProcessNodes.retryWhileNotProposed(
+                    () -> Optional.ofNullable(InProcessNodes.awaitResult(follower.readBarrier())));
             assertThat(follower.state()).hasSize(50);
         }
     }
@@ -99,23 +103,26 @@ class ThreeNodesIT {
             RaftNode<List<String>> follower = nodes.follower();
             RaftNode<List<String>> leader = nodes.leader();
             InProcessNodes.propose(leader, "one");
-            long last = leader.applied().index();
+            long lastIndex = leader.stateAtIndex().index();
             InProcessNodes.waitUntil(
                     "all members are reported as active and caught up",
                     () -> follower.memberActivity().size() == 3
-                            && follower.memberActivity().stream().allMatch(s -> s.active() && s.match() >= last));
-            RaftNode<List<String>> third = nodes.all().stream()
+                            && follower.memberActivity().stream()
+                                    .allMatch(activity -> activity.active() && activity.matchIndex() >= lastIndex));
+            RaftNode<List<String>> thirdNode = nodes.allNodes().stream()
                     .filter(node -> node != follower && node != leader)
                     .findFirst()
                     .orElseThrow();
-            nodes.stop(third.settings().address());
+            nodes.stop(thirdNode.settings().address());
             InProcessNodes.waitUntil(
                     "the stopped node is reported as inactive",
                     () -> follower.memberActivity().stream()
-                            .anyMatch(s -> s.node().equals(third.settings().node())
-                                    && !s.active()
-                                    && s.age()
-                                            .filter(age -> age.compareTo(InProcessNodes.FAST.electionTimeout()) > 0)
+                            .anyMatch(activity -> activity.node()
+                                            .equals(thirdNode.settings().node())
+                                    && !activity.active()
+                                    && activity.timeSinceResponse()
+                                            .filter(age ->
+                                                    age.compareTo(InProcessNodes.FAST_SETTINGS.electionTimeout()) > 0)
                                             .isPresent()));
             nodes.stop(leader.settings().address());
             InProcessNodes.waitUntil(
@@ -125,12 +132,12 @@ class ThreeNodesIT {
     }
 
     @Test
-    void theAkkaClusterFormsAfterTheElectionAndTakesARestartedNodeBack() {
+    void theAkkaClusterFormsAfterTheElectionAndReadmitsARestartedNode() {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.addresses().forEach(address -> nodes.start(address, RaftNodeSettings::withAkkaCluster));
             InProcessNodes.waitUntil(
                     "all three nodes are up in the Akka cluster",
-                    () -> nodes.addresses().stream().allMatch(a -> nodes.clusterSize(a) == 3));
+                    () -> nodes.addresses().stream().allMatch(nodeAddress -> nodes.clusterSize(nodeAddress) == 3));
             String address = nodes.leader().settings().address();
             nodes.stop(address);
             InProcessNodes.propose(nodes.leader(), "one");
@@ -146,12 +153,12 @@ class ThreeNodesIT {
             nodes.start(nodes.addresses().get(0));
             nodes.start(nodes.addresses().get(1));
             InProcessNodes.propose(nodes.leader(), "one");
-            RaftNode<List<String>> late = nodes.start(nodes.addresses().get(2));
+            RaftNode<List<String>> lateNode = nodes.start(nodes.addresses().get(2));
             InProcessNodes.waitUntil(
-                    "the late node has the log", () -> late.state().equals(List.of("one")));
+                    "the late node has the log", () -> lateNode.state().equals(List.of("one")));
             InProcessNodes.waitUntil(
                     "all peers are admitted",
-                    () -> nodes.leader().raft().orElseThrow().peers().values().stream()
+                    () -> nodes.leader().raftState().orElseThrow().peers().values().stream()
                             .allMatch(peer -> peer.isAdmitted()));
             nodes.stop(nodes.addresses().get(0));
             assertThat(InProcessNodes.propose(nodes.leader(), "two")).isEqualTo("2");
@@ -159,29 +166,29 @@ class ThreeNodesIT {
     }
 
     @Test
-    void aNodeThatCannotWriteItsJournalStopsAndSaysWhy() throws SQLException {
+    void aNodeThatCannotWriteItsJournalStopsAndReportsTheReason() throws SQLException {
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
             nodes.startAll();
             RaftNode<List<String>> leader = nodes.leader();
             InProcessNodes.propose(leader, "one");
             String url = "jdbc:sqlite:" + nodes.database(leader.settings().address());
-            try (Connection other = DriverManager.getConnection(url);
-                    Statement statement = other.createStatement()) {
+            try (Connection lockingConnection = DriverManager.getConnection(url);
+                    Statement statement = lockingConnection.createStatement()) {
                 statement.execute("BEGIN IMMEDIATE");
                 // The two followers store the entry, and they are a majority.
                 assertThat(InProcessNodes.propose(leader, "two")).isEqualTo("2");
-                assertThat(InProcessNodes.get(leader.failed()))
+                assertThat(InProcessNodes.awaitResult(leader.failed()))
                         .contains("cannot be written")
                         .contains("another program has locked the file");
-                assertThat(leader.leadsNow()).isFalse();
+                assertThat(leader.holdsLeaderLease()).isFalse();
                 statement.execute("ROLLBACK");
             }
             InProcessNodes.waitUntil(
                     "another node is the leader",
-                    () -> nodes.all().stream().anyMatch(n -> n != leader && n.leadsNow()));
+                    () -> nodes.allNodes().stream().anyMatch(n -> n != leader && n.holdsLeaderLease()));
             InProcessNodes.waitUntil(
                     "the other nodes have both acknowledged entries",
-                    () -> nodes.all().stream()
+                    () -> nodes.allNodes().stream()
                             .filter(n -> n != leader)
                             .allMatch(n -> n.state().equals(List.of("one", "two"))));
         }

@@ -18,13 +18,13 @@ class TlsTest {
     @Test
     void nodesWithCertificatesFromOneCaReplicate() throws Exception {
         createAuthority("ca");
-        RaftNodeSettings.Tls files = certificate("ca", "node", "IP:127.0.0.1");
+        RaftNodeSettings.Tls tlsFiles = certificate("ca", "node", "IP:127.0.0.1");
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
-            nodes.addresses().forEach(address -> nodes.start(address, s -> s.withTls(files)));
+            nodes.addresses().forEach(address -> nodes.start(address, s -> s.withTls(tlsFiles)));
             assertThat(InProcessNodes.propose(nodes.leader(), "one")).isEqualTo("1");
             InProcessNodes.waitUntil(
                     "all nodes have the entry",
-                    () -> nodes.all().stream().allMatch(n -> n.state().size() == 1));
+                    () -> nodes.allNodes().stream().allMatch(n -> n.state().size() == 1));
         }
     }
 
@@ -32,19 +32,20 @@ class TlsTest {
     void aCertificateFromAnotherCaOrForAnotherHostIsRejected() throws Exception {
         createAuthority("ca");
         createAuthority("other");
-        RaftNodeSettings.Tls good = certificate("ca", "node", "IP:127.0.0.1");
-        RaftNodeSettings.Tls foreign = certificate("other", "foreign", "IP:127.0.0.1");
-        RaftNodeSettings.Tls misnamed = certificate("ca", "misnamed", "DNS:elsewhere.example");
+        RaftNodeSettings.Tls validCertificate = certificate("ca", "node", "IP:127.0.0.1");
+        RaftNodeSettings.Tls otherCaCertificate = certificate("other", "foreign", "IP:127.0.0.1");
+        RaftNodeSettings.Tls wrongHostCertificate = certificate("ca", "misnamed", "DNS:elsewhere.example");
         try (InProcessNodes nodes = new InProcessNodes(folder, 3)) {
-            nodes.start(nodes.addresses().get(0), s -> s.withTls(good));
-            nodes.start(nodes.addresses().get(1), s -> s.withTls(foreign));
-            RaftNode<List<String>> third = nodes.start(nodes.addresses().get(2), s -> s.withTls(misnamed));
-            for (RaftNode<List<String>> node : nodes.all()) {
-                InProcessNodes.get(node.ready());
+            nodes.start(nodes.addresses().get(0), s -> s.withTls(validCertificate));
+            nodes.start(nodes.addresses().get(1), s -> s.withTls(otherCaCertificate));
+            RaftNode<List<String>> wrongHostNode =
+                    nodes.start(nodes.addresses().get(2), s -> s.withTls(wrongHostCertificate));
+            for (RaftNode<List<String>> node : nodes.allNodes()) {
+                InProcessNodes.awaitResult(node.ready());
             }
             assertThatThrownBy(() -> InProcessNodes.proposeOnce(nodes.node(0), "one"))
                     .isInstanceOf(NotProposed.class);
-            assertThat(third.leaderInfo().leader()).isEmpty();
+            assertThat(wrongHostNode.leaderInfo().leader()).isEmpty();
         }
     }
 

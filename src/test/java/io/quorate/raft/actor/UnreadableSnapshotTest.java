@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how a node starts when its newest snapshot is damaged. */
 class UnreadableSnapshotTest {
 
-    private static final int WORDS = 30;
+    private static final int WORD_COUNT = 30;
 
     @TempDir
     Path folder;
@@ -24,31 +24,31 @@ class UnreadableSnapshotTest {
      * Uses a marker file as in production, to show that starting from an older snapshot is not mistaken for a restored
      * backup.
      */
-    private UnaryOperator<RaftNodeSettings> withKeepEntries(int entries) {
-        RaftSettings fast = InProcessNodes.FAST;
+    private UnaryOperator<RaftNodeSettings> withRetainedEntries(int entries) {
+        RaftSettings defaults = InProcessNodes.FAST_SETTINGS;
         return settings -> settings.withDataFolder(folder)
                 .withRaft(new RaftSettings(
-                        fast.electionTimeout(),
-                        fast.heartbeat(),
-                        fast.lease(),
-                        fast.leaseReads(),
-                        fast.maxAppendBytes(),
-                        fast.maxAppendEntries(),
-                        fast.maxInflightMessages(),
-                        fast.maxInflightBytes(),
-                        fast.maxPendingProposals(),
-                        fast.maxPendingBytes(),
-                        fast.snapshotEntries(),
-                        fast.snapshotBytes(),
+                        defaults.electionTimeout(),
+                        defaults.heartbeat(),
+                        defaults.lease(),
+                        defaults.leaseReads(),
+                        defaults.maxAppendBytes(),
+                        defaults.maxAppendEntries(),
+                        defaults.maxInflightMessages(),
+                        defaults.maxInflightBytes(),
+                        defaults.maxPendingProposals(),
+                        defaults.maxPendingBytes(),
+                        defaults.snapshotEntries(),
+                        defaults.snapshotBytes(),
                         entries));
     }
 
     /** Writes words, and takes a snapshot after each third of them. */
     private static void writeWordsAndSnapshots(RaftNode<List<String>> node) {
-        for (int i = 1; i <= WORDS; i++) {
+        for (int i = 1; i <= WORD_COUNT; i++) {
             InProcessNodes.propose(node, "word " + i);
-            if (i % (WORDS / 3) == 0) {
-                InProcessNodes.get(node.snapshot());
+            if (i % (WORD_COUNT / 3) == 0) {
+                InProcessNodes.awaitResult(node.takeSnapshot());
             }
         }
     }
@@ -64,29 +64,29 @@ class UnreadableSnapshotTest {
         }
     }
 
-    private static final String NEWEST = "SELECT MAX(id) FROM journal_snapshot";
-    private static final String ALL = "SELECT id FROM journal_snapshot";
+    private static final String NEWEST_SNAPSHOT_QUERY = "SELECT MAX(id) FROM journal_snapshot";
+    private static final String ALL_SNAPSHOTS_QUERY = "SELECT id FROM journal_snapshot";
 
     @Test
     void recoversFromThePreviousSnapshotAndTheLog() throws SQLException {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
-            writeWordsAndSnapshots(startAsLeader(nodes, withKeepEntries(100)));
+            writeWordsAndSnapshots(startAsLeader(nodes, withRetainedEntries(100)));
             nodes.stop(address);
-            corruptSnapshots(nodes, NEWEST);
+            corruptSnapshots(nodes, NEWEST_SNAPSHOT_QUERY);
 
-            RaftNode<List<String>> node = startAsLeader(nodes, withKeepEntries(100));
-            InProcessNodes.get(node.readBarrier());
-            assertThat(node.state()).hasSize(WORDS).endsWith("word " + WORDS);
+            RaftNode<List<String>> node = startAsLeader(nodes, withRetainedEntries(100));
+            InProcessNodes.awaitResult(node.readBarrier());
+            assertThat(node.state()).hasSize(WORD_COUNT).endsWith("word " + WORD_COUNT);
 
             InProcessNodes.propose(node, "one more");
-            InProcessNodes.get(node.snapshot());
-            Object configuration = node.raft().orElseThrow().configuration();
+            InProcessNodes.awaitResult(node.takeSnapshot());
+            Object configuration = node.raftState().orElseThrow().configuration();
             nodes.stop(address);
-            RaftNode<List<String>> restarted = startAsLeader(nodes, withKeepEntries(100));
-            InProcessNodes.get(restarted.readBarrier());
-            assertThat(restarted.state()).hasSize(WORDS + 1).endsWith("one more");
-            assertThat(restarted.raft().orElseThrow().configuration()).isEqualTo(configuration);
+            RaftNode<List<String>> restartedNode = startAsLeader(nodes, withRetainedEntries(100));
+            InProcessNodes.awaitResult(restartedNode.readBarrier());
+            assertThat(restartedNode.state()).hasSize(WORD_COUNT + 1).endsWith("one more");
+            assertThat(restartedNode.raftState().orElseThrow().configuration()).isEqualTo(configuration);
         }
     }
 
@@ -94,13 +94,13 @@ class UnreadableSnapshotTest {
     void replaysTheWholeLogWhenNoSnapshotIsReadable() throws SQLException {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
-            writeWordsAndSnapshots(startAsLeader(nodes, withKeepEntries(100)));
+            writeWordsAndSnapshots(startAsLeader(nodes, withRetainedEntries(100)));
             nodes.stop(address);
-            corruptSnapshots(nodes, ALL);
+            corruptSnapshots(nodes, ALL_SNAPSHOTS_QUERY);
 
-            RaftNode<List<String>> node = startAsLeader(nodes, withKeepEntries(100));
-            InProcessNodes.get(node.readBarrier());
-            assertThat(node.state()).hasSize(WORDS).endsWith("word " + WORDS);
+            RaftNode<List<String>> node = startAsLeader(nodes, withRetainedEntries(100));
+            InProcessNodes.awaitResult(node.readBarrier());
+            assertThat(node.state()).hasSize(WORD_COUNT).endsWith("word " + WORD_COUNT);
         }
     }
 
@@ -108,25 +108,26 @@ class UnreadableSnapshotTest {
     void stopsWithRebuildInstructionsWhenTheLogIsCompactedPastThePreviousSnapshot() throws SQLException {
         try (InProcessNodes nodes = new InProcessNodes(folder, 1)) {
             String address = nodes.addresses().get(0);
-            RaftNode<List<String>> originalNode = startAsLeader(nodes, withKeepEntries(2));
+            RaftNode<List<String>> originalNode = startAsLeader(nodes, withRetainedEntries(2));
             writeWordsAndSnapshots(originalNode);
             InProcessNodes.waitUntil(
                     "the log is compacted past the previous snapshot",
-                    () -> originalNode.raft().orElseThrow().log().firstIndex() > WORDS * 2 / 3 + 3);
+                    () -> originalNode.raftState().orElseThrow().log().firstIndex() > WORD_COUNT * 2 / 3 + 3);
             InProcessNodes.propose(originalNode, "written after the compaction");
             nodes.stop(address);
-            corruptSnapshots(nodes, NEWEST);
+            corruptSnapshots(nodes, NEWEST_SNAPSHOT_QUERY);
 
-            RaftNode<List<String>> node = nodes.start(address, withKeepEntries(2));
-            assertThat(InProcessNodes.get(node.failed()))
+            RaftNode<List<String>> node = nodes.start(address, withRetainedEntries(2));
+            assertThat(InProcessNodes.awaitResult(node.failed()))
                     .contains("on which the Raft log depends, cannot be read")
                     .contains("the other nodes rebuild it");
         }
     }
 
-    private static RaftNode<List<String>> startAsLeader(InProcessNodes nodes, UnaryOperator<RaftNodeSettings> change) {
-        RaftNode<List<String>> node = nodes.start(nodes.addresses().get(0), change);
-        InProcessNodes.waitUntil("the node is the leader", node::leadsNow);
+    private static RaftNode<List<String>> startAsLeader(
+            InProcessNodes nodes, UnaryOperator<RaftNodeSettings> customizer) {
+        RaftNode<List<String>> node = nodes.start(nodes.addresses().get(0), customizer);
+        InProcessNodes.waitUntil("the node is the leader", node::holdsLeaderLease);
         return node;
     }
 }

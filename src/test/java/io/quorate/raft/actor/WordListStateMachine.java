@@ -19,10 +19,10 @@ final class WordListStateMachine implements StateMachine<List<String>> {
     }
 
     @Override
-    public Applied<List<String>> apply(List<String> state, Bytes command, long index, long stampMillis) {
-        List<String> next = new ArrayList<>(state);
-        next.add(text(command));
-        return new Applied<>(List.copyOf(next), bytes("" + next.size()));
+    public Applied<List<String>> apply(List<String> state, Bytes command, long index, long timestampMillis) {
+        List<String> words = new ArrayList<>(state);
+        words.add(text(command));
+        return new Applied<>(List.copyOf(words), bytes("" + words.size()));
     }
 
     @Override
@@ -38,7 +38,7 @@ final class WordListStateMachine implements StateMachine<List<String>> {
     }
 
     static Bytes bytes(String text) {
-        return Bytes.owning(text.getBytes(StandardCharsets.UTF_8));
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     static String text(Bytes bytes) {

@@ -19,74 +19,76 @@ class WriteQueueTest {
 
     @Test
     void aMessageIsReleasedOnlyAfterItsWriteIsDurable() {
-        queue.add(step(1, List.of(termWrite(1)), List.of(VOTE)));
-        assertThat(queue.next(0)).contains(new WriteQueue.Batch(1, List.of(termWrite(1))));
-        assertThat(queue.released()).isEmpty();
-        assertThat(queue.written(1)).containsExactly(VOTE);
+        queue.add(output(1, List.of(termWrite(1)), List.of(VOTE)));
+        assertThat(queue.nextBatch(0)).contains(new WriteQueue.Batch(1, List.of(termWrite(1))));
+        assertThat(queue.releaseMessages()).isEmpty();
+        assertThat(queue.onWritten(1)).containsExactly(VOTE);
     }
 
     @Test
     void writesQueuedDuringAWriteFormTheNextBatch() {
-        queue.add(step(1, List.of(termWrite(1)), List.of()));
-        assertThat(queue.next(0)).isPresent();
-        queue.add(step(2, List.of(termWrite(2)), List.of(VOTE)));
-        queue.add(step(3, List.of(termWrite(3)), List.of()));
-        assertThat(queue.next(0)).as("only one batch is written at a time").isEmpty();
-        assertThat(queue.written(1)).as("the vote depends on the second write").isEmpty();
-        assertThat(queue.next(0)).contains(new WriteQueue.Batch(3, List.of(termWrite(2), termWrite(3))));
-        assertThat(queue.written(3)).containsExactly(VOTE);
+        queue.add(output(1, List.of(termWrite(1)), List.of()));
+        assertThat(queue.nextBatch(0)).isPresent();
+        queue.add(output(2, List.of(termWrite(2)), List.of(VOTE)));
+        queue.add(output(3, List.of(termWrite(3)), List.of()));
+        assertThat(queue.nextBatch(0)).as("only one batch is written at a time").isEmpty();
+        assertThat(queue.onWritten(1))
+                .as("the vote depends on the second write")
+                .isEmpty();
+        assertThat(queue.nextBatch(0)).contains(new WriteQueue.Batch(3, List.of(termWrite(2), termWrite(3))));
+        assertThat(queue.onWritten(3)).containsExactly(VOTE);
     }
 
     @Test
     void aMessageWithoutAWriteWaitsForEarlierWrites() {
-        queue.add(step(1, List.of(termWrite(1)), List.of()));
-        assertThat(queue.next(0)).isPresent();
-        queue.add(step(2, List.of(), List.of(VOTE)));
-        assertThat(queue.written(1)).isEmpty();
-        assertThat(queue.next(0)).contains(new WriteQueue.Batch(2, List.of()));
-        assertThat(queue.written(2)).containsExactly(VOTE);
+        queue.add(output(1, List.of(termWrite(1)), List.of()));
+        assertThat(queue.nextBatch(0)).isPresent();
+        queue.add(output(2, List.of(), List.of(VOTE)));
+        assertThat(queue.onWritten(1)).isEmpty();
+        assertThat(queue.nextBatch(0)).contains(new WriteQueue.Batch(2, List.of()));
+        assertThat(queue.onWritten(2)).containsExactly(VOTE);
     }
 
     @Test
     void aWriteThatTakesTooLongIsReportedAsHung() {
         long startNanos = Long.MAX_VALUE - 5;
-        queue.add(step(1, List.of(termWrite(1)), List.of()));
-        assertThat(hangsAfterTicks(200, startNanos + 20_000_000_000L))
+        queue.add(output(1, List.of(termWrite(1)), List.of()));
+        assertThat(isHungAfterTicks(200, startNanos + 20_000_000_000L))
                 .as("nothing is being written")
                 .isFalse();
-        assertThat(queue.next(startNanos)).isPresent();
-        assertThat(hangsAfterTicks(200, startNanos + 9_999_999_999L)).isFalse();
+        assertThat(queue.nextBatch(startNanos)).isPresent();
+        assertThat(isHungAfterTicks(200, startNanos + 9_999_999_999L)).isFalse();
         assertThat(queue.isHung(startNanos + 10_000_000_001L)).isTrue();
-        queue.written(1);
+        queue.onWritten(1);
         assertThat(queue.isHung(startNanos + 20_000_000_000L)).isFalse();
     }
 
     @Test
     void aProcessPauseIsNotReportedAsAHungWrite() {
-        queue.add(step(1, List.of(termWrite(1)), List.of()));
-        assertThat(queue.next(0)).isPresent();
-        assertThat(hangsAfterTicks(99, 30_000_000_000L)).isFalse();
+        queue.add(output(1, List.of(termWrite(1)), List.of()));
+        assertThat(queue.nextBatch(0)).isPresent();
+        assertThat(isHungAfterTicks(99, 30_000_000_000L)).isFalse();
         assertThat(queue.isHung(30_000_000_000L)).isTrue();
     }
 
-    private boolean hangsAfterTicks(int ticks, long nowNanos) {
-        boolean hangs = false;
+    private boolean isHungAfterTicks(int ticks, long nowNanos) {
+        boolean isHung = false;
         for (int i = 0; i < ticks; i++) {
-            hangs |= queue.isHung(nowNanos);
+            isHung |= queue.isHung(nowNanos);
         }
-        return hangs;
+        return isHung;
     }
 
     private static Write termWrite(long term) {
         return new Write.HardState(term, Optional.empty());
     }
 
-    private static Output step(long token, List<Write> writes, List<Output.Outbound> after) {
+    private static Output output(long token, List<Write> writes, List<Output.Outbound> messagesAfterSync) {
         return new Output(
                 token,
                 writes,
                 List.of(),
-                after,
+                messagesAfterSync,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),

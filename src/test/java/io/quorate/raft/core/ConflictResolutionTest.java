@@ -31,18 +31,18 @@ class ConflictResolutionTest {
         "1 2 3 4 5 6 7 8 9 9, 1 1 1 1 1 1 1 1 1 1,             2",
         "1 7,                 1 2 3 4 5 6,                     2"
     })
-    void theFollowerEndsWithTheLeadersLog(String leaderTerms, String followerTerms, int refusals) {
+    void theFollowersLogConvergesToTheLeadersLog(String leaderTerms, String followerTerms, int maxRejections) {
         ManualCluster cluster = new ManualCluster(ManualCluster.SETTINGS);
         long[] leaderLogTerms = terms(leaderTerms);
-        cluster.start("a", inTermTen(leaderLogTerms));
-        cluster.start("c", inTermTen(leaderLogTerms));
+        cluster.start("a", diskInTermTen(leaderLogTerms));
+        cluster.start("c", diskInTermTen(leaderLogTerms));
         cluster.isolate("b");
         cluster.run(Duration.ofSeconds(20));
         ManualNode leader = cluster.elect();
         long lastIndexAfterElection = leader.state.log().lastIndex();
         cluster.heal();
-        cluster.start("b", inTermTen(terms(followerTerms)));
-        int before = cluster.sent.size();
+        cluster.start("b", diskInTermTen(terms(followerTerms)));
+        int packetsSentBefore = cluster.sentPackets.size();
         cluster.run(Duration.ofSeconds(4));
 
         ManualNode currentLeader = cluster.elect();
@@ -50,15 +50,15 @@ class ConflictResolutionTest {
         assertThat(cluster.logTerms("b"))
                 .startsWith(Arrays.stream(leaderLogTerms).boxed().toArray(Long[]::new));
         assertThat(lastIndexAfterElection).isGreaterThan(leaderLogTerms.length);
-        long refused = cluster.sent.subList(before, cluster.sent.size()).stream()
+        long rejections = cluster.sentPackets.subList(packetsSentBefore, cluster.sentPackets.size()).stream()
                 .filter(packet -> packet.message() instanceof AppendResponse response
                         && !response.accepted()
                         && response.term() == currentLeader.state.term())
                 .count();
-        assertThat(refused).as("rejected append requests").isLessThanOrEqualTo(refusals);
+        assertThat(rejections).as("rejected append requests").isLessThanOrEqualTo(maxRejections);
     }
 
-    private static DurableState inTermTen(long... terms) {
+    private static DurableState diskInTermTen(long... terms) {
         return disk(configuration("a", "b", "c"), terms).with(new Write.HardState(10, Optional.empty()));
     }
 

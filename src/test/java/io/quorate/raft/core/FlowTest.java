@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 /** Tests bounded windows and queues, batching, and the handling of unresponsive peers. */
 class FlowTest {
 
-    private static Input.Propose batch(int commands) {
+    private static Input.Propose batch(int commandCount) {
         List<Input.Proposal> proposals = new ArrayList<>();
-        for (int i = 0; i < commands; i++) {
+        for (int i = 0; i < commandCount; i++) {
             proposals.add(new Input.Proposal(i, Optional.empty(), Bytes.EMPTY));
         }
         return new Input.Propose(proposals, 0);
@@ -29,7 +29,7 @@ class FlowTest {
         Output output = cluster.step("a", batch(64));
         assertThat(output.sendNow()).hasSize(2);
         assertThat(output.writes()).hasSize(1);
-        assertThat(output.proposed()).hasSize(64);
+        assertThat(output.proposalResults()).hasSize(64);
     }
 
     @Test
@@ -37,12 +37,13 @@ class FlowTest {
         ManualCluster cluster = ManualCluster.bootstrapped(ManualCluster.settings(1000, 1000), "a", "b", "c");
         cluster.elect();
         cluster.isolate("b");
-        int before = cluster.sentTo("b", AppendRequest.class).size();
+        int requestsSentBefore = cluster.sentTo("b", AppendRequest.class).size();
         for (int i = 0; i < 100; i++) {
             cluster.propose("a", "x");
         }
         cluster.deliverAll();
-        assertThat(cluster.sentTo("b", AppendRequest.class)).hasSizeBetween(before + 2, before + 4);
+        assertThat(cluster.sentTo("b", AppendRequest.class))
+                .hasSizeBetween(requestsSentBefore + 2, requestsSentBefore + 4);
         assertThat(cluster.peer("a", "b").messagesInFlight()).isBetween(2, 4);
         assertThat(cluster.state("a").commitIndex()).isEqualTo(101);
         cluster.heal();
@@ -57,10 +58,10 @@ class FlowTest {
         cluster.isolate("b");
         cluster.propose("a", "x");
         cluster.run(Duration.ofSeconds(3));
-        int before = cluster.sentTo("b", AppendRequest.class).size();
+        int requestsSentBefore = cluster.sentTo("b", AppendRequest.class).size();
         cluster.run(Duration.ofSeconds(1));
         List<AppendRequest> probes = cluster.sentTo("b", AppendRequest.class);
-        assertThat(probes.subList(before, probes.size()))
+        assertThat(probes.subList(requestsSentBefore, probes.size()))
                 .hasSize(10)
                 .allSatisfy(p -> assertThat(p.entries()).isEmpty());
     }
@@ -95,27 +96,29 @@ class FlowTest {
     }
 
     @Test
-    void tooManyWaitingProposalsAreRefusedWithTheReason() {
+    void proposalsBeyondThePendingCountLimitAreRefusedWithTheReason() {
         ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
         cluster.elect();
         cluster.isolate("a");
         Output output = cluster.step("a", batch(5000));
-        assertThat(output.proposed().get(4095)).isInstanceOf(Output.Proposed.Appended.class);
-        assertThat(output.proposed().get(4096))
-                .isEqualTo(new Output.Proposed.Refused(4096, "4096 commands are already waiting", Optional.empty()));
+        assertThat(output.proposalResults().get(4095)).isInstanceOf(Output.ProposalResult.Appended.class);
+        assertThat(output.proposalResults().get(4096))
+                .isEqualTo(
+                        new Output.ProposalResult.Refused(4096, "4096 commands are already waiting", Optional.empty()));
     }
 
     @Test
-    void tooManyWaitingBytesAreRefused() {
+    void proposalsBeyondThePendingByteLimitAreRefused() {
         ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
         cluster.elect();
         cluster.isolate("a");
-        Bytes large = Bytes.owning(new byte[9 * 1024 * 1024]);
+        Bytes largeCommand = Bytes.wrap(new byte[9 * 1024 * 1024]);
         for (int i = 0; i < 2; i++) {
-            cluster.step("a", new Input.Propose(List.of(new Input.Proposal(i, Optional.empty(), large)), 0));
+            cluster.step("a", new Input.Propose(List.of(new Input.Proposal(i, Optional.empty(), largeCommand)), 0));
         }
-        Output third = cluster.step("a", new Input.Propose(List.of(new Input.Proposal(3, Optional.empty(), large)), 0));
-        assertThat(third.proposed().get(0)).isInstanceOf(Output.Proposed.Refused.class);
+        Output thirdOutput =
+                cluster.step("a", new Input.Propose(List.of(new Input.Proposal(3, Optional.empty(), largeCommand)), 0));
+        assertThat(thirdOutput.proposalResults().get(0)).isInstanceOf(Output.ProposalResult.Refused.class);
     }
 
     @Test
@@ -123,8 +126,9 @@ class FlowTest {
         ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
         cluster.elect();
         Output output = cluster.step("b", batch(1));
-        assertThat(output.proposed())
-                .containsExactly(new Output.Proposed.Refused(0, "this node is not the leader", Optional.of(id("a"))));
+        assertThat(output.proposalResults())
+                .containsExactly(
+                        new Output.ProposalResult.Refused(0, "this node is not the leader", Optional.of(id("a"))));
     }
 
     /** Proposes in batches of 64. */
@@ -135,7 +139,7 @@ class FlowTest {
         for (int i = 0; i < 100_000 / 64; i++) {
             cluster.step("a", batch(64));
             cluster.deliverAll();
-            cluster.sent.clear();
+            cluster.sentPackets.clear();
             cluster.nodes.values().forEach(node -> node.outputs.clear());
         }
         assertThat(leader.state.commitIndex()).isEqualTo(1 + 100_000 / 64 * 64);

@@ -14,7 +14,7 @@ class HandOverTest {
 
     private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
 
-    private long hangLeadersDisk() {
+    private long stallLeaderDiskAndPropose() {
         cluster.elect("a");
         cluster.run(Duration.ofSeconds(2));
         cluster.node("a").isDiskStalled = true;
@@ -23,7 +23,7 @@ class HandOverTest {
 
     @Test
     void aLeaderWhoseDiskHangsTransfersLeadership() {
-        long index = hangLeadersDisk();
+        long index = stallLeaderDiskAndPropose();
 
         cluster.step("a", new Input.Transfer(2, Optional.of(id("c"))));
         cluster.run(Duration.ofMillis(300));
@@ -36,9 +36,9 @@ class HandOverTest {
 
     @Test
     void aLeaderWhoseDiskHangsStepsDownIfTheSuccessorDeclines() {
-        hangLeadersDisk();
+        stallLeaderDiskAndPropose();
         cluster.step("b", new Input.Abstain(Duration.ofMinutes(1).toNanos()));
-        cluster.step("a", new Input.Avoid(Set.of(id("c"))));
+        cluster.step("a", new Input.AvoidAsTransferTargets(Set.of(id("c"))));
 
         cluster.step("a", new Input.Abstain(Duration.ofMinutes(1).toNanos()));
         cluster.run(Duration.ofMillis(1_100));
@@ -51,8 +51,8 @@ class HandOverTest {
     void anAvoidedMemberTakesOverOnlyIfNoOtherCan() {
         cluster.elect("a");
         cluster.run(Duration.ofSeconds(2));
-        cluster.step("a", new Input.Avoid(Set.of(id("b"))));
-        cluster.step("c", new Input.Avoid(Set.of(id("a"), id("b"))));
+        cluster.step("a", new Input.AvoidAsTransferTargets(Set.of(id("b"))));
+        cluster.step("c", new Input.AvoidAsTransferTargets(Set.of(id("a"), id("b"))));
 
         cluster.step("a", new Input.Transfer(2, Optional.empty()));
         cluster.run(Duration.ofMillis(300));
@@ -66,12 +66,12 @@ class HandOverTest {
     @Test
     void aPreferredMemberDoesNotTakeOverWhileItIsAvoided() {
         cluster.elect("a");
-        cluster.step("a", new Input.Avoid(Set.of(id("b"))));
-        cluster.step("a", new Input.ChangeMembership(1, new MembershipChange.Prefer(id("b"), 100)));
+        cluster.step("a", new Input.AvoidAsTransferTargets(Set.of(id("b"))));
+        cluster.step("a", new Input.ChangeMembership(1, new MembershipChange.SetPriority(id("b"), 100)));
         cluster.run(Duration.ofSeconds(30));
         assertThat(cluster.leaseHolders()).containsExactly(id("a"));
 
-        cluster.step("a", new Input.Avoid(Set.of()));
+        cluster.step("a", new Input.AvoidAsTransferTargets(Set.of()));
         cluster.run(Duration.ofSeconds(15));
         assertThat(cluster.leaseHolders()).containsExactly(id("b"));
     }

@@ -42,15 +42,15 @@ final class ManualCluster {
 
     final RaftSettings settings;
     final NavigableMap<NodeId, ManualNode> nodes = new TreeMap<>();
-    final Deque<Packet> network = new ArrayDeque<>();
+    final Deque<Packet> packetsInFlight = new ArrayDeque<>();
     /** Every packet sent so far, including dropped packets. */
-    final List<Packet> sent = new ArrayList<>();
+    final List<Packet> sentPackets = new ArrayList<>();
 
     Predicate<Packet> dropFilter = packet -> false;
     long now = 1_000_000_000L;
 
     /** Settings with small append batches and windows, and the given snapshot limits. */
-    static RaftSettings settings(int snapshotEntries, int keepEntries) {
+    static RaftSettings settings(int snapshotEntries, int retainedEntries) {
         RaftSettings defaults = SETTINGS;
         return new RaftSettings(
                 defaults.electionTimeout(),
@@ -65,7 +65,7 @@ final class ManualCluster {
                 defaults.maxPendingBytes(),
                 snapshotEntries,
                 defaults.snapshotBytes(),
-                keepEntries);
+                retainedEntries);
     }
 
     ManualCluster(RaftSettings settings) {
@@ -111,7 +111,7 @@ final class ManualCluster {
     }
 
     static Bytes bytes(String text) {
-        return Bytes.owning(text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+        return Bytes.wrap(text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
     }
 
     ManualNode start(String name) {
@@ -152,10 +152,10 @@ final class ManualCluster {
     }
 
     /** The messages of one type sent to the node, oldest first. */
-    <M extends Message> List<M> sentTo(String name, Class<M> kind) {
-        return sent.stream()
-                .filter(packet -> packet.to().equals(id(name)) && kind.isInstance(packet.message()))
-                .map(packet -> kind.cast(packet.message()))
+    <M extends Message> List<M> sentTo(String name, Class<M> messageType) {
+        return sentPackets.stream()
+                .filter(packet -> packet.to().equals(id(name)) && messageType.isInstance(packet.message()))
+                .map(packet -> messageType.cast(packet.message()))
                 .toList();
     }
 
@@ -192,28 +192,28 @@ final class ManualCluster {
     void send(ManualNode from, List<Outbound> messages) {
         for (Outbound outbound : messages) {
             Packet packet = new Packet(from.id, from.incarnation, outbound.to(), outbound.message());
-            sent.add(packet);
-            network.addLast(packet);
+            sentPackets.add(packet);
+            packetsInFlight.addLast(packet);
         }
     }
 
     /** Delivers messages until none is in flight. */
     void deliverAll() {
-        for (int i = 0; i < 100_000 && !network.isEmpty(); i++) {
-            Packet packet = network.removeFirst();
+        for (int i = 0; i < 100_000 && !packetsInFlight.isEmpty(); i++) {
+            Packet packet = packetsInFlight.removeFirst();
             ManualNode receiver = nodes.get(packet.to());
             if (receiver != null && receiver.isUp && !dropFilter.test(packet)) {
                 receiver.step(new Input.Received(packet.from(), packet.incarnation(), packet.message()));
             }
         }
-        if (!network.isEmpty()) {
-            throw new AssertionError("message delivery does not terminate: " + network.peekFirst());
+        if (!packetsInFlight.isEmpty()) {
+            throw new AssertionError("message delivery does not terminate: " + packetsInFlight.peekFirst());
         }
     }
 
     /** Advances the clock tick by tick, and delivers all messages after each tick. */
-    void run(Duration time) {
-        for (long end = now + time.toNanos(); now - end < 0; ) {
+    void run(Duration duration) {
+        for (long endNanos = now + duration.toNanos(); now - endNanos < 0; ) {
             now += TICK.toNanos();
             for (ManualNode node : List.copyOf(nodes.values())) {
                 if (node.isUp) {
@@ -229,7 +229,7 @@ final class ManualCluster {
         for (int i = 0; i < 1000; i++) {
             run(TICK);
             Optional<ManualNode> leader = leader();
-            if (leader.isPresent() && leader.get().state.leadsAt(now)) {
+            if (leader.isPresent() && leader.get().state.holdsLeaseAt(now)) {
                 return leader.get();
             }
         }
@@ -274,8 +274,8 @@ final class ManualCluster {
         Output output = step(
                 name,
                 new Input.Propose(List.of(new Input.Proposal(7, Optional.empty(), bytes(text))), now / 1_000_000));
-        Output.Proposed answer = output.proposed().get(0);
-        if (answer instanceof Output.Proposed.Appended appended) {
+        Output.ProposalResult answer = output.proposalResults().get(0);
+        if (answer instanceof Output.ProposalResult.Appended appended) {
             return appended.index();
         }
         throw new AssertionError(answer);
@@ -292,7 +292,7 @@ final class ManualCluster {
 
     java.util.Set<NodeId> leaseHolders() {
         java.util.Set<NodeId> leaseHolders = new TreeSet<>();
-        nodes.values().stream().filter(n -> n.isUp && n.state.leadsAt(now)).forEach(n -> leaseHolders.add(n.id));
+        nodes.values().stream().filter(n -> n.isUp && n.state.holdsLeaseAt(now)).forEach(n -> leaseHolders.add(n.id));
         return leaseHolders;
     }
 

@@ -22,8 +22,8 @@ final class ManualNode {
     final Incarnation incarnation;
     final RaftCore core;
     final List<Output> outputs = new ArrayList<>();
-    final List<Entry> applied = new ArrayList<>();
-    private final Deque<UnsyncedBatch> unsyncedBatch = new ArrayDeque<>();
+    final List<Entry> appliedEntries = new ArrayList<>();
+    private final Deque<UnsyncedBatch> unsyncedBatches = new ArrayDeque<>();
 
     DurableState disk = DurableState.EMPTY;
     RaftState state;
@@ -44,12 +44,12 @@ final class ManualNode {
         Output output = transition.output();
         outputs.add(output);
         cluster.send(this, output.sendNow());
-        if (!output.writes().isEmpty() || !output.sendAfter().isEmpty()) {
-            unsyncedBatch.addLast(new UnsyncedBatch(output.token(), output.writes(), output.sendAfter()));
+        if (!output.writes().isEmpty() || !output.sendAfterPersist().isEmpty()) {
+            unsyncedBatches.addLast(new UnsyncedBatch(output.token(), output.writes(), output.sendAfterPersist()));
         }
-        output.applyTo().ifPresent(this::apply);
-        output.restore().ifPresent(meta -> step(new Input.Applied(meta.index())));
-        output.sendSnapshot().forEach(this::sendSnapshot);
+        output.applyUpToIndex().ifPresent(this::apply);
+        output.snapshotToRestore().ifPresent(meta -> step(new Input.Applied(meta.index())));
+        output.snapshotTransfersToStart().forEach(this::sendSnapshot);
         output.chunk().ifPresent(chunk -> step(new Input.SnapshotReceived(chunk.snapshot())));
         if (input instanceof Input.Tick && cluster.now / ManualCluster.TICK.toNanos() % 20 == 0) {
             resendSnapshots();
@@ -62,8 +62,8 @@ final class ManualNode {
 
     /** Makes all pending writes durable. */
     void sync() {
-        while (!unsyncedBatch.isEmpty()) {
-            UnsyncedBatch batch = unsyncedBatch.removeFirst();
+        while (!unsyncedBatches.isEmpty()) {
+            UnsyncedBatch batch = unsyncedBatches.removeFirst();
             for (Write write : batch.writes) {
                 disk = disk.with(write);
             }
@@ -80,7 +80,7 @@ final class ManualNode {
 
     void crash() {
         isUp = false;
-        unsyncedBatch.clear();
+        unsyncedBatches.clear();
     }
 
     void restart() {
@@ -88,15 +88,17 @@ final class ManualNode {
         state = core.start(disk, cluster.now, outputs.size());
     }
 
-    <T> List<T> collectOutputs(java.util.function.Function<Output, List<T>> kind) {
-        return outputs.stream().flatMap(output -> kind.apply(output).stream()).toList();
+    <T> List<T> collectOutputs(java.util.function.Function<Output, List<T>> extractor) {
+        return outputs.stream()
+                .flatMap(output -> extractor.apply(output).stream())
+                .toList();
     }
 
-    private void apply(long to) {
-        for (long index = state.appliedIndex() + 1; index <= to; index++) {
-            applied.add(state.log().entry(index));
+    private void apply(long lastIndex) {
+        for (long index = state.appliedIndex() + 1; index <= lastIndex; index++) {
+            appliedEntries.add(state.log().entry(index));
         }
-        step(new Input.Applied(to));
+        step(new Input.Applied(lastIndex));
     }
 
     /** Resends unacknowledged snapshots, as the real actor does. */

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RaftChaosTest {
 
-    private static final String[] NAMES = {"a", "b", "c", "d", "e"};
+    private static final String[] NODE_NAMES = {"a", "b", "c", "d", "e"};
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
@@ -38,15 +38,16 @@ class RaftChaosTest {
         private final long seed;
         private final Random random;
         private final ManualCluster cluster;
-        private final Map<Long, Entry> committed = new HashMap<>();
-        private final Map<Long, NodeId> leaders = new HashMap<>();
+        private final Map<Long, Entry> committedEntries = new HashMap<>();
+        private final Map<Long, NodeId> leadersByTerm = new HashMap<>();
         private final Map<NodeId, Integer> checkedEntryCounts = new HashMap<>();
-        private long changes;
+        private long lastRequestNumber;
 
         ChaosRun(long seed) {
             this.seed = seed;
             this.random = new Random(seed);
-            this.cluster = ManualCluster.bootstrapped(ManualCluster.settings(20, 5), NAMES[0], NAMES[1], NAMES[2]);
+            this.cluster = ManualCluster.bootstrapped(
+                    ManualCluster.settings(20, 5), NODE_NAMES[0], NODE_NAMES[1], NODE_NAMES[2]);
             cluster.elect();
             cluster.start("d");
             cluster.start("e");
@@ -76,12 +77,14 @@ class RaftChaosTest {
                 }
                 case 5 -> node.isDiskStalled = random.nextInt(3) == 0;
                 case 6 -> stepIfUp(leader, new Input.Transfer(1, Optional.of(randomNode().id)));
-                case 7, 8, 9 -> stepIfUp(leader, new Input.ChangeMembership(++changes, randomMembershipChange()));
+                case 7, 8, 9 ->
+                    stepIfUp(leader, new Input.ChangeMembership(++lastRequestNumber, randomMembershipChange()));
                 case 10, 11, 12 ->
                     stepIfUp(random.nextBoolean() ? leader : node, new Input.ReadIndex(random.nextInt(1000)));
                 case 13 -> {
                     if (node.isUp
-                            && node.state.appliedIndex() > node.state.stored().snapshotIndex()) {
+                            && node.state.appliedIndex()
+                                    > node.state.durableState().snapshotIndex()) {
                         node.snapshot();
                     }
                 }
@@ -94,8 +97,8 @@ class RaftChaosTest {
                     }
                 }
                 case 24, 25, 26, 27, 28, 29, 30, 31 -> {
-                    boolean leads = leader.isUp && leader.state.role() == Role.LEADER;
-                    if (leads && leader.state.transferTarget().isEmpty()) {
+                    boolean isLeader = leader.isUp && leader.state.role() == Role.LEADER;
+                    if (isLeader && leader.state.transferTarget().isEmpty()) {
                         cluster.propose(leader.id.text(), "x" + random.nextInt());
                     }
                 }
@@ -107,11 +110,11 @@ class RaftChaosTest {
 
         private void dropRandomLinks() {
             int mode = random.nextInt(3);
-            NodeId lost = randomNode().id;
-            NodeId other = randomNode().id;
+            NodeId sender = randomNode().id;
+            NodeId receiver = randomNode().id;
             cluster.dropFilter = packet -> switch (mode) {
-                case 0 -> packet.from().equals(lost);
-                case 1 -> packet.from().equals(lost) && packet.to().equals(other);
+                case 0 -> packet.from().equals(sender);
+                case 1 -> packet.from().equals(sender) && packet.to().equals(receiver);
                 default -> false;
             };
         }
@@ -123,17 +126,17 @@ class RaftChaosTest {
                     stepIfUp(node, new Input.Tick());
                 }
             }
-            List<ManualCluster.Packet> packets = new ArrayList<>(cluster.network);
-            cluster.network.clear();
+            List<ManualCluster.Packet> packets = new ArrayList<>(cluster.packetsInFlight);
+            cluster.packetsInFlight.clear();
             java.util.Collections.shuffle(packets, random);
             for (ManualCluster.Packet packet : packets) {
                 int roll = random.nextInt(20);
                 if (roll < 3) {
-                    cluster.network.addLast(packet);
+                    cluster.packetsInFlight.addLast(packet);
                 }
                 if (roll > 1 && !cluster.dropFilter.test(packet)) {
-                    ManualNode to = cluster.node(packet.to().text());
-                    stepIfUp(to, new Input.Received(packet.from(), packet.incarnation(), packet.message()));
+                    ManualNode receiver = cluster.node(packet.to().text());
+                    stepIfUp(receiver, new Input.Received(packet.from(), packet.incarnation(), packet.message()));
                 }
             }
         }
@@ -145,34 +148,34 @@ class RaftChaosTest {
         }
 
         private MembershipChange randomMembershipChange() {
-            String name = NAMES[random.nextInt(NAMES.length)];
+            String name = NODE_NAMES[random.nextInt(NODE_NAMES.length)];
             return switch (random.nextInt(4)) {
                 case 0 -> new MembershipChange.AddLearner(ManualCluster.learner(name));
-                case 1 -> new MembershipChange.Prefer(id(name), random.nextInt(100));
+                case 1 -> new MembershipChange.SetPriority(id(name), random.nextInt(100));
                 case 2 -> new MembershipChange.Promote(id(name));
                 default -> new MembershipChange.Remove(id(name));
             };
         }
 
         private ManualNode randomNode() {
-            return cluster.node(NAMES[random.nextInt(NAMES.length)]);
+            return cluster.node(NODE_NAMES[random.nextInt(NODE_NAMES.length)]);
         }
 
         private void checkInvariants() {
             assertThat(cluster.leaseHolders()).as("lease holders").hasSizeLessThanOrEqualTo(1);
             for (ManualNode node : cluster.nodes.values()) {
                 if (node.isUp && node.state.role() == Role.LEADER) {
-                    NodeId leader = leaders.putIfAbsent(node.state.term(), node.id);
+                    NodeId leader = leadersByTerm.putIfAbsent(node.state.term(), node.id);
                     assertThat(leader).as("leader of term " + node.state.term()).isIn(null, node.id);
                 }
-                for (Entry entry :
-                        node.applied.subList(checkedEntryCounts.getOrDefault(node.id, 0), node.applied.size())) {
-                    Entry known = committed.putIfAbsent(entry.index(), entry);
-                    assertThat(known)
+                for (Entry entry : node.appliedEntries.subList(
+                        checkedEntryCounts.getOrDefault(node.id, 0), node.appliedEntries.size())) {
+                    Entry committedEntry = committedEntries.putIfAbsent(entry.index(), entry);
+                    assertThat(committedEntry)
                             .as("entry " + entry.index() + " on " + node.id)
                             .isIn(null, entry);
                 }
-                checkedEntryCounts.put(node.id, node.applied.size());
+                checkedEntryCounts.put(node.id, node.appliedEntries.size());
             }
         }
 

@@ -33,24 +33,25 @@ class RaftPaperElectionTest {
         cluster.deliverAll();
         cluster.run(Duration.ofMillis(100));
         assertThat(cluster.nodes.values())
-                .allSatisfy(node -> assertThat(node.applied).hasSize(101).isEqualTo(cluster.node("a").applied));
+                .allSatisfy(node ->
+                        assertThat(node.appliedEntries).hasSize(101).isEqualTo(cluster.node("a").appliedEntries));
     }
 
     @Test
-    void anotherNodeLeadsWhenTheLeaderIsGone() {
+    void anotherNodeIsElectedWhenTheLeaderCrashes() {
         ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
         cluster.elect();
         cluster.propose("a", "kept");
         cluster.deliverAll();
         cluster.node("a").crash();
-        ManualNode next = cluster.elect();
-        assertThat(next.id).isNotEqualTo(id("a"));
-        assertThat(next.state.term()).isEqualTo(2);
+        ManualNode newLeader = cluster.elect();
+        assertThat(newLeader.id).isNotEqualTo(id("a"));
+        assertThat(newLeader.state.term()).isEqualTo(2);
         cluster.node("a").restart();
         cluster.run(Duration.ofSeconds(3));
-        assertThat(cluster.state("a").leader()).contains(next.id);
+        assertThat(cluster.state("a").leader()).contains(newLeader.id);
         assertThat(cluster.state("a").log().lastIndex()).isEqualTo(3);
-        assertThat(cluster.node("b").applied).isEqualTo(cluster.node("c").applied);
+        assertThat(cluster.node("b").appliedEntries).isEqualTo(cluster.node("c").appliedEntries);
     }
 
     @Test

@@ -16,7 +16,7 @@ class RaftPaperLeaseTest {
     private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
 
     @Test
-    void aReadWaitsForAHeartbeatRoundStartedAfterIt() {
+    void aReadWaitsForAHeartbeatRoundThatStartsAfterTheRead() {
         ManualNode leader = cluster.elect();
         long index = cluster.propose("a", "x");
         cluster.deliverAll();
@@ -27,15 +27,15 @@ class RaftPaperLeaseTest {
     }
 
     @Test
-    void readsThatComeDuringARoundShareTheNextOne() {
+    void readsThatArriveDuringAHeartbeatRoundShareTheNextRound() {
         ManualNode leader = cluster.elect();
-        int before = cluster.sentTo("b", AppendRequest.class).size();
+        int requestsSentBefore = cluster.sentTo("b", AppendRequest.class).size();
         for (int i = 0; i < 100; i++) {
             cluster.step("a", new Input.ReadIndex(i));
         }
         cluster.deliverAll();
         assertThat(leader.collectOutputs(Output::reads)).hasSize(100);
-        assertThat(cluster.sentTo("b", AppendRequest.class)).hasSizeLessThanOrEqualTo(before + 2);
+        assertThat(cluster.sentTo("b", AppendRequest.class)).hasSizeLessThanOrEqualTo(requestsSentBefore + 2);
     }
 
     @Test
@@ -59,15 +59,15 @@ class RaftPaperLeaseTest {
         while (cluster.leader().isEmpty()) {
             cluster.run(ManualCluster.TICK);
         }
-        ManualNode next = cluster.leader().get();
-        next.step(new Input.ReadIndex(1));
+        ManualNode newLeader = cluster.leader().get();
+        newLeader.step(new Input.ReadIndex(1));
         cluster.deliverAll();
-        assertThat(next.collectOutputs(Output::reads)).isEmpty();
-        assertThat(next.state.leaseUntilNanos()).isEmpty();
+        assertThat(newLeader.collectOutputs(Output::reads)).isEmpty();
+        assertThat(newLeader.state.leaseUntilNanos()).isEmpty();
         cluster.heal();
         cluster.run(Duration.ofMillis(300));
-        assertThat(next.collectOutputs(Output::reads)).containsExactly(new ReadAnswer.Granted(1, index + 1));
-        assertThat(next.state.leadsAt(cluster.now)).isTrue();
+        assertThat(newLeader.collectOutputs(Output::reads)).containsExactly(new ReadAnswer.Granted(1, index + 1));
+        assertThat(newLeader.state.holdsLeaseAt(cluster.now)).isTrue();
     }
 
     @Test
@@ -104,7 +104,7 @@ class RaftPaperLeaseTest {
         cluster.run(Duration.ofSeconds(1));
         cluster.isolate("a");
         long isolatedAt = cluster.now;
-        while (leader.state.leadsAt(cluster.now)) {
+        while (leader.state.holdsLeaseAt(cluster.now)) {
             cluster.run(ManualCluster.TICK);
         }
         assertThat(Duration.ofNanos(cluster.now - isolatedAt)).isLessThanOrEqualTo(Duration.ofMillis(810));
@@ -131,7 +131,7 @@ class RaftPaperLeaseTest {
         twoNodeCluster.deliverAll();
         twoNodeCluster.node("b").crash();
         twoNodeCluster.node("b").restart();
-        while (leader.state.leadsAt(twoNodeCluster.now)) {
+        while (leader.state.holdsLeaseAt(twoNodeCluster.now)) {
             assertThat(twoNodeCluster.state("b").role()).isEqualTo(Role.FOLLOWER);
             twoNodeCluster.run(ManualCluster.TICK);
         }
@@ -153,10 +153,10 @@ class RaftPaperLeaseTest {
         cluster.run(Duration.ofSeconds(1));
         cluster.dropFilter = packet -> packet.to().equals(leader.id);
         cluster.run(Duration.ofMillis(1500));
-        assertThat(leader.state.leadsAt(cluster.now)).isFalse();
+        assertThat(leader.state.holdsLeaseAt(cluster.now)).isFalse();
         cluster.heal();
         cluster.run(Duration.ofMillis(200));
-        assertThat(leader.state.leadsAt(cluster.now)).isTrue();
+        assertThat(leader.state.holdsLeaseAt(cluster.now)).isTrue();
         assertThat(leader.state.term()).isEqualTo(1);
     }
 
@@ -166,10 +166,10 @@ class RaftPaperLeaseTest {
         ManualNode leader = cluster.elect();
         cluster.deliver("b", "a", new AppendRequest(leader.state.term() - 1, 0, 0, List.of(), 0, 1_000_000));
         cluster.run(Duration.ofMillis(500));
-        assertThat(leader.state.leadsAt(cluster.now)).isTrue();
+        assertThat(leader.state.holdsLeaseAt(cluster.now)).isTrue();
         cluster.isolate("a");
         cluster.run(Duration.ofSeconds(1));
-        assertThat(leader.state.leadsAt(cluster.now)).isFalse();
+        assertThat(leader.state.holdsLeaseAt(cluster.now)).isFalse();
     }
 
     @Test
@@ -189,13 +189,13 @@ class RaftPaperLeaseTest {
         ManualNode leader = cluster.elect();
         cluster.run(Duration.ofSeconds(1));
         leader.step(new Input.Tick());
-        assertThat(leader.state.leadsAt(cluster.now)).isTrue();
+        assertThat(leader.state.holdsLeaseAt(cluster.now)).isTrue();
         cluster.now += Duration.ofMillis(550).toNanos();
         leader.step(new Input.Tick());
         assertThat(leader.state.leaseUntilNanos()).isEmpty();
         assertThat(leader.state.role()).isEqualTo(Role.LEADER);
         cluster.deliverAll();
-        assertThat(leader.state.leadsAt(cluster.now)).isTrue();
+        assertThat(leader.state.holdsLeaseAt(cluster.now)).isTrue();
     }
 
     @Test
@@ -232,7 +232,7 @@ class RaftPaperLeaseTest {
         cluster.heal();
         cluster.run(Duration.ofMillis(300));
         cluster.step("b", new Input.ReadIndex(1));
-        assertThat(cluster.sent.stream()
+        assertThat(cluster.sentPackets.stream()
                         .filter(p -> p.message() instanceof io.quorate.raft.core.message.ReadIndexRequest)
                         .map(p -> ((io.quorate.raft.core.message.ReadIndexRequest) p.message()).context())
                         .distinct())

@@ -22,8 +22,8 @@ class RaftPaperLogTest {
         return new Entry(index, term, 0, new Entry.Command(Optional.empty(), Bytes.EMPTY));
     }
 
-    private static AppendRequest append(long term, long prevIndex, long prevTerm, long commit, Entry... entries) {
-        return new AppendRequest(term, prevIndex, prevTerm, List.of(entries), commit, 1);
+    private static AppendRequest append(long term, long prevIndex, long prevTerm, long commitIndex, Entry... entries) {
+        return new AppendRequest(term, prevIndex, prevTerm, List.of(entries), commitIndex, 1);
     }
 
     private final ManualCluster cluster = new ManualCluster(ManualCluster.SETTINGS);
@@ -35,8 +35,8 @@ class RaftPaperLogTest {
 
     private AppendResponse responseTo(AppendRequest request) {
         cluster.deliver("a", "b", request);
-        List<AppendResponse> answers = cluster.sentTo("b", AppendResponse.class);
-        return answers.get(answers.size() - 1);
+        List<AppendResponse> responses = cluster.sentTo("b", AppendResponse.class);
+        return responses.get(responses.size() - 1);
     }
 
     @Test
@@ -91,7 +91,7 @@ class RaftPaperLogTest {
     }
 
     @Test
-    void twoLeadersOfOneTermStopTheNode() {
+    void aNodeStopsWhenItSeesTwoLeadersInOneTerm() {
         cluster.start("c");
         follower(1, 1);
         responseTo(append(3, 2, 1, 0));
@@ -105,9 +105,9 @@ class RaftPaperLogTest {
         ManualNode follower = follower(1, 1);
         responseTo(append(2, 2, 1, 0));
         follower.isDiskStalled = true;
-        int packetsSentBefore = cluster.sent.size();
+        int packetsSentBefore = cluster.sentPackets.size();
         cluster.deliver("a", "b", append(2, 2, 1, 0, entry(3, 2)));
-        assertThat(cluster.sent).hasSize(packetsSentBefore);
+        assertThat(cluster.sentPackets).hasSize(packetsSentBefore);
         AppendResponse heartbeat = responseTo(append(2, 3, 2, 0));
         assertThat(heartbeat.accepted()).isTrue();
         assertThat(heartbeat.index()).isEqualTo(2);
@@ -142,7 +142,7 @@ class RaftPaperLogTest {
         assertThat(leader.state.commitIndex()).isLessThan(2);
         Output output = leader.step(new Input.Received(
                 id("b"), cluster.node("b").incarnation, new AppendResponse(leader.state.term(), true, 2, 0, 1)));
-        assertThat(output.applyTo()).isEmpty();
+        assertThat(output.applyUpToIndex()).isEmpty();
         assertThat(leader.state.commitIndex()).isLessThan(2);
         cluster.deliverAll();
         cluster.run(Duration.ofMillis(300));
@@ -153,7 +153,7 @@ class RaftPaperLogTest {
 
     /** Raft thesis §10.2.1. */
     @Test
-    void theLeaderReplicatesBeforeItsSyncAndCountsItselfOnlyAfterIt() {
+    void theLeaderReplicatesBeforeItsDiskSyncButCountsItsOwnCopyOnlyAfterwards() {
         ManualCluster threeNodeCluster = ManualCluster.bootstrapped("a", "b", "c");
         ManualNode leader = threeNodeCluster.elect();
         leader.isDiskStalled = true;
@@ -164,7 +164,7 @@ class RaftPaperLogTest {
         assertThat(leader.state.commitIndex()).isLessThan(index);
         leader.sync();
         assertThat(leader.state.commitIndex()).isEqualTo(index);
-        assertThat(leader.applied).hasSize((int) index);
+        assertThat(leader.appliedEntries).hasSize((int) index);
     }
 
     /** Raft thesis §10.2.1. */
@@ -177,18 +177,18 @@ class RaftPaperLogTest {
         threeNodeCluster.deliverAll();
         assertThat(leader.state.commitIndex()).isEqualTo(index);
         assertThat(leader.state.durableIndex()).isLessThan(index);
-        assertThat(leader.applied).hasSize((int) index);
+        assertThat(leader.appliedEntries).hasSize((int) index);
     }
 
     @Test
     void aLateSyncDoesNotMarkOverwrittenEntriesAsDurable() {
         ManualNode follower = follower(1, 1);
         follower.isDiskStalled = true;
-        Output first = follower.step(new Input.Received(
+        Output firstOutput = follower.step(new Input.Received(
                 id("b"), ManualCluster.incarnation("b"), append(2, 2, 1, 0, entry(3, 2), entry(4, 2), entry(5, 2))));
         follower.step(new Input.Received(
                 id("b"), ManualCluster.incarnation("b"), append(3, 3, 2, 0, entry(4, 3), entry(5, 3))));
-        follower.step(new Input.Persisted(first.token()));
+        follower.step(new Input.Persisted(firstOutput.token()));
         assertThat(follower.state.durableIndex()).isEqualTo(3);
         follower.sync();
         assertThat(follower.state.durableIndex()).isEqualTo(5);
@@ -202,7 +202,7 @@ class RaftPaperLogTest {
                 "a", new Input.Propose(List.of(new Input.Proposal(1, Optional.empty(), Bytes.EMPTY)), 5000));
         singleNodeCluster.step(
                 "a", new Input.Propose(List.of(new Input.Proposal(2, Optional.empty(), Bytes.EMPTY)), 4000));
-        assertThat(singleNodeCluster.node("a").applied)
+        assertThat(singleNodeCluster.node("a").appliedEntries)
                 .extracting(Entry::stampMillis)
                 .containsExactly(0L, 5000L, 5000L);
     }

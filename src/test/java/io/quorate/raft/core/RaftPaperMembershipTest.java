@@ -11,10 +11,10 @@ import io.quorate.raft.core.membership.Configuration;
 import io.quorate.raft.core.membership.Member;
 import io.quorate.raft.core.membership.MembershipChange;
 import io.quorate.raft.core.membership.MembershipChange.AddLearner;
-import io.quorate.raft.core.membership.MembershipChange.Bind;
+import io.quorate.raft.core.membership.MembershipChange.BindIncarnation;
 import io.quorate.raft.core.membership.MembershipChange.Promote;
 import io.quorate.raft.core.membership.MembershipChange.Remove;
-import io.quorate.raft.core.membership.MembershipChange.Replace;
+import io.quorate.raft.core.membership.MembershipChange.ReplaceIncarnation;
 import io.quorate.raft.core.membership.NodeId;
 import io.quorate.raft.core.message.AppendRequest;
 import java.time.Duration;
@@ -35,7 +35,7 @@ class RaftPaperMembershipTest {
         return answers.get(answers.size() - 1);
     }
 
-    private String refusal(MembershipChange change) {
+    private String refusalReason(MembershipChange change) {
         return ((ChangeAnswer.Refused) change(change)).reason();
     }
 
@@ -51,7 +51,7 @@ class RaftPaperMembershipTest {
         cluster.start("d");
         assertThat(change(new AddLearner(learner("d")))).isEqualTo(new ChangeAnswer.Done(1));
         cluster.run(Duration.ofMillis(300));
-        assertThat(cluster.node("d").applied).hasSize(2);
+        assertThat(cluster.node("d").appliedEntries).hasSize(2);
         cluster.isolate("b", "c");
         long index = cluster.propose("a", "x");
         cluster.deliverAll();
@@ -62,7 +62,7 @@ class RaftPaperMembershipTest {
     void aLearnerThatHasCaughtUpBecomesAVoter() {
         cluster.elect();
         change(new AddLearner(learner("d")));
-        assertThat(refusal(new Promote(id("d")))).contains("has not responded");
+        assertThat(refusalReason(new Promote(id("d")))).contains("has not responded");
         cluster.start("d");
         cluster.run(Duration.ofMillis(300));
         assertThat(change(new Promote(id("d")))).isInstanceOf(ChangeAnswer.Done.class);
@@ -80,7 +80,7 @@ class RaftPaperMembershipTest {
         }
         cluster.dropFilter = packet -> packet.to().equals(id("d"));
         cluster.propose("a", "not yet replicated to d");
-        assertThat(cluster.peer("a", "d").match())
+        assertThat(cluster.peer("a", "d").matchIndex())
                 .isLessThan(cluster.state("a").log().lastIndex());
         cluster.step("a", new Input.ChangeMembership(99, new Promote(id("d"))));
         cluster.heal();
@@ -98,10 +98,10 @@ class RaftPaperMembershipTest {
         while (cluster.leader().isEmpty()) {
             cluster.run(ManualCluster.TICK);
         }
-        ManualNode next = cluster.leader().get();
-        Output output = next.step(new Input.ChangeMembership(1, new Remove(id("a"))));
+        ManualNode newLeader = cluster.leader().get();
+        Output output = newLeader.step(new Input.ChangeMembership(1, new Remove(id("a"))));
         assertThat(output.changes())
-                .containsExactly(new ChangeAnswer.NotYet(1, "the leader has not committed an entry in its term yet"));
+                .containsExactly(new ChangeAnswer.Deferred(1, "the leader has not committed an entry in its term yet"));
     }
 
     @Test
@@ -110,11 +110,11 @@ class RaftPaperMembershipTest {
         cluster.isolate("a");
         cluster.step("a", new Input.ChangeMembership(99, new AddLearner(learner("d"))));
         assertThat(change(new AddLearner(learner("e"))))
-                .isEqualTo(new ChangeAnswer.NotYet(1, "the previous membership change is not committed yet"));
+                .isEqualTo(new ChangeAnswer.Deferred(1, "the previous membership change is not committed yet"));
     }
 
     /**
-     * The actor repeats its request until the change starts. A repetition must not get {@code NotYet} while the commit
+     * The actor repeats its request until the change starts. A repetition must not get {@code Deferred} while the commit
      * is slow.
      */
     @Test
@@ -151,9 +151,9 @@ class RaftPaperMembershipTest {
         assertThat(cluster.leader())
                 .as("a new leader exists without waiting for an election timeout")
                 .isPresent();
-        int sent = cluster.sent.size();
+        int packetsSentBefore = cluster.sentPackets.size();
         cluster.run(Duration.ofSeconds(5));
-        assertThat(cluster.sent.subList(sent, cluster.sent.size()))
+        assertThat(cluster.sentPackets.subList(packetsSentBefore, cluster.sentPackets.size()))
                 .noneMatch(p -> p.from().equals(id("a")));
     }
 
@@ -170,7 +170,7 @@ class RaftPaperMembershipTest {
                 .isEqualTo(Role.PRE_CANDIDATE);
         assertThat(cluster.leader()).contains(leader);
         assertThat(leader.state.term()).isEqualTo(1);
-        assertThat(leader.state.leadsAt(cluster.now)).isTrue();
+        assertThat(leader.state.holdsLeaseAt(cluster.now)).isTrue();
     }
 
     @Test
@@ -200,12 +200,15 @@ class RaftPaperMembershipTest {
     @Test
     void invalidChangesAreRefusedWithTheReason() {
         cluster.elect();
-        assertThat(refusal(new AddLearner(learner("b")))).contains("b is a member already");
-        assertThat(refusal(new Remove(id("z")))).isEqualTo("z is not a member");
-        assertThat(refusal(new Promote(id("b")))).isEqualTo("b is a voter already");
-        assertThat(refusal(new Replace(id("b"), incarnation("b")))).isEqualTo("b already has that storage identity");
-        assertThat(refusal(new Bind(id("b"), incarnation("other")))).contains("already has a storage identity");
-        assertThat(refusal(new Replace(id("a"), incarnation("other")))).contains("storage identity cannot be replaced");
+        assertThat(refusalReason(new AddLearner(learner("b")))).contains("b is a member already");
+        assertThat(refusalReason(new Remove(id("z")))).isEqualTo("z is not a member");
+        assertThat(refusalReason(new Promote(id("b")))).isEqualTo("b is a voter already");
+        assertThat(refusalReason(new ReplaceIncarnation(id("b"), incarnation("b"))))
+                .isEqualTo("b already has that storage identity");
+        assertThat(refusalReason(new BindIncarnation(id("b"), incarnation("other"))))
+                .contains("already has a storage identity");
+        assertThat(refusalReason(new ReplaceIncarnation(id("a"), incarnation("other"))))
+                .contains("storage identity cannot be replaced");
         ManualCluster singleNodeCluster = ManualCluster.bootstrapped("a");
         singleNodeCluster.elect();
         assertThat(singleNodeCluster
@@ -220,9 +223,9 @@ class RaftPaperMembershipTest {
         cluster.node("c").crash();
         cluster.elect();
         assertThat(change(new Remove(id("b"))))
-                .isEqualTo(new ChangeAnswer.NotYet(1, "after the change, only [a] of 2 voters would be reachable"));
+                .isEqualTo(new ChangeAnswer.Deferred(1, "after the change, only [a] of 2 voters would be reachable"));
         cluster.run(Duration.ofSeconds(2));
-        assertThat(refusal(new Remove(id("b")))).contains("only [a] of 2 voters would be reachable");
+        assertThat(refusalReason(new Remove(id("b")))).contains("only [a] of 2 voters would be reachable");
     }
 
     @Test
@@ -230,7 +233,7 @@ class RaftPaperMembershipTest {
         cluster.elect();
         cluster.node("c").crash();
         cluster.run(Duration.ofSeconds(2));
-        assertThat(refusal(new Remove(id("b")))).contains("only [a] of 2 voters would be reachable");
+        assertThat(refusalReason(new Remove(id("b")))).contains("only [a] of 2 voters would be reachable");
         assertThat(change(new Remove(id("c")))).isInstanceOf(ChangeAnswer.Done.class);
     }
 
@@ -240,7 +243,8 @@ class RaftPaperMembershipTest {
         cluster.start("c", incarnation("new disk"));
         cluster.run(Duration.ofSeconds(1));
         assertThat(cluster.peer("a", "c").isAdmitted()).isFalse();
-        assertThat(change(new Replace(id("c"), incarnation("new disk")))).isInstanceOf(ChangeAnswer.Done.class);
+        assertThat(change(new ReplaceIncarnation(id("c"), incarnation("new disk"))))
+                .isInstanceOf(ChangeAnswer.Done.class);
         assertThat(voters("a")).containsExactly(id("a"), id("b"));
         cluster.run(Duration.ofMillis(500));
         assertThat(change(new Promote(id("c")))).isInstanceOf(ChangeAnswer.Done.class);
@@ -248,14 +252,14 @@ class RaftPaperMembershipTest {
     }
 
     @Test
-    void aVoterCountsOnlyOnceItsIncarnationIsBound() {
+    void aVoterCountsTowardsTheMajorityOnlyOnceItsIncarnationIsRecorded() {
         ManualCluster clusterWithUnboundVoter = new ManualCluster(ManualCluster.SETTINGS);
         clusterWithUnboundVoter.start("a");
         clusterWithUnboundVoter.start("b");
         clusterWithUnboundVoter.start("c");
-        Member unbound = new Member(
+        Member unboundVoter = new Member(
                 id("c"), Optional.empty(), ManualCluster.voter("c").suffrage(), 50, new java.util.TreeMap<>());
-        Configuration configuration = ManualCluster.configuration("a", "b", "c").with(unbound);
+        Configuration configuration = ManualCluster.configuration("a", "b", "c").with(unboundVoter);
         clusterWithUnboundVoter.step("a", new Input.Bootstrap(configuration));
         clusterWithUnboundVoter.elect();
         assertThat(clusterWithUnboundVoter.state("a").configuration()).contains(configuration);
@@ -266,7 +270,7 @@ class RaftPaperMembershipTest {
                 .isEmpty();
         clusterWithUnboundVoter.node("b").restart();
         ManualNode leader = clusterWithUnboundVoter.elect();
-        leader.step(new Input.ChangeMembership(1, new Bind(id("c"), incarnation("c"))));
+        leader.step(new Input.ChangeMembership(1, new BindIncarnation(id("c"), incarnation("c"))));
         clusterWithUnboundVoter.deliverAll();
         assertThat(leader.collectOutputs(Output::changes)).containsExactly(new ChangeAnswer.Done(1));
         clusterWithUnboundVoter.nodes.values().stream()
@@ -280,18 +284,18 @@ class RaftPaperMembershipTest {
 
     @Test
     void anEmptyNodeWithoutABootstrapNeverCampaigns() {
-        ManualCluster empty = new ManualCluster(ManualCluster.SETTINGS);
-        empty.start("a");
-        empty.run(Duration.ofSeconds(10));
-        assertThat(empty.sent).isEmpty();
-        assertThat(empty.state("a").role()).isEqualTo(Role.FOLLOWER);
+        ManualCluster unbootstrappedCluster = new ManualCluster(ManualCluster.SETTINGS);
+        unbootstrappedCluster.start("a");
+        unbootstrappedCluster.run(Duration.ofSeconds(10));
+        assertThat(unbootstrappedCluster.sentPackets).isEmpty();
+        assertThat(unbootstrappedCluster.state("a").role()).isEqualTo(Role.FOLLOWER);
     }
 
     @Test
     void theFirstEntryIsTheConfiguration() {
         cluster.elect();
         cluster.run(Duration.ofMillis(100));
-        assertThat(cluster.node("c").applied)
+        assertThat(cluster.node("c").appliedEntries)
                 .singleElement()
                 .extracting(Entry::content)
                 .isEqualTo(new Entry.Membership(ManualCluster.configuration("a", "b", "c")));

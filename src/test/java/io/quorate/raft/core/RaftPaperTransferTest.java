@@ -25,7 +25,7 @@ class RaftPaperTransferTest {
         transfer("a", "b");
         cluster.deliverAll();
         assertThat(cluster.state("b").role()).isEqualTo(Role.LEADER);
-        assertThat(cluster.state("b").leadsAt(cluster.now)).isTrue();
+        assertThat(cluster.state("b").holdsLeaseAt(cluster.now)).isTrue();
         assertThat(oldLeader.collectOutputs(Output::transfers)).containsExactly(new TransferAnswer.Done(1, id("b")));
     }
 
@@ -37,13 +37,13 @@ class RaftPaperTransferTest {
         cluster.deliverAll();
         transfer("a", "b");
         assertThat(cluster.sentTo("b", TimeoutNow.class)).isEmpty();
-        Output refused = cluster.step(
+        Output proposalOutput = cluster.step(
                 "a",
                 new Input.Propose(
                         java.util.List.of(new Input.Proposal(1, Optional.empty(), ManualCluster.bytes("y"))), 0));
-        assertThat(refused.proposed())
+        assertThat(proposalOutput.proposalResults())
                 .containsExactly(
-                        new Output.Proposed.Refused(1, "leadership is being transferred to b", Optional.empty()));
+                        new Output.ProposalResult.Refused(1, "leadership is being transferred to b", Optional.empty()));
         cluster.heal();
         cluster.run(Duration.ofMillis(500));
         assertThat(cluster.state("b").role()).isEqualTo(Role.LEADER);
@@ -59,7 +59,7 @@ class RaftPaperTransferTest {
                 .containsExactly(new TransferAnswer.Refused(1, "b did not take over within an election timeout"));
         assertThat(leader.state.role()).isEqualTo(Role.LEADER);
         assertThat(cluster.propose("a", "again")).isPositive();
-        assertThat(leader.state.leadsAt(cluster.now)).isTrue();
+        assertThat(leader.state.holdsLeaseAt(cluster.now)).isTrue();
     }
 
     @Test
@@ -78,11 +78,11 @@ class RaftPaperTransferTest {
         transfer("a", "b");
         TimeoutNow delayedTimeoutNow = cluster.sentTo("b", TimeoutNow.class).get(0);
         cluster.run(Duration.ofMillis(1200));
-        assertThat(leader.state.leadsAt(cluster.now)).isTrue();
+        assertThat(leader.state.holdsLeaseAt(cluster.now)).isTrue();
         cluster.heal();
-        cluster.network.clear();
+        cluster.packetsInFlight.clear();
         cluster.deliver("b", "a", delayedTimeoutNow);
-        cluster.network.removeIf(packet -> !packet.from().equals(id("b")));
+        cluster.packetsInFlight.removeIf(packet -> !packet.from().equals(id("b")));
         cluster.deliverAll();
         assertThat(cluster.leaseHolders()).hasSizeLessThanOrEqualTo(1).doesNotContain(id("b"));
     }
@@ -116,7 +116,7 @@ class RaftPaperTransferTest {
         ManualNode leader = cluster.elect();
         transfer("a", "a");
         assertThat(leader.collectOutputs(Output::transfers)).containsExactly(new TransferAnswer.Done(1, id("a")));
-        assertThat(leader.state.leadsAt(cluster.now)).isTrue();
+        assertThat(leader.state.holdsLeaseAt(cluster.now)).isTrue();
     }
 
     @Test
@@ -135,7 +135,7 @@ class RaftPaperTransferTest {
     @Test
     void aVoterOfHigherPriorityTakesOverAfterAStablePeriod() {
         ManualNode leader = cluster.elect();
-        cluster.step("a", new Input.ChangeMembership(1, new MembershipChange.Prefer(id("c"), 90)));
+        cluster.step("a", new Input.ChangeMembership(1, new MembershipChange.SetPriority(id("c"), 90)));
         cluster.run(Duration.ofSeconds(5));
         assertThat(cluster.leader()).contains(leader);
         cluster.run(Duration.ofSeconds(8));
@@ -150,11 +150,11 @@ class RaftPaperTransferTest {
         cluster.step("a", new Input.Abstain(Duration.ofSeconds(10).toNanos()));
         cluster.deliverAll();
         cluster.run(Duration.ofMillis(100));
-        ManualNode next = cluster.leader().orElseThrow();
-        assertThat(next.id).isNotEqualTo(id("a"));
-        next.crash();
+        ManualNode newLeader = cluster.leader().orElseThrow();
+        assertThat(newLeader.id).isNotEqualTo(id("a"));
+        newLeader.crash();
         cluster.run(Duration.ofSeconds(5));
-        assertThat(cluster.leader().orElseThrow().id).isNotIn(id("a"), next.id);
+        assertThat(cluster.leader().orElseThrow().id).isNotIn(id("a"), newLeader.id);
     }
 
     @Test

@@ -36,13 +36,13 @@ class RaftPaperVoteTest {
 
     private VoteResponse responseTo(String from, VoteRequest request) {
         cluster.deliver("a", from, request);
-        List<VoteResponse> answers = cluster.sentTo(from, VoteResponse.class);
-        return answers.get(answers.size() - 1);
+        List<VoteResponse> responses = cluster.sentTo(from, VoteResponse.class);
+        return responses.get(responses.size() - 1);
     }
 
     @ParameterizedTest(name = "candidate with last index {0} and last term {1}: granted {2}")
     @CsvSource({"3, 2, true", "4, 2, true", "2, 2, false", "9, 1, false", "1, 3, true"})
-    void aVoteGoesToALogThatIsAtLeastAsUpToDate(long lastIndex, long lastTerm, boolean granted) {
+    void aVoteIsGrantedOnlyIfTheCandidatesLogIsAtLeastAsUpToDate(long lastIndex, long lastTerm, boolean granted) {
         voter(1, 2, 2);
         assertThat(responseTo("b", request(5, false, lastIndex, lastTerm)).granted())
                 .isEqualTo(granted);
@@ -50,7 +50,7 @@ class RaftPaperVoteTest {
     }
 
     @Test
-    void aVoterGrantsOneVotePerTermAndRepeatsIt() {
+    void aVoterVotesForOneCandidatePerTermEvenIfAskedAgain() {
         voter(1, 2);
         assertThat(responseTo("b", request(5, false, 2, 2)).granted()).isTrue();
         assertThat(responseTo("c", request(5, false, 2, 2)).granted()).isFalse();
@@ -83,7 +83,7 @@ class RaftPaperVoteTest {
     }
 
     @Test
-    void aPreVoteChangesNothing() {
+    void aPreVoteChangesNeitherTermNorVote() {
         ManualNode voter = voter(1, 2);
         assertThat(responseTo("b", request(9, true, 2, 2))).isEqualTo(new VoteResponse(9, true, true));
         assertThat(responseTo("c", request(9, true, 2, 2)).granted()).isTrue();
@@ -140,8 +140,8 @@ class RaftPaperVoteTest {
         cluster.deliver("a", "b", new AppendRequest(2, 2, 2, List.of(), 0, 10));
         VoteRequest staleRequest = new VoteRequest(3, false, 2, 2, OptionalLong.of(9));
         assertThat(responseTo("c", staleRequest).granted()).isFalse();
-        VoteRequest valid = new VoteRequest(3, false, 2, 2, OptionalLong.of(10));
-        assertThat(responseTo("c", valid).granted()).isTrue();
+        VoteRequest validRequest = new VoteRequest(3, false, 2, 2, OptionalLong.of(10));
+        assertThat(responseTo("c", validRequest).granted()).isTrue();
     }
 
     @Test

@@ -21,20 +21,20 @@ class RollbackTest {
     private final ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
 
     /** Commits entries on a and b while c is down, then restores an older copy of b's disk. Returns the last index. */
-    private long rollBackBWhileCLags() {
+    private long rollBackFollowerWhileAnotherLags() {
         cluster.elect("a");
         cluster.run(Duration.ofSeconds(1));
         DurableState oldDisk = cluster.node("b").disk;
         cluster.node("c").crash();
-        long last = 0;
+        long lastIndex = 0;
         for (int i = 0; i < 20; i++) {
-            last = cluster.propose("a", "key" + i);
+            lastIndex = cluster.propose("a", "key" + i);
         }
         cluster.run(Duration.ofMillis(300));
-        assertThat(cluster.state("a").commitIndex()).isEqualTo(last);
+        assertThat(cluster.state("a").commitIndex()).isEqualTo(lastIndex);
         cluster.node("b").crash();
         cluster.node("b").disk = oldDisk;
-        return last;
+        return lastIndex;
     }
 
     private void restart(String name) {
@@ -42,72 +42,74 @@ class RollbackTest {
         cluster.step(name, new Input.Rejoining());
     }
 
-    private void report(String from, String to) {
-        cluster.step(to, new Input.Reported(id(from), cluster.state(from).report()));
+    private void deliverLogReport(String from, String to) {
+        cluster.step(
+                to, new Input.LogReportReceived(id(from), cluster.state(from).logReport()));
     }
 
     @Test
     void theLeaderStopsCountingAFollowerThatLostAcknowledgedEntries() {
-        long last = rollBackBWhileCLags();
+        long lastIndex = rollBackFollowerWhileAnotherLags();
         restart("b");
         cluster.run(Duration.ofMillis(300));
 
         assertThat(cluster.peer("a", "b").isAdmitted()).isFalse();
-        assertThat(cluster.state("b").isRolledBack(cluster.state("a").report())).isTrue();
-        assertThat(cluster.state("b").whyNotReady()).isPresent();
+        assertThat(cluster.state("b").isRolledBack(cluster.state("a").logReport()))
+                .isTrue();
+        assertThat(cluster.state("b").notReadyReason()).isPresent();
         cluster.propose("a", "more");
         cluster.run(Duration.ofMillis(300));
-        assertThat(cluster.state("a").commitIndex()).isEqualTo(last);
+        assertThat(cluster.state("a").commitIndex()).isEqualTo(lastIndex);
     }
 
     @Test
     void aDelayedRejectionIsNotTreatedAsARollback() {
         cluster.elect("a");
         long round = cluster.state("a").round();
-        long last = cluster.propose("a", "key");
+        long lastIndex = cluster.propose("a", "key");
         cluster.deliverAll();
 
-        cluster.deliver("a", "b", new AppendResponse(cluster.state("a").term(), false, last - 1, 1, round));
+        cluster.deliver("a", "b", new AppendResponse(cluster.state("a").term(), false, lastIndex - 1, 1, round));
 
-        assertThat(cluster.peer("a", "b").match()).isEqualTo(last);
-        assertThat(cluster.state("a").report().rolledBack()).isEmpty();
+        assertThat(cluster.peer("a", "b").matchIndex()).isEqualTo(lastIndex);
+        assertThat(cluster.state("a").logReport().rolledBack()).isEmpty();
     }
 
     @Test
     void noLeaderIsElectedWithoutEntriesThatWereReportedAsCommitted() {
-        long last = rollBackBWhileCLags();
+        long lastIndex = rollBackFollowerWhileAnotherLags();
         cluster.isolate("a");
         restart("b");
         restart("c");
-        report("a", "b");
+        deliverLogReport("a", "b");
         cluster.run(Duration.ofSeconds(30));
 
         assertThat(cluster.leader()).isEmpty();
-        assertThat(cluster.state("b").whyNotReady()).isPresent();
+        assertThat(cluster.state("b").notReadyReason()).isPresent();
 
         cluster.heal();
         assertThat(cluster.elect().id).isEqualTo(id("a"));
         cluster.run(Duration.ofSeconds(1));
-        assertThat(cluster.state("b").commitIndex()).isGreaterThan(last);
-        assertThat(cluster.state("b").whyNotReady()).isEmpty();
+        assertThat(cluster.state("b").commitIndex()).isGreaterThan(lastIndex);
+        assertThat(cluster.state("b").notReadyReason()).isEmpty();
     }
 
     /** After a restart, node a knows that it has the entries, but not that they are committed. */
     @Test
     void theNodeWithTheLongestLogWinsEvenIfItRestartsLast() {
-        rollBackBWhileCLags();
+        rollBackFollowerWhileAnotherLags();
         cluster.node("a").crash();
         restart("b");
         restart("c");
-        report("b", "c");
-        report("c", "b");
+        deliverLogReport("b", "c");
+        deliverLogReport("c", "b");
         cluster.run(Duration.ofMillis(2_800));
         assertThat(cluster.leader()).isEmpty();
 
         restart("a");
         for (String other : List.of("b", "c")) {
-            report("a", other);
-            report(other, "a");
+            deliverLogReport("a", other);
+            deliverLogReport(other, "a");
         }
 
         assertThat(cluster.elect().id).isEqualTo(id("a"));
@@ -120,8 +122,8 @@ class RollbackTest {
         cluster.node("a").crash();
         restart("b");
         restart("c");
-        report("b", "c");
-        report("c", "b");
+        deliverLogReport("b", "c");
+        deliverLogReport("c", "b");
 
         assertThat(cluster.elect().id).isNotEqualTo(id("a"));
     }
@@ -130,9 +132,9 @@ class RollbackTest {
     void aRestartedNodeGrantsNoVoteInATermThatBeganBeforeItsRestart() {
         cluster.start("b", ManualCluster.disk(ManualCluster.configuration("a", "b", "c"), 1, 1));
         cluster.step("b", new Input.Rejoining());
-        LogPosition end = new LogPosition(1, 2);
-        cluster.step("b", new Input.Reported(id("a"), new LogReport(5, end, end, List.of())));
-        cluster.step("b", new Input.Reported(id("c"), new LogReport(4, end, end, List.of())));
+        LogPosition logEnd = new LogPosition(1, 2);
+        cluster.step("b", new Input.LogReportReceived(id("a"), new LogReport(5, logEnd, logEnd, List.of())));
+        cluster.step("b", new Input.LogReportReceived(id("c"), new LogReport(4, logEnd, logEnd, List.of())));
 
         cluster.deliver("b", "c", new VoteRequest(5, false, 2, 1, OptionalLong.empty()));
         cluster.deliver("b", "c", new VoteRequest(6, false, 2, 1, OptionalLong.empty()));
@@ -144,8 +146,8 @@ class RollbackTest {
     @Test
     void aNodeThatLeadsKeepsItsIncarnation() {
         cluster.elect("a");
-        LogReport stale = new LogReport(0, LogPosition.START, LogPosition.START, List.of(incarnation("a")));
+        LogReport staleReport = new LogReport(0, LogPosition.START, LogPosition.START, List.of(incarnation("a")));
 
-        assertThat(cluster.state("a").isRolledBack(stale)).isFalse();
+        assertThat(cluster.state("a").isRolledBack(staleReport)).isFalse();
     }
 }

@@ -25,7 +25,7 @@ class SlowDiskElectionTest {
     }
 
     @Test
-    void aNewLeaderWaitsForSlowAnswers() {
+    void aNewLeaderWaitsTwoElectionTimeoutsForResponsesBeforeSteppingDown() {
         ManualCluster cluster = ManualCluster.bootstrapped("a", "b", "c");
         cluster.dropFilter = packet -> packet.message() instanceof AppendRequest;
         while (cluster.leader().isEmpty()) {
@@ -40,11 +40,11 @@ class SlowDiskElectionTest {
     /** Each disk syncs all pending writes once per interval, and the disks are out of phase. */
     @Test
     void nodesWithSlowDisksElectALeader() {
-        List<Long> seconds = new ArrayList<>();
-        for (int millis = 500; millis <= 4000; millis += 100) {
-            seconds.add(secondsToElect(millis));
+        List<Long> electionSeconds = new ArrayList<>();
+        for (int syncMillis = 500; syncMillis <= 4000; syncMillis += 100) {
+            electionSeconds.add(secondsToElect(syncMillis));
         }
-        assertThat(seconds).allSatisfy(s -> assertThat(s).isLessThan(20));
+        assertThat(electionSeconds).allSatisfy(duration -> assertThat(duration).isLessThan(20));
     }
 
     private static long secondsToElect(int syncMillis) {

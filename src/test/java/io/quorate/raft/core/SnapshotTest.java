@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 /** Tests snapshots and log compaction (Raft paper §7; thesis §5). */
 class SnapshotTest {
 
-    private static SnapshotMeta meta(long index, long term) {
+    private static SnapshotMeta snapshotMeta(long index, long term) {
         return new SnapshotMeta(index, term, 0, configuration("a", "b", "c"), 1);
     }
 
     private final ManualCluster cluster = ManualCluster.bootstrapped(ManualCluster.settings(10, 5), "a", "b", "c");
 
-    private void propose(int commands) {
-        for (int i = 0; i < commands; i++) {
+    private void propose(int commandCount) {
+        for (int i = 0; i < commandCount; i++) {
             cluster.propose("a", "x");
             cluster.deliverAll();
         }
@@ -99,7 +99,7 @@ class SnapshotTest {
                 defaults.maxPendingBytes(),
                 defaults.snapshotEntries(),
                 bytes,
-                defaults.keepEntries());
+                defaults.retainedEntries());
     }
 
     @Test
@@ -111,7 +111,7 @@ class SnapshotTest {
         cluster.node("c").restart();
         cluster.run(Duration.ofSeconds(1));
         assertThat(cluster.node("c").outputs)
-                .anyMatch(output -> output.restore().isPresent());
+                .anyMatch(output -> output.snapshotToRestore().isPresent());
         assertThat(cluster.state("c").commitIndex()).isEqualTo(41);
         propose(1);
         assertThat(cluster.state("c").log().lastIndex()).isEqualTo(42);
@@ -122,9 +122,9 @@ class SnapshotTest {
     void anOutdatedSnapshotIsIgnoredAndAcknowledged() {
         cluster.elect();
         propose(5);
-        Output output = cluster.node("b").step(new Input.SnapshotReceived(meta(3, 1)));
+        Output output = cluster.node("b").step(new Input.SnapshotReceived(snapshotMeta(3, 1)));
         assertThat(output.writes()).isEmpty();
-        assertThat(output.restore()).isEmpty();
+        assertThat(output.snapshotToRestore()).isEmpty();
         assertThat(cluster.sentTo("a", SnapshotAck.class))
                 .last()
                 .extracting(SnapshotAck::installed)
@@ -138,7 +138,7 @@ class SnapshotTest {
         ManualNode node = unbootstrappedCluster.start("a", disk(configuration("a", "b", "c"), 1, 1));
         unbootstrappedCluster.deliver("a", "b", new AppendRequest(2, 2, 1, List.of(), 0, 1));
         node.isDiskStalled = true;
-        unbootstrappedCluster.deliver("a", "b", chunk(2, meta(9, 2), 1));
+        unbootstrappedCluster.deliver("a", "b", chunk(2, snapshotMeta(9, 2), 1));
         assertThat(unbootstrappedCluster.sentTo("b", SnapshotAck.class)).isEmpty();
         assertThat(node.state.log().lastIndex()).isEqualTo(9);
         assertThat(node.state.durableIndex()).isLessThan(9);
@@ -152,36 +152,36 @@ class SnapshotTest {
     }
 
     @Test
-    void aChunkOfTheCurrentTermCountsAsLeaderContactAndIsPassedOn() {
+    void aChunkOfTheCurrentTermCountsAsLeaderContactAndIsPassedToTheActor() {
         ManualCluster unbootstrappedCluster = new ManualCluster(ManualCluster.SETTINGS);
         unbootstrappedCluster.start("b");
         ManualNode node = unbootstrappedCluster.start("a", disk(configuration("a", "b", "c"), 1, 1));
-        SnapshotChunk chunk = chunk(2, meta(9, 2), 1);
-        Transition next = node.core.step(
+        SnapshotChunk chunk = chunk(2, snapshotMeta(9, 2), 1);
+        Transition currentTermTransition = node.core.step(
                 node.state,
                 unbootstrappedCluster.now,
                 new Input.Received(id("b"), ManualCluster.incarnation("b"), chunk));
-        assertThat(next.output().chunk()).contains(chunk);
-        assertThat(next.state().leader()).contains(id("b"));
-        assertThat(next.state().leaderHeardAtNanos()).hasValue(unbootstrappedCluster.now);
-        Transition old = node.core.step(
-                next.state(),
+        assertThat(currentTermTransition.output().chunk()).contains(chunk);
+        assertThat(currentTermTransition.state().leader()).contains(id("b"));
+        assertThat(currentTermTransition.state().lastLeaderContactAtNanos()).hasValue(unbootstrappedCluster.now);
+        Transition staleTermTransition = node.core.step(
+                currentTermTransition.state(),
                 unbootstrappedCluster.now,
-                new Input.Received(id("c"), ManualCluster.incarnation("c"), chunk(1, meta(9, 2), 1)));
-        assertThat(old.output().chunk()).isEmpty();
-        assertThat(old.output().sendNow())
+                new Input.Received(id("c"), ManualCluster.incarnation("c"), chunk(1, snapshotMeta(9, 2), 1)));
+        assertThat(staleTermTransition.output().chunk()).isEmpty();
+        assertThat(staleTermTransition.output().sendNow())
                 .singleElement()
-                .extracting(o -> o.message().term())
+                .extracting(outbound -> outbound.message().term())
                 .isEqualTo(2L);
     }
 
     /** A snapshot carries its configuration, which applies when the log contains none. */
     @Test
-    void theConfigurationOfTheSnapshotIsInForce() {
+    void anInstalledSnapshotsConfigurationTakesEffect() {
         ManualCluster unbootstrappedCluster = new ManualCluster(ManualCluster.SETTINGS);
         unbootstrappedCluster.start("b");
         ManualNode node = unbootstrappedCluster.start("a");
-        unbootstrappedCluster.deliver("a", "b", chunk(2, meta(9, 2), 1));
+        unbootstrappedCluster.deliver("a", "b", chunk(2, snapshotMeta(9, 2), 1));
         assertThat(node.state.configuration()).contains(configuration("a", "b", "c"));
         assertThat(node.disk
                         .with(new Write.HardState(9, java.util.Optional.empty()))
@@ -199,7 +199,7 @@ class SnapshotTest {
         cluster.node("c").crash();
         propose(40);
         leader.snapshot();
-        SnapshotMeta first = leader.state.snapshot().orElseThrow();
+        SnapshotMeta firstSnapshot = leader.state.snapshot().orElseThrow();
         cluster.dropFilter = packet -> packet.message() instanceof SnapshotChunk;
         cluster.node("c").restart();
         cluster.run(Duration.ofMillis(300));
@@ -207,7 +207,7 @@ class SnapshotTest {
         propose(60);
         leader.snapshot();
         cluster.heal();
-        cluster.deliver("c", "a", chunk(leader.state.term(), first, leader.state.round()));
+        cluster.deliver("c", "a", chunk(leader.state.term(), firstSnapshot, leader.state.round()));
         cluster.deliverAll();
         cluster.run(Duration.ofMillis(50));
         assertThat(cluster.state("c").commitIndex()).isEqualTo(101);
@@ -222,12 +222,14 @@ class SnapshotTest {
         cluster.dropFilter = packet -> packet.message() instanceof SnapshotChunk;
         cluster.node("c").restart();
         cluster.run(Duration.ofMillis(500));
-        int before = leader.collectOutputs(Output::sendSnapshot).size();
-        assertThat(before).isPositive();
+        int snapshotsSentBefore =
+                leader.collectOutputs(Output::snapshotTransfersToStart).size();
+        assertThat(snapshotsSentBefore).isPositive();
         leader.step(new Input.SnapshotSendFailed(id("c")));
         cluster.heal();
         cluster.run(Duration.ofMillis(500));
-        assertThat(leader.collectOutputs(Output::sendSnapshot).size()).isGreaterThan(before);
+        assertThat(leader.collectOutputs(Output::snapshotTransfersToStart).size())
+                .isGreaterThan(snapshotsSentBefore);
         assertThat(cluster.state("c").commitIndex()).isEqualTo(41);
     }
 }

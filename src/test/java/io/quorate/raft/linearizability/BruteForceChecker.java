@@ -17,14 +17,15 @@ final class BruteForceChecker {
         if (remaining.stream().noneMatch(Operation::isAnswered)) {
             return true;
         }
-        for (Operation next : remaining) {
-            boolean tooEarly =
-                    remaining.stream().anyMatch(other -> other.isAnswered() && other.returned() < next.call());
-            Optional<Register.After> after = tooEarly ? Optional.empty() : Register.step(value, next);
-            if (after.isPresent()) {
-                List<Operation> rest = new ArrayList<>(remaining);
-                rest.remove(next);
-                if (isLinearizable(rest, after.get().value())) {
+        for (Operation candidate : remaining) {
+            boolean hasPendingPredecessor = remaining.stream()
+                    .anyMatch(other -> other.isAnswered() && other.returnTime() < candidate.callTime());
+            Optional<Register.State> stateAfter =
+                    hasPendingPredecessor ? Optional.empty() : Register.apply(value, candidate);
+            if (stateAfter.isPresent()) {
+                List<Operation> otherOperations = new ArrayList<>(remaining);
+                otherOperations.remove(candidate);
+                if (isLinearizable(otherOperations, stateAfter.get().value())) {
                     return true;
                 }
             }

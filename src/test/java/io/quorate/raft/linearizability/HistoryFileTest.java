@@ -24,18 +24,19 @@ class HistoryFileTest {
 
     @Test
     void usesTheDocumentedFieldNames() {
-        Operation read = HistoryFile.fromLine("""
+        Operation operation = HistoryFile.fromLine("""
                 {"id":7,"client":"c1","node":"n2","op":"cas","key":"k","value":"new","expected":"old",\
                 "call":10,"return":20,"result":"ok","applied":false}""");
-        assertThat(HistoryFile.toLine(read)).isEqualTo("""
+        assertThat(HistoryFile.toLine(operation)).isEqualTo("""
                         {"id":7,"client":"c1","node":"n2","op":"cas","key":"k","value":"new","expected":"old",\
                         "call":10,"return":20,"result":"ok","applied":false}""");
-        assertThat(read.kind()).isEqualTo(Operation.Kind.CAS);
-        assertThat(read.read()).isEmpty();
+        assertThat(operation.kind()).isEqualTo(Operation.Kind.CAS);
+        assertThat(operation.readValue()).isEmpty();
     }
 
     @Test
     void quotesAMalformedLineInTheError() {
-        assertThatThrownBy(() -> HistoryFile.fromLine("{\"id\":7,")).hasMessageContaining("cannot parse the line as an operation: {\"id\":7,");
+        assertThatThrownBy(() -> HistoryFile.fromLine("{\"id\":7,"))
+                .hasMessageContaining("cannot parse the line as an operation: {\"id\":7,");
     }
 }

@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
 public final class LinearizabilityChecker {
 
     /** Ample for a history within the limits above. A history beyond them reaches this limit in a few seconds. */
-    private static final long DEFAULT_STEPS = 20_000_000;
+    private static final long DEFAULT_MAX_STEPS = 20_000_000;
 
     private final long maxSteps;
 
     public LinearizabilityChecker() {
-        this(DEFAULT_STEPS);
+        this(DEFAULT_MAX_STEPS);
     }
 
     /** Limits the steps per key rather than the time, so that the verdict is the same on every machine. */
@@ -33,21 +33,21 @@ public final class LinearizabilityChecker {
 
     /** Reports the first key that is not linearizable, or else the first undecided key. */
     public Verdict check(Collection<Operation> history) {
-        Map<String, List<Operation>> byKey = history.stream()
+        Map<String, List<Operation>> operationsByKey = history.stream()
                 .filter(LinearizabilityChecker::isRelevant)
-                .sorted(Comparator.comparingLong(Operation::call).thenComparingLong(Operation::id))
+                .sorted(Comparator.comparingLong(Operation::callTime).thenComparingLong(Operation::id))
                 .collect(Collectors.groupingBy(Operation::key, LinkedHashMap::new, Collectors.toList()));
-        Optional<Verdict> undecided = Optional.empty();
-        for (Map.Entry<String, List<Operation>> register : byKey.entrySet()) {
+        Optional<Verdict> firstUndecided = Optional.empty();
+        for (Map.Entry<String, List<Operation>> register : operationsByKey.entrySet()) {
             Verdict verdict = checkRegister(register.getKey(), register.getValue());
             if (verdict instanceof Verdict.NotLinearizable) {
                 return verdict;
             }
             if (verdict instanceof Verdict.Undecided) {
-                undecided = undecided.or(() -> Optional.of(verdict));
+                firstUndecided = firstUndecided.or(() -> Optional.of(verdict));
             }
         }
-        return undecided.orElse(new Verdict.Linearizable(history.size()));
+        return firstUndecided.orElse(new Verdict.Linearizable(history.size()));
     }
 
     /** Operations that certainly had no effect, and unanswered reads, do not constrain the order. */
@@ -62,38 +62,38 @@ public final class LinearizabilityChecker {
     private Verdict checkRegister(String key, List<Operation> operations) {
         WingGongSearch.SearchResult searchResult = new WingGongSearch(operations, maxSteps).run();
         return switch (searchResult) {
-            case YES -> new Verdict.Linearizable(operations.size());
-            case GAVE_UP -> new Verdict.Undecided(key, maxSteps);
-            case NO -> new Verdict.NotLinearizable(key, shortestFailingPrefix(operations));
+            case LINEARIZABLE -> new Verdict.Linearizable(operations.size());
+            case STEP_LIMIT_EXCEEDED -> new Verdict.Undecided(key, maxSteps);
+            case NOT_LINEARIZABLE -> new Verdict.NotLinearizable(key, shortestFailingPrefix(operations));
         };
     }
 
     /** Every prefix of a linearizable history is linearizable, so a binary search finds the shortest failing prefix. */
     private List<Operation> shortestFailingPrefix(List<Operation> operations) {
-        List<Long> ends = operations.stream()
+        List<Long> returnTimes = operations.stream()
                 .filter(Operation::isAnswered)
-                .map(Operation::returned)
+                .map(Operation::returnTime)
                 .sorted()
                 .distinct()
                 .toList();
         int low = 0;
-        int high = ends.size() - 1;
+        int high = returnTimes.size() - 1;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (new WingGongSearch(upTo(operations, ends.get(middle)), maxSteps).run()
-                    == WingGongSearch.SearchResult.NO) {
+            if (new WingGongSearch(prefixUpTo(operations, returnTimes.get(middle)), maxSteps).run()
+                    == WingGongSearch.SearchResult.NOT_LINEARIZABLE) {
                 high = middle;
             } else {
                 low = middle + 1;
             }
         }
-        return upTo(operations, ends.get(high));
+        return prefixUpTo(operations, returnTimes.get(high));
     }
 
-    private static List<Operation> upTo(List<Operation> operations, long end) {
+    private static List<Operation> prefixUpTo(List<Operation> operations, long endTime) {
         return operations.stream()
-                .filter(operation -> operation.call() <= end)
-                .map(operation -> operation.returned() <= end ? operation : operation.unanswered())
+                .filter(operation -> operation.callTime() <= endTime)
+                .map(operation -> operation.returnTime() <= endTime ? operation : operation.withUnknownOutcome())
                 .filter(LinearizabilityChecker::isRelevant)
                 .toList();
     }

@@ -22,12 +22,12 @@ class LinearizabilityCheckerTest {
         read("y", 6, 7);
         cas("x", "z", 8, 9, false);
         delete(10, 11);
-        readNothing(12, 13);
+        readAbsentValue(12, 13);
         assertThat(verdict().isLinearizable()).isTrue();
     }
 
     @Test
-    void acceptsAReadOfEitherValueWhileAWriteIsOpen() {
+    void acceptsAReadOfEitherValueWhileAWriteIsInProgress() {
         write("x", 0, 1);
         write("y", 2, 9);
         read("x", 3, 4);
@@ -53,7 +53,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void countsIntervalsThatTouchAsConcurrent() {
+    void treatsOperationsThatShareAnEndpointAsConcurrent() {
         write("x", 0, 1);
         write("y", 2, 5);
         read("x", 5, 6);
@@ -63,12 +63,12 @@ class LinearizabilityCheckerTest {
     @Test
     void refusesALostWrite() {
         write("x", 0, 1);
-        readNothing(2, 3);
+        readAbsentValue(2, 3);
         assertThat(verdict()).isInstanceOf(Verdict.NotLinearizable.class);
     }
 
     @Test
-    void refusesTwoSwapsFromTheSameValue() {
+    void refusesTwoSuccessfulCompareAndSetsFromTheSameValue() {
         write("x", 0, 1);
         cas("x", "y", 2, 8, true);
         cas("x", "z", 3, 9, true);
@@ -76,16 +76,16 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void refusesASwapThatFailedAlthoughItMustHaveMatched() {
+    void refusesACompareAndSetThatFailedAlthoughTheValueMatched() {
         write("x", 0, 1);
         cas("x", "y", 2, 3, false);
         assertThat(verdict()).isInstanceOf(Verdict.NotLinearizable.class);
     }
 
     @Test
-    void letsAnUnknownWriteHappenLaterOrNever() {
+    void aWriteWithUnknownOutcomeMayTakeEffectLaterOrNever() {
         write("x", 0, 1);
-        unknownWrite("y", 2, 3);
+        writeWithUnknownOutcome("y", 2, 3);
         read("x", 4, 5);
         read("y", 6, 7);
         assertThat(verdict().isLinearizable()).isTrue();
@@ -94,9 +94,9 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void refusesAnUnknownWriteThatHappensTwice() {
+    void refusesAWriteWithUnknownOutcomeThatTakesEffectTwice() {
         write("x", 0, 1);
-        unknownWrite("y", 2, 3);
+        writeWithUnknownOutcome("y", 2, 3);
         read("y", 4, 5);
         write("z", 6, 7);
         read("y", 8, 9);
@@ -148,7 +148,7 @@ class LinearizabilityCheckerTest {
     @Test
     void isUndecidedWhenTheStepLimitIsExceeded() {
         for (int i = 0; i < 24; i++) {
-            unknownWrite("u" + i, 0, 1);
+            writeWithUnknownOutcome("u" + i, 0, 1);
         }
         for (int i = 0; i < 12; i++) {
             read("u" + (i % 6), 2 + 2 * i, 3 + 2 * i);
@@ -160,8 +160,8 @@ class LinearizabilityCheckerTest {
     @Test
     void acceptsRandomHistoriesOfACorrectRegister() {
         for (long seed = 0; seed < 200; seed++) {
-            List<Operation> real = RegisterHistories.random(new SplittableRandom(seed), 60, 4);
-            assertThat(new LinearizabilityChecker().check(real))
+            List<Operation> validHistory = RegisterHistories.random(new SplittableRandom(seed), 60, 4);
+            assertThat(new LinearizabilityChecker().check(validHistory))
                     .as("seed %d", seed)
                     .isInstanceOf(Verdict.Linearizable.class);
         }
@@ -169,43 +169,45 @@ class LinearizabilityCheckerTest {
 
     @Test
     void agreesWithBruteForceOnSmallHistories() {
-        int refused = 0;
+        int rejectedCount = 0;
         for (long seed = 0; seed < 2_000; seed++) {
-            List<Operation> small = RegisterHistories.withRandomResults(new SplittableRandom(seed), 6);
-            boolean expected = BruteForceChecker.isLinearizable(small);
-            refused += expected ? 0 : 1;
-            assertThat(new LinearizabilityChecker().check(small).isLinearizable())
-                    .as("seed %d: %s", seed, small)
+            List<Operation> smallHistory = RegisterHistories.withRandomResults(new SplittableRandom(seed), 6);
+            boolean expected = BruteForceChecker.isLinearizable(smallHistory);
+            rejectedCount += expected ? 0 : 1;
+            assertThat(new LinearizabilityChecker().check(smallHistory).isLinearizable())
+                    .as("seed %d: %s", seed, smallHistory)
                     .isEqualTo(expected);
         }
-        assertThat(refused).isBetween(400, 1_600);
+        assertThat(rejectedCount).isBetween(400, 1_600);
     }
 
     private Verdict verdict() {
         return new LinearizabilityChecker().check(history);
     }
 
-    private void write(String value, long call, long returned) {
-        history.add(operation(Operation.Kind.WRITE, call, returned, value, Operation.Result.OK, Optional.empty()));
+    private void write(String value, long callTime, long returnTime) {
+        history.add(
+                operation(Operation.Kind.WRITE, callTime, returnTime, value, Operation.Result.OK, Optional.empty()));
     }
 
-    private void unknownWrite(String value, long call, long returned) {
-        history.add(operation(Operation.Kind.WRITE, call, returned, value, Operation.Result.UNKNOWN, Optional.empty()));
+    private void writeWithUnknownOutcome(String value, long callTime, long returnTime) {
+        history.add(operation(
+                Operation.Kind.WRITE, callTime, returnTime, value, Operation.Result.UNKNOWN, Optional.empty()));
     }
 
-    private void delete(long call, long returned) {
-        history.add(operation(Operation.Kind.DELETE, call, returned, "", Operation.Result.OK, Optional.empty()));
+    private void delete(long callTime, long returnTime) {
+        history.add(operation(Operation.Kind.DELETE, callTime, returnTime, "", Operation.Result.OK, Optional.empty()));
     }
 
-    private void read(String value, long call, long returned) {
-        history.add(operation(Operation.Kind.READ, call, returned, "", Operation.Result.OK, Optional.of(value)));
+    private void read(String value, long callTime, long returnTime) {
+        history.add(operation(Operation.Kind.READ, callTime, returnTime, "", Operation.Result.OK, Optional.of(value)));
     }
 
-    private void readNothing(long call, long returned) {
-        history.add(operation(Operation.Kind.READ, call, returned, "", Operation.Result.OK, Optional.empty()));
+    private void readAbsentValue(long callTime, long returnTime) {
+        history.add(operation(Operation.Kind.READ, callTime, returnTime, "", Operation.Result.OK, Optional.empty()));
     }
 
-    private void cas(String expected, String value, long call, long returned, boolean applied) {
+    private void cas(String expected, String value, long callTime, long returnTime, boolean applied) {
         history.add(new Operation(
                 history.size(),
                 "c",
@@ -214,8 +216,8 @@ class LinearizabilityCheckerTest {
                 "k",
                 Optional.of(value),
                 Optional.of(expected),
-                call,
-                returned,
+                callTime,
+                returnTime,
                 Operation.Result.OK,
                 Optional.empty(),
                 applied));
@@ -223,11 +225,11 @@ class LinearizabilityCheckerTest {
 
     private Operation operation(
             Operation.Kind kind,
-            long call,
-            long returned,
+            long callTime,
+            long returnTime,
             String value,
             Operation.Result result,
-            Optional<String> read) {
+            Optional<String> readValue) {
         return new Operation(
                 history.size(),
                 "c",
@@ -236,10 +238,10 @@ class LinearizabilityCheckerTest {
                 "k",
                 kind == Operation.Kind.WRITE ? Optional.of(value) : Optional.empty(),
                 Optional.empty(),
-                call,
-                returned,
+                callTime,
+                returnTime,
                 result,
-                read,
+                readValue,
                 true);
     }
 }

@@ -16,9 +16,9 @@ import java.util.Optional;
  * @param key the register
  * @param value the new value of a write or compare-and-set
  * @param expected the value that a compare-and-set expects; empty if it expects none
- * @param call the start, in nanoseconds on the test's monotonic clock
- * @param returned when the response arrived or the client gave up, on the same clock
- * @param read the result of an answered read; empty if the key had no value
+ * @param callTime the start, in nanoseconds on the test's monotonic clock
+ * @param returnTime when the response arrived or the client gave up, on the same clock
+ * @param readValue the result of an answered read; empty if the key had no value
  * @param applied whether an answered compare-and-set found the expected value; true for all other operations
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
@@ -31,10 +31,10 @@ public record Operation(
         String key,
         Optional<String> value,
         Optional<String> expected,
-        @JsonProperty("call") long call,
-        @JsonProperty("return") long returned,
+        @JsonProperty("call") long callTime,
+        @JsonProperty("return") long returnTime,
         Result result,
-        @JsonProperty("read") Optional<String> read,
+        @JsonProperty("read") Optional<String> readValue,
         boolean applied) {
 
     public enum Kind {
@@ -62,9 +62,9 @@ public record Operation(
     }
 
     public Operation {
-        if (returned < call) {
+        if (returnTime < callTime) {
             throw new IllegalArgumentException(
-                    "operation " + id + " returns at " + returned + ", before its call at " + call);
+                    "operation " + id + " returns at " + returnTime + ", before its call at " + callTime);
         }
     }
 
@@ -74,22 +74,33 @@ public record Operation(
     }
 
     /** A copy with an unknown outcome, for a prefix that ends before the response arrived. */
-    Operation unanswered() {
+    Operation withUnknownOutcome() {
         return new Operation(
-                id, client, node, kind, key, value, expected, call, returned, Result.UNKNOWN, Optional.empty(), true);
+                id,
+                client,
+                node,
+                kind,
+                key,
+                value,
+                expected,
+                callTime,
+                returnTime,
+                Result.UNKNOWN,
+                Optional.empty(),
+                true);
     }
 
     @Override
     public String toString() {
-        String what = switch (kind) {
-            case READ -> isAnswered() ? "read -> " + read.orElse("nothing") : "read";
+        String description = switch (kind) {
+            case READ -> isAnswered() ? "read -> " + readValue.orElse("nothing") : "read";
             case WRITE -> "write " + value.orElse("nothing");
             case DELETE -> "delete";
             case CAS ->
                 "cas " + expected.orElse("nothing") + " to " + value.orElse("nothing")
                         + (isAnswered() && !applied ? " -> saw another value" : "");
         };
-        return "[" + call + ", " + (isAnswered() ? String.valueOf(returned) : "open") + "] " + client + "@" + node
-                + " #" + id + " " + key + ": " + what + (isAnswered() ? "" : " " + result);
+        return "[" + callTime + ", " + (isAnswered() ? String.valueOf(returnTime) : "open") + "] " + client + "@" + node
+                + " #" + id + " " + key + ": " + description + (isAnswered() ? "" : " " + result);
     }
 }

@@ -9,26 +9,26 @@ final class Register {
     private Register() {}
 
     /** The register's value after an operation; empty if it has none. */
-    record After(Optional<String> value) {}
+    record State(Optional<String> value) {}
 
     /** Applies the operation. Returns empty if the recorded result is impossible in this state. */
-    static Optional<After> step(Optional<String> before, Operation operation) {
+    static Optional<State> apply(Optional<String> valueBefore, Operation operation) {
         return switch (operation.kind()) {
             case READ ->
-                operation.isAnswered() && !operation.read().equals(before)
+                operation.isAnswered() && !operation.readValue().equals(valueBefore)
                         ? Optional.empty()
-                        : Optional.of(new After(before));
-            case WRITE -> Optional.of(new After(operation.value()));
-            case DELETE -> Optional.of(new After(Optional.empty()));
-            case CAS -> compareAndSet(before, operation);
+                        : Optional.of(new State(valueBefore));
+            case WRITE -> Optional.of(new State(operation.value()));
+            case DELETE -> Optional.of(new State(Optional.empty()));
+            case CAS -> compareAndSet(valueBefore, operation);
         };
     }
 
-    private static Optional<After> compareAndSet(Optional<String> before, Operation operation) {
-        boolean matches = Objects.equals(operation.expected(), before);
+    private static Optional<State> compareAndSet(Optional<String> valueBefore, Operation operation) {
+        boolean matches = Objects.equals(operation.expected(), valueBefore);
         if (operation.isAnswered() && operation.applied() != matches) {
             return Optional.empty();
         }
-        return Optional.of(new After(matches ? operation.value() : before));
+        return Optional.of(new State(matches ? operation.value() : valueBefore));
     }
 }

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 /** The result of a linearizability check. */
 public sealed interface Verdict {
 
-    record Linearizable(int operations) implements Verdict {}
+    record Linearizable(int operationCount) implements Verdict {}
 
     /**
      * No sequential order of one key's operations produces the recorded results.
@@ -21,7 +21,8 @@ public sealed interface Verdict {
 
         @Override
         public String toString() {
-            return "not linearizable: key " + key + ", no sequential order produces the results of these " + prefix.size() + " operations:\n"
+            return "not linearizable: key " + key + ", no sequential order produces the results of these "
+                    + prefix.size() + " operations:\n"
                     + prefix.stream().map(operation -> "  " + operation).collect(Collectors.joining("\n"));
         }
     }

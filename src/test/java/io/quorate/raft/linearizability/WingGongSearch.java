@@ -22,44 +22,45 @@ import org.jspecify.annotations.Nullable;
 final class WingGongSearch {
 
     enum SearchResult {
-        YES,
-        NO,
-        GAVE_UP
+        LINEARIZABLE,
+        NOT_LINEARIZABLE,
+        STEP_LIMIT_EXCEEDED
     }
 
     /** A call or a return. */
     private static final class Event {
         private final Operation operation;
-        private final int number;
+        private final int operationIndex;
         /** The return event of this call, or null if this event is itself a return. */
-        private final @Nullable Event match;
+        private final @Nullable Event returnEvent;
 
         private @Nullable Event previous;
         private @Nullable Event next;
 
-        Event(Operation operation, int number, @Nullable Event match) {
+        Event(Operation operation, int operationIndex, @Nullable Event returnEvent) {
             this.operation = operation;
-            this.number = number;
-            this.match = match;
+            this.operationIndex = operationIndex;
+            this.returnEvent = returnEvent;
         }
     }
 
-    private record Visited(BitSet done, Optional<String> value) {}
+    private record SearchState(BitSet linearizedOperations, Optional<String> value) {}
 
     private record Decision(Event call, Optional<String> valueBefore) {}
 
     private final Event head;
-    private final int answered;
+    private final int answeredCount;
     private final long maxSteps;
-    private final Set<Visited> visited = new HashSet<>();
+    private final Set<SearchState> visitedStates = new HashSet<>();
     private final Deque<Decision> decisions = new ArrayDeque<>();
-    private final BitSet done = new BitSet();
-    private int answeredDone;
+    private final BitSet linearizedOperations = new BitSet();
+    private int linearizedAnsweredCount;
     private Optional<String> value = Optional.empty();
 
     WingGongSearch(List<Operation> operations, long maxSteps) {
         this.maxSteps = maxSteps;
-        this.answered = (int) operations.stream().filter(Operation::isAnswered).count();
+        this.answeredCount =
+                (int) operations.stream().filter(Operation::isAnswered).count();
         this.head = new Event(operations.isEmpty() ? SENTINEL : operations.get(0), -1, null);
         link(operations);
     }
@@ -79,22 +80,23 @@ final class WingGongSearch {
             true);
 
     /** A call or return with its sort key. */
-    private record TimedEvent(long at, int number, boolean isReturn, Event event) {}
+    private record TimedEvent(long time, int operationIndex, boolean isReturn, Event event) {}
 
     private void link(List<Operation> operations) {
         List<TimedEvent> timedEvents = new ArrayList<>();
-        for (int number = 0; number < operations.size(); number++) {
-            Operation operation = operations.get(number);
-            Event returned = new Event(operation, number, null);
-            timedEvents.add(new TimedEvent(operation.call(), number, false, new Event(operation, number, returned)));
+        for (int operationIndex = 0; operationIndex < operations.size(); operationIndex++) {
+            Operation operation = operations.get(operationIndex);
+            Event returnEvent = new Event(operation, operationIndex, null);
+            timedEvents.add(new TimedEvent(
+                    operation.callTime(), operationIndex, false, new Event(operation, operationIndex, returnEvent)));
             // An unanswered operation may take effect last or never, so its return is sorted to the end.
-            long end = operation.isAnswered() ? operation.returned() : Long.MAX_VALUE;
-            timedEvents.add(new TimedEvent(end, number, true, returned));
+            long returnTime = operation.isAnswered() ? operation.returnTime() : Long.MAX_VALUE;
+            timedEvents.add(new TimedEvent(returnTime, operationIndex, true, returnEvent));
         }
         // Calls sort before returns of the same time, because intervals are closed.
-        timedEvents.sort(Comparator.comparingLong(TimedEvent::at)
+        timedEvents.sort(Comparator.comparingLong(TimedEvent::time)
                 .thenComparing(TimedEvent::isReturn)
-                .thenComparingInt(TimedEvent::number));
+                .thenComparingInt(TimedEvent::operationIndex));
         Event last = head;
         for (TimedEvent timedEvent : timedEvents) {
             last.next = timedEvent.event();
@@ -104,36 +106,37 @@ final class WingGongSearch {
     }
 
     SearchResult run() {
-        Event at = head.next;
-        for (long step = 0; answeredDone < answered; step++) {
+        Event current = head.next;
+        for (long step = 0; linearizedAnsweredCount < answeredCount; step++) {
             if (step > maxSteps) {
-                return SearchResult.GAVE_UP;
+                return SearchResult.STEP_LIMIT_EXCEEDED;
             }
-            if (at != null && at.match != null) {
-                at = tryNext(at) ? head.next : at.next;
+            if (current != null && current.returnEvent != null) {
+                current = tryToLinearize(current) ? head.next : current.next;
             } else if (decisions.isEmpty()) {
-                return SearchResult.NO;
+                return SearchResult.NOT_LINEARIZABLE;
             } else {
-                at = backtrack(decisions.pop());
+                current = backtrack(decisions.pop());
             }
         }
-        return SearchResult.YES;
+        return SearchResult.LINEARIZABLE;
     }
 
-    private boolean tryNext(Event call) {
-        Optional<Register.After> after = Register.step(value, call.operation);
-        if (after.isEmpty()) {
+    private boolean tryToLinearize(Event call) {
+        Optional<Register.State> stateAfter = Register.apply(value, call.operation);
+        if (stateAfter.isEmpty()) {
             return false;
         }
-        BitSet doneWithCall = (BitSet) done.clone();
-        doneWithCall.set(call.number);
-        if (!visited.add(new Visited(doneWithCall, after.get().value()))) {
+        BitSet linearizedWithCall = (BitSet) linearizedOperations.clone();
+        linearizedWithCall.set(call.operationIndex);
+        if (!visitedStates.add(
+                new SearchState(linearizedWithCall, stateAfter.get().value()))) {
             return false;
         }
         decisions.push(new Decision(call, value));
-        value = after.get().value();
-        done.set(call.number);
-        answeredDone += call.operation.isAnswered() ? 1 : 0;
+        value = stateAfter.get().value();
+        linearizedOperations.set(call.operationIndex);
+        linearizedAnsweredCount += call.operation.isAnswered() ? 1 : 0;
         unlink(call);
         unlink(returnOf(call));
         return true;
@@ -142,18 +145,18 @@ final class WingGongSearch {
     private @Nullable Event backtrack(Decision decision) {
         Event call = decision.call();
         value = decision.valueBefore();
-        done.clear(call.number);
-        answeredDone -= call.operation.isAnswered() ? 1 : 0;
+        linearizedOperations.clear(call.operationIndex);
+        linearizedAnsweredCount -= call.operation.isAnswered() ? 1 : 0;
         relink(returnOf(call));
         relink(call);
         return call.next;
     }
 
     private static Event returnOf(Event call) {
-        if (call.match == null) {
+        if (call.returnEvent == null) {
             throw new IllegalStateException("expected a call event, but got a return event");
         }
-        return call.match;
+        return call.returnEvent;
     }
 
     private static void unlink(Event event) {

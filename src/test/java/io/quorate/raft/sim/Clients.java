@@ -12,7 +12,7 @@ final class Clients {
     private final List<SimulatedClient> clients = new ArrayList<>();
     private final List<Operation> history = new ArrayList<>();
     private final Registers registers;
-    private boolean open = true;
+    private boolean acceptsNewOperations = true;
     private long lastOperationId;
 
     Clients(World world) {
@@ -35,24 +35,24 @@ final class Clients {
     void record(Operation operation) {
         history.add(operation);
         if (operation.result() == Operation.Result.UNKNOWN && operation.kind() != Operation.Kind.READ) {
-            registers.unknownOutcome(operation.key());
+            registers.recordUnknownOutcome(operation.key());
         }
     }
 
     /** Whether new operations may begin. */
-    boolean isOpen() {
-        return open;
+    boolean acceptsNewOperations() {
+        return acceptsNewOperations;
     }
 
-    void close() {
-        open = false;
+    void stopNewOperations() {
+        acceptsNewOperations = false;
     }
 
     boolean areIdle() {
         return clients.stream().allMatch(SimulatedClient::isIdle);
     }
 
-    long answered() {
+    long answeredOperationCount() {
         return history.stream().filter(Operation::isAnswered).count();
     }
 

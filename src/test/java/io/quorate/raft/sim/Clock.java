@@ -31,7 +31,7 @@ final class Clock {
         return 1_700_000_000_000L + schedule.now() / Schedule.MILLI + wallOffsetMillis;
     }
 
-    void jump(long millis) {
+    void jumpWallClock(long millis) {
         wallOffsetMillis += millis;
     }
 }

@@ -20,13 +20,13 @@ import java.util.TreeMap;
 final class CommitRules {
 
     /** @param committedInTerm the term of the leader that committed the entry */
-    private record Committed(Entry entry, long committedInTerm) {}
+    private record CommittedEntry(Entry entry, long committedInTerm) {}
 
     private final World world;
-    private final List<Committed> committed = new ArrayList<>();
+    private final List<CommittedEntry> committedEntries = new ArrayList<>();
 
     /** Each leader's log at its election, by term. */
-    private final NavigableMap<Long, Log> leadersLogs = new TreeMap<>();
+    private final NavigableMap<Long, Log> leaderLogsByTerm = new TreeMap<>();
 
     CommitRules(World world) {
         this.world = world;
@@ -34,19 +34,19 @@ final class CommitRules {
 
     /** The last committed index. */
     long lastCommittedIndex() {
-        return committed.size();
+        return committedEntries.size();
     }
 
     /** Throws if the index is not committed. */
     Entry entry(long index) {
-        return committed.get((int) index - 1).entry();
+        return committedEntries.get((int) index - 1).entry();
     }
 
     void onStep(SimulatedMachine machine, RaftState before, RaftState after) {
-        boolean elected =
+        boolean wasJustElected =
                 after.role() == Role.LEADER && (before.role() != Role.LEADER || before.term() != after.term());
-        if (elected) {
-            leadersLogs.put(after.term(), after.log());
+        if (wasJustElected) {
+            leaderLogsByTerm.put(after.term(), after.log());
             checkLeaderCompleteness(machine, after);
         }
         SimulationFailure.check(
@@ -61,12 +61,12 @@ final class CommitRules {
     }
 
     private void checkLeaderCompleteness(SimulatedMachine machine, RaftState leader) {
-        int last = committed.size();
-        while (last > 0 && committed.get(last - 1).committedInTerm() >= leader.term()) {
-            last--;
+        int lastIndex = committedEntries.size();
+        while (lastIndex > 0 && committedEntries.get(lastIndex - 1).committedInTerm() >= leader.term()) {
+            lastIndex--;
         }
-        if (last > 0) {
-            checkContains(machine, leader.log(), entry(last), leader.term());
+        if (lastIndex > 0) {
+            checkContains(machine, leader.log(), entry(lastIndex), leader.term());
         }
     }
 
@@ -80,20 +80,21 @@ final class CommitRules {
 
     private void checkCommit(SimulatedMachine machine, RaftState before, RaftState state) {
         Log log = state.log();
-        boolean isNew = state.commitIndex() > committed.size();
+        boolean isFirstCommit = state.commitIndex() > committedEntries.size();
         for (long index = Math.max(before.commitIndex() + 1, log.firstIndex()); index <= state.commitIndex(); index++) {
             Entry entry = log.entry(index);
-            if (index <= committed.size()) {
-                Entry known = entry(index);
+            if (index <= committedEntries.size()) {
+                Entry committedEntry = entry(index);
                 SimulationFailure.check(
-                        known.equals(entry),
+                        committedEntry.equals(entry),
                         "one entry per committed index",
-                        () -> machine.id() + " commits " + entry + ", but a different entry was committed at that index: " + known);
+                        () -> machine.id() + " commits " + entry
+                                + ", but a different entry was committed at that index: " + committedEntry);
             } else {
-                committed.add(new Committed(entry, state.term()));
+                committedEntries.add(new CommittedEntry(entry, state.term()));
             }
         }
-        if (isNew) {
+        if (isFirstCommit) {
             // A leader that removes itself steps down in the step that commits the removal.
             boolean wasLeader = state.role() == Role.LEADER || before.role() == Role.LEADER;
             checkFirstCommit(machine, state, wasLeader);
@@ -116,15 +117,15 @@ final class CommitRules {
                 entry.term() == state.term(),
                 "a leader commits only entries of its own term",
                 () -> machine.id() + " commits " + entry + " by counting replicas, in term " + state.term());
-        for (Map.Entry<Long, Log> later :
-                leadersLogs.tailMap(state.term(), false).entrySet()) {
-            checkContains(machine, later.getValue(), entry, later.getKey());
+        for (Map.Entry<Long, Log> laterLeaderLog :
+                leaderLogsByTerm.tailMap(state.term(), false).entrySet()) {
+            checkContains(machine, laterLeaderLog.getValue(), entry, laterLeaderLog.getKey());
         }
     }
 
     private boolean hasDurableEntry(Member member, Entry entry) {
         return member.incarnation().stream()
-                .flatMap(world.machine(member.id())::durable)
+                .flatMap(world.machine(member.id())::durableStates)
                 .anyMatch(disk -> hasDurableEntry(disk, entry));
     }
 

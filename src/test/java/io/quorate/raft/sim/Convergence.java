@@ -29,17 +29,17 @@ final class Convergence {
         return world.machines().stream()
                 .filter(machine -> configuration
                         .member(machine.id())
-                        .filter(member -> member.is(machine.id(), machine.incarnation()))
+                        .filter(member -> member.hasIdentity(machine.id(), machine.incarnation()))
                         .isPresent())
                 .toList();
     }
 
     private static boolean matchesLeader(SimulatedMachine machine, RaftProcess leader) {
         return machine.process()
-                .filter(raftProcess -> raftProcess.application().index()
+                .filter(raftProcess -> raftProcess.applier().appliedIndex()
                                 == leader.state().log().lastIndex()
-                        && raftProcess.application().store().hash()
-                                == leader.application().store().hash())
+                        && raftProcess.applier().store().hash()
+                                == leader.applier().store().hash())
                 .isPresent();
     }
 
@@ -58,7 +58,7 @@ final class Convergence {
     private static String describe(RaftProcess raftProcess) {
         RaftState state = raftProcess.state();
         return " " + state.role() + " term " + state.term() + " leader " + state.leader() + " commit "
-                + state.commitIndex() + " applied " + raftProcess.application().index() + " " + state.log()
+                + state.commitIndex() + " applied " + raftProcess.applier().appliedIndex() + " " + state.log()
                 + " snapshot "
                 + state.snapshot() + " configuration at index " + state.configurationIndex() + ": "
                 + state.configuration().stream()

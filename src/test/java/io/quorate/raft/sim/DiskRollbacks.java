@@ -37,21 +37,22 @@ final class DiskRollbacks {
     }
 
     void scheduleNextCopy() {
-        world.schedule().after(random.exponential(200 * Schedule.MILLI), "chaos", "copies a disk", () -> {
+        world.schedule().runAfter(random.exponential(200 * Schedule.MILLI), "chaos", "copies a disk", () -> {
             SimulatedMachine machine = random.pick(List.copyOf(world.machines()));
-            if (machine.disk().durable().log().lastIndex() > 1) {
-                copies.add(machine.copy());
+            if (machine.disk().durableState().log().lastIndex() > 1) {
+                copies.add(machine.copyDisk());
             }
             scheduleNextCopy();
         });
     }
 
-    void restore(SimulatedMachine victim, List<SimulatedMachine> lagging) {
+    void restore(SimulatedMachine victim, List<SimulatedMachine> laggingMachines) {
         List<SimulatedMachine.DiskCopy> victimCopies = copies.stream()
                 .filter(copy -> copy.incarnation().equals(victim.incarnation()))
                 .toList();
-        boolean isVoterOfStableCluster =
-                stableConfiguration().filter(c -> c.isVoter(victim.id())).isPresent();
+        boolean isVoterOfStableCluster = stableConfiguration()
+                .filter(configuration -> configuration.isVoter(victim.id()))
+                .isPresent();
         if (victimCopies.isEmpty() || !isVoterOfStableCluster || world.isHealed() || world.areFaultsSuspended()) {
             return;
         }
@@ -63,45 +64,46 @@ final class DiskRollbacks {
         long downtime = random.between(0, 3 * Schedule.SECOND);
         double restartProbability = random.pick(List.of(0.0, 0.5, 1.0));
         for (SimulatedMachine other : world.machines()) {
-            if (other != victim && !lagging.contains(other) && random.chance(restartProbability)) {
+            if (other != victim && !laggingMachines.contains(other) && random.chance(restartProbability)) {
                 other.crash();
                 world.schedule()
-                        .after(
+                        .runAfter(
                                 downtime + random.between(0, MAX_CONTACT_DELAY),
                                 other.id().text(),
                                 "restarts",
                                 other::startIfDown);
             }
         }
-        world.schedule().after(downtime, victim.id().text(), "starts from a copy", () -> {
+        world.schedule().runAfter(downtime, victim.id().text(), "starts from a copy", () -> {
             victim.startIfDown();
-            connectLate(victim.id(), random.pick(List.copyOf(world.machines())).id());
+            delayConnection(
+                    victim.id(), random.pick(List.copyOf(world.machines())).id());
             awaitReadmission(victim, world.schedule().now());
         });
     }
 
-    private void connectLate(NodeId victim, NodeId other) {
+    private void delayConnection(NodeId victim, NodeId other) {
         world.network().cut(other, victim);
-        world.schedule().after(random.between(0, MAX_CONTACT_DELAY), "chaos", "restores a link", () -> {
-            world.network().uncut(other, victim);
+        world.schedule().runAfter(random.between(0, MAX_CONTACT_DELAY), "chaos", "restores a link", () -> {
+            world.network().undoCut(other, victim);
             world.network().heal();
         });
     }
 
-    private void awaitReadmission(SimulatedMachine victim, long since) {
-        world.schedule().after(3 * Schedule.SECOND, "chaos", "awaits readmission", () -> {
+    private void awaitReadmission(SimulatedMachine victim, long startedAt) {
+        world.schedule().runAfter(3 * Schedule.SECOND, "chaos", "awaits readmission", () -> {
             boolean ready = victim.process()
-                    .filter(raftProcess -> raftProcess.state().whyNotReady().isEmpty())
+                    .filter(raftProcess -> raftProcess.state().notReadyReason().isEmpty())
                     .isPresent();
             if (ready && stableConfiguration().isPresent()) {
                 world.setFaultsSuspended(false);
                 return;
             }
             SimulationFailure.check(
-                    world.schedule().now() - since < READMISSION_TIMEOUT,
+                    world.schedule().now() - startedAt < READMISSION_TIMEOUT,
                     "a rolled-back node is readmitted",
                     () -> victim.id() + " is still not ready; " + new Convergence(world));
-            awaitReadmission(victim, since);
+            awaitReadmission(victim, startedAt);
         });
     }
 

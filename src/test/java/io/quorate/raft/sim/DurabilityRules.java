@@ -18,15 +18,15 @@ import java.util.Optional;
 final class DurabilityRules {
 
     void onStart(SimulatedMachine machine, RaftState state) {
-        DurableState durable = machine.disk().durable();
+        DurableState durableState = machine.disk().durableState();
         SimulationFailure.check(
-                state.term() == durable.term() && state.votedFor().equals(durable.votedFor()),
+                state.term() == durableState.term() && state.votedFor().equals(durableState.votedFor()),
                 "a restart restores the durable state",
                 () -> machine.id() + " starts with term " + state.term() + " and vote " + state.votedFor()
-                        + ", its disk has term " + durable.term() + " and vote " + durable.votedFor());
+                        + ", its disk has term " + durableState.term() + " and vote " + durableState.votedFor());
         SimulationFailure.check(
-                state.log().lastIndex() == durable.log().lastIndex()
-                        && state.log().lastTerm() == durable.log().lastTerm(),
+                state.log().lastIndex() == durableState.log().lastIndex()
+                        && state.log().lastTerm() == durableState.log().lastTerm(),
                 "a restart restores the durable state",
                 () -> machine.id() + " starts with a log that differs from the log on its disk");
     }
@@ -39,44 +39,48 @@ final class DurabilityRules {
         SimulationFailure.check(
                 after.snapshotIndex() >= before.snapshotIndex(),
                 "the snapshot index never decreases",
-                () -> machine.id() + " had a snapshot at index " + before.snapshotIndex() + ", now " + after.snapshotIndex());
+                () -> machine.id() + " had a snapshot at index " + before.snapshotIndex() + ", now "
+                        + after.snapshotIndex());
     }
 
     void onSend(SimulatedMachine machine, Output.Outbound outbound) {
         Message message = outbound.message();
         if (message instanceof VoteResponse vote && vote.granted() && !vote.preVote()) {
-            requireVote(machine, vote.term(), outbound.to(), message);
+            requireDurableVote(machine, vote.term(), outbound.to(), message);
         } else if (message instanceof VoteRequest request && !request.preVote()) {
-            requireVote(machine, request.term(), machine.id(), message);
+            requireDurableVote(machine, request.term(), machine.id(), message);
         } else if (message instanceof AppendResponse response && response.accepted()) {
-            requireEntries(machine, response.term(), response.index(), message);
+            requireDurableEntries(machine, response.term(), response.index(), message);
         } else if (message instanceof SnapshotAck ack && ack.installed()) {
-            requireEntries(machine, ack.term(), ack.snapshotIndex(), message);
+            requireDurableEntries(machine, ack.term(), ack.snapshotIndex(), message);
         }
     }
 
-    private static void requireVote(SimulatedMachine machine, long term, NodeId candidate, Message message) {
-        DurableState durable = machine.disk().durable();
-        boolean isLaterTermDurable = durable.term() > term;
-        boolean isVoteDurable = durable.term() == term && durable.votedFor().equals(Optional.of(candidate));
-        require(isLaterTermDurable || isVoteDurable, machine, message, durable);
+    private static void requireDurableVote(SimulatedMachine machine, long term, NodeId candidate, Message message) {
+        DurableState durableState = machine.disk().durableState();
+        boolean isLaterTermDurable = durableState.term() > term;
+        boolean isVoteDurable =
+                durableState.term() == term && durableState.votedFor().equals(Optional.of(candidate));
+        require(isLaterTermDurable || isVoteDurable, machine, message, durableState);
     }
 
-    private static void requireEntries(SimulatedMachine machine, long term, long index, Message message) {
-        DurableState durable = machine.disk().durable();
-        boolean isLaterTermDurable = durable.term() > term;
+    private static void requireDurableEntries(SimulatedMachine machine, long term, long index, Message message) {
+        DurableState durableState = machine.disk().durableState();
+        boolean isLaterTermDurable = durableState.term() > term;
         require(
-                isLaterTermDurable || (durable.term() == term && durable.log().lastIndex() >= index),
+                isLaterTermDurable
+                        || (durableState.term() == term && durableState.log().lastIndex() >= index),
                 machine,
                 message,
-                durable);
+                durableState);
     }
 
-    private static void require(boolean holds, SimulatedMachine machine, Message message, DurableState durable) {
+    private static void require(
+            boolean condition, SimulatedMachine machine, Message message, DurableState durableState) {
         SimulationFailure.check(
-                holds,
+                condition,
                 "votes and acknowledgements are durable before they are sent",
-                () -> machine.id() + " sends " + message + " with term " + durable.term() + ", vote "
-                        + durable.votedFor() + " and " + durable.log() + " on its disk");
+                () -> machine.id() + " sends " + message + " with term " + durableState.term() + ", vote "
+                        + durableState.votedFor() + " and " + durableState.log() + " on its disk");
     }
 }

@@ -17,10 +17,10 @@ import java.util.Map;
  */
 final class ElectionRules {
 
-    private record Voter(NodeId id, Incarnation incarnation, long term) {}
+    private record VoterInTerm(NodeId id, Incarnation incarnation, long term) {}
 
-    private final Map<Long, NodeId> leaders = new HashMap<>();
-    private final Map<Voter, NodeId> votes = new HashMap<>();
+    private final Map<Long, NodeId> leadersByTerm = new HashMap<>();
+    private final Map<VoterInTerm, NodeId> votes = new HashMap<>();
 
     void onStep(SimulatedMachine machine, RaftState before, RaftState after) {
         SimulationFailure.check(
@@ -36,11 +36,12 @@ final class ElectionRules {
     }
 
     private void recordLeader(SimulatedMachine machine, long term) {
-        NodeId other = leaders.putIfAbsent(term, machine.id());
+        NodeId previousLeader = leadersByTerm.putIfAbsent(term, machine.id());
         SimulationFailure.check(
-                other == null || other.equals(machine.id()),
+                previousLeader == null || previousLeader.equals(machine.id()),
                 "one leader per term",
-                () -> machine.id() + " leads in term " + term + ", in which " + other + " was already the leader");
+                () -> machine.id() + " leads in term " + term + ", in which " + previousLeader
+                        + " was already the leader");
     }
 
     /** Only votes from the configuration's voters count, and only with the incarnations that it names. */
@@ -48,7 +49,7 @@ final class ElectionRules {
         Configuration configuration = leader.configuration().orElseThrow();
         SimulationFailure.check(
                 configuration.isMajority(member -> member.incarnation()
-                        .map(incarnation -> votes.get(new Voter(member.id(), incarnation, leader.term())))
+                        .map(incarnation -> votes.get(new VoterInTerm(member.id(), incarnation, leader.term())))
                         .filter(machine.id()::equals)
                         .isPresent()),
                 "a leader has the votes of a majority",
@@ -67,10 +68,12 @@ final class ElectionRules {
     }
 
     private void recordVote(SimulatedMachine machine, long term, NodeId candidate) {
-        NodeId other = votes.putIfAbsent(new Voter(machine.id(), machine.incarnation(), term), candidate);
+        NodeId previousCandidate =
+                votes.putIfAbsent(new VoterInTerm(machine.id(), machine.incarnation(), term), candidate);
         SimulationFailure.check(
-                other == null || other.equals(candidate),
+                previousCandidate == null || previousCandidate.equals(candidate),
                 "one vote per term",
-                () -> machine.id() + " votes for " + candidate + " in term " + term + " after voting for " + other);
+                () -> machine.id() + " votes for " + candidate + " in term " + term + " after voting for "
+                        + previousCandidate);
     }
 }

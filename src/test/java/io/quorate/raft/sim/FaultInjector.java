@@ -12,23 +12,23 @@ import java.util.Optional;
 /** Injects faults and ends them. */
 final class FaultInjector {
 
-    private static final List<Fault> INJECTABLE = List.of(
+    private static final List<Fault> INJECTABLE_FAULTS = List.of(
             Fault.SLOW_LINK,
             Fault.PARTITION,
             Fault.PARTITION,
-            Fault.ONE_WAY,
+            Fault.ONE_WAY_PARTITION,
             Fault.CRASH,
             Fault.CRASH,
             Fault.CRASH_ALL,
             Fault.SLOW_DISK,
             Fault.FAILING_DISK,
             Fault.PAUSE,
-            Fault.WALL_CLOCK,
+            Fault.WALL_CLOCK_SKEW,
             Fault.SLOW_APPLIER,
             Fault.WIPE,
-            Fault.TRANSFER,
+            Fault.LEADERSHIP_TRANSFER,
             Fault.ABSTAIN,
-            Fault.HINTS);
+            Fault.UNREACHABLE_HINTS);
 
     private static final class ActiveFault {
         private final Runnable undo;
@@ -51,10 +51,10 @@ final class FaultInjector {
     private final SeededRandom random;
     private final Partitions partitions;
     private final DiskRollbacks diskRollbacks;
-    private final List<Fault> enabled;
+    private final List<Fault> enabledFaults;
     private final List<ActiveFault> activeFaults = new ArrayList<>();
     private final long meanFaultInterval;
-    private long bursts;
+    private long burstCommandCount;
 
     FaultInjector(World world, Operator operator) {
         this.world = world;
@@ -62,27 +62,28 @@ final class FaultInjector {
         this.random = new SeededRandom(world.plan().seed(), "faults");
         this.partitions = new Partitions(world, random);
         this.diskRollbacks = new DiskRollbacks(world, operator, this::endActiveFaults);
-        this.enabled = INJECTABLE.stream().filter(world.plan()::has).toList();
+        this.enabledFaults =
+                INJECTABLE_FAULTS.stream().filter(world.plan()::has).toList();
         this.meanFaultInterval = random.between(150, 1_500) * Schedule.MILLI;
     }
 
     void begin() {
         if (world.plan().has(Fault.ROLLBACK)) {
             diskRollbacks.scheduleNextCopy();
-            rollBackLater();
+            scheduleNextRollback();
         }
         scheduleNextFault();
     }
 
-    long rollbacks() {
+    long rollbackCount() {
         return diskRollbacks.rollbackCount();
     }
 
     private void scheduleNextFault() {
-        world.schedule().after(random.exponential(meanFaultInterval), "chaos", "injects a fault", () -> {
-            if (!world.isHealed() && !enabled.isEmpty()) {
+        world.schedule().runAfter(random.exponential(meanFaultInterval), "chaos", "injects a fault", () -> {
+            if (!world.isHealed() && !enabledFaults.isEmpty()) {
                 do {
-                    inject(random.pick(enabled));
+                    inject(random.pick(enabledFaults));
                 } while (random.chance(0.2));
                 scheduleNextFault();
             }
@@ -90,7 +91,7 @@ final class FaultInjector {
     }
 
     /** Prefers leaders, because faults matter most there. */
-    private SimulatedMachine victim() {
+    private SimulatedMachine pickVictim() {
         List<SimulatedMachine> leaders = world.machines().stream()
                 .filter(machine ->
                         machine.process().filter(RaftProcess::isLeader).isPresent())
@@ -104,21 +105,22 @@ final class FaultInjector {
         if (world.areFaultsSuspended()) {
             return;
         }
-        SimulatedMachine machine = victim();
+        SimulatedMachine machine = pickVictim();
         world.trace()
                 .add("                " + fault + " is injected (target of a single-node fault: " + machine.id() + ")");
         switch (fault) {
             case PARTITION -> {
-                undoAfter(random.between(200, 6_000), partitions.split());
+                undoAfter(random.between(200, 6_000), partitions.randomPartition());
                 sendCommandBurst();
             }
-            case ONE_WAY -> {
-                undoAfter(random.between(200, 4_000), partitions.oneWay(machine.id()));
+            case ONE_WAY_PARTITION -> {
+                undoAfter(random.between(200, 4_000), partitions.oneWayPartition(machine.id()));
                 sendCommandBurst();
             }
-            case SLOW_LINK -> slowLink(machine.id());
+            case SLOW_LINK -> slowDownLinks(machine.id());
             case CRASH -> crash(machine, random.between(0, 4_000));
-            case CRASH_ALL -> world.machines().forEach(each -> crash(each, random.between(0, 1_000)));
+            case CRASH_ALL ->
+                world.machines().forEach(crashingMachine -> crash(crashingMachine, random.between(0, 1_000)));
             case SLOW_DISK -> {
                 machine.setMeanSyncTime(random.between(20, 1_500) * Schedule.MILLI);
                 undoAfter(
@@ -127,19 +129,19 @@ final class FaultInjector {
             }
             case FAILING_DISK -> machine.failNextSync();
             case PAUSE -> pause(machine);
-            case WALL_CLOCK -> machine.clock().jump(random.between(-7_200_000, 7_200_000));
+            case WALL_CLOCK_SKEW -> machine.clock().jumpWallClock(random.between(-7_200_000, 7_200_000));
             case SLOW_APPLIER -> {
                 machine.setMeanApplyTime(random.between(10, 800) * Schedule.MILLI);
                 undoAfter(random.between(500, 4_000), () -> machine.setMeanApplyTime(0));
             }
             case WIPE -> wipe(machine);
-            case TRANSFER -> transfer(machine);
+            case LEADERSHIP_TRANSFER -> transferLeadership(machine);
             case ABSTAIN ->
                 machine.deliver(
                         "abstains",
-                        running -> running.step(new Input.Abstain(
+                        raftProcess -> raftProcess.step(new Input.Abstain(
                                 Duration.ofMillis(random.between(100, 3_000)).toNanos())));
-            case HINTS -> sendUnreachableHint(machine);
+            case UNREACHABLE_HINTS -> sendUnreachableHint(machine);
             default -> throw new IllegalArgumentException(fault + " cannot be injected at random");
         }
     }
@@ -147,7 +149,7 @@ final class FaultInjector {
     private void undoAfter(long millis, Runnable undo) {
         ActiveFault fault = new ActiveFault(undo);
         activeFaults.add(fault);
-        world.schedule().after(millis * Schedule.MILLI, "chaos", "ends a fault", () -> {
+        world.schedule().runAfter(millis * Schedule.MILLI, "chaos", "ends a fault", () -> {
             fault.end();
             activeFaults.remove(fault);
         });
@@ -156,32 +158,32 @@ final class FaultInjector {
     /** Sends extra commands to every node in the leader role, so that logs diverge by more than one entry. */
     private void sendCommandBurst() {
         for (SimulatedMachine machine : world.machines()) {
-            boolean leads = machine.process().filter(RaftProcess::isLeader).isPresent();
-            for (int i = leads ? random.below(8) : 0; i > 0; i--) {
-                Optional<String> number = Optional.of("noise-" + ++bursts);
-                RegisterCommand command = new RegisterCommand(Operation.Kind.WRITE, "noise", number, Optional.empty());
-                Request request = new Request(command, number.map(RequestId::new), answer -> {});
-                machine.deliver("burst", request, running -> running.request(request));
+            boolean isLeader = machine.process().filter(RaftProcess::isLeader).isPresent();
+            for (int i = isLeader ? random.nextInt(8) : 0; i > 0; i--) {
+                Optional<String> value = Optional.of("noise-" + ++burstCommandCount);
+                RegisterCommand command = new RegisterCommand(Operation.Kind.WRITE, "noise", value, Optional.empty());
+                Request request = new Request(command, value.map(RequestId::new), answer -> {});
+                machine.deliver("burst", request, raftProcess -> raftProcess.request(request));
             }
         }
     }
 
-    private void slowLink(NodeId node) {
-        List<Link> slow = new ArrayList<>();
+    private void slowDownLinks(NodeId node) {
+        List<Link> slowLinks = new ArrayList<>();
         for (SimulatedMachine other : world.machines()) {
             if (random.chance(0.5)) {
-                slow.add(world.network().link(node, other.id()));
-                slow.add(world.network().link(other.id(), node));
+                slowLinks.add(world.network().link(node, other.id()));
+                slowLinks.add(world.network().link(other.id(), node));
             }
         }
-        slow.forEach(Link::beginSlowdown);
-        undoAfter(random.between(500, 5_000), () -> slow.forEach(Link::endSlowdown));
+        slowLinks.forEach(Link::beginSlowdown);
+        undoAfter(random.between(500, 5_000), () -> slowLinks.forEach(Link::endSlowdown));
     }
 
-    private void crash(SimulatedMachine machine, long forMillis) {
+    private void crash(SimulatedMachine machine, long downtimeMillis) {
         if (machine.isUp()) {
             machine.crash();
-            undoAfter(forMillis, machine::startIfDown);
+            undoAfter(downtimeMillis, machine::startIfDown);
         }
     }
 
@@ -204,33 +206,34 @@ final class FaultInjector {
     }
 
     /** Isolates a minority first, so that the rolled-back node's vote could elect a leader that lacks entries. */
-    private void rollBackLater() {
-        world.schedule().after(random.exponential(Schedule.SECOND), "chaos", "prepares a rollback", () -> {
+    private void scheduleNextRollback() {
+        world.schedule().runAfter(random.exponential(Schedule.SECOND), "chaos", "prepares a rollback", () -> {
             if (world.isHealed()) {
                 return;
             }
             long lagMillis = random.between(200, 900);
-            List<SimulatedMachine> lagging = new ArrayList<>(world.machines());
-            random.shuffle(lagging);
-            lagging.subList(world.areFaultsSuspended() ? 0 : (world.plan().voters() - 1) / 2, lagging.size())
+            List<SimulatedMachine> laggingMachines = new ArrayList<>(world.machines());
+            random.shuffle(laggingMachines);
+            laggingMachines
+                    .subList(world.areFaultsSuspended() ? 0 : (world.plan().voters() - 1) / 2, laggingMachines.size())
                     .clear();
-            lagging.forEach(machine -> undoAfter(lagMillis + 1, partitions.isolate(machine.id())));
-            world.schedule().after(lagMillis * Schedule.MILLI, "chaos", "rolls back", () -> {
-                diskRollbacks.restore(victim(), lagging);
-                rollBackLater();
+            laggingMachines.forEach(machine -> undoAfter(lagMillis + 1, partitions.isolate(machine.id())));
+            world.schedule().runAfter(lagMillis * Schedule.MILLI, "chaos", "rolls back", () -> {
+                diskRollbacks.restore(pickVictim(), laggingMachines);
+                scheduleNextRollback();
             });
         });
     }
 
-    private void transfer(SimulatedMachine to) {
-        Optional<NodeId> target = random.chance(0.5) ? Optional.of(to.id()) : Optional.empty();
+    private void transferLeadership(SimulatedMachine targetMachine) {
+        Optional<NodeId> target = random.chance(0.5) ? Optional.of(targetMachine.id()) : Optional.empty();
         world.machines().stream()
                 .filter(SimulatedMachine::isRunning)
                 .filter(machine ->
                         machine.process().filter(RaftProcess::isLeader).isPresent())
                 .findFirst()
                 .ifPresent(leader -> {
-                    leader.deliver("transfers leadership", target, running -> running.transfer(target));
+                    leader.deliver("transfers leadership", target, raftProcess -> raftProcess.transfer(target));
                     if (world.plan().has(Fault.PARTITION) && random.chance(0.5)) {
                         isolateSoon(leader.id());
                     }
@@ -239,7 +242,7 @@ final class FaultInjector {
 
     /** Isolates the old leader before it hears from its successor. */
     private void isolateSoon(NodeId node) {
-        world.schedule().after(random.between(5, 30) * Schedule.MILLI, "chaos", "isolates", node, () -> {
+        world.schedule().runAfter(random.between(5, 30) * Schedule.MILLI, "chaos", "isolates", node, () -> {
             if (!world.isHealed() && !world.areFaultsSuspended()) {
                 undoAfter(random.between(200, 3_000), partitions.isolate(node));
             }
@@ -250,7 +253,9 @@ final class FaultInjector {
         SimulatedMachine receiver = random.pick(List.copyOf(world.machines()));
         if (receiver != reportedMachine) {
             receiver.deliver(
-                    "hint", reportedMachine.id(), running -> running.step(new Input.Unreachable(reportedMachine.id())));
+                    "hint",
+                    reportedMachine.id(),
+                    raftProcess -> raftProcess.step(new Input.Unreachable(reportedMachine.id())));
         }
     }
 

@@ -35,10 +35,10 @@ final class InitialBootstrap {
         List<SimulatedMachine> bootstrapCandidates = new ArrayList<>(voters);
         random.shuffle(bootstrapCandidates);
         for (SimulatedMachine bootstrapNode :
-                bootstrapCandidates.subList(0, 1 + random.below(bootstrapCandidates.size()))) {
+                bootstrapCandidates.subList(0, 1 + random.nextInt(bootstrapCandidates.size()))) {
             Configuration configuration = configuration(clusterId, voters, bootstrapNode);
             world.schedule()
-                    .after(
+                    .runAfter(
                             random.between(0, Schedule.SECOND),
                             bootstrapNode.id().text(),
                             "bootstraps",
@@ -49,16 +49,19 @@ final class InitialBootstrap {
 
     private Configuration configuration(
             RaftClusterId clusterId, List<SimulatedMachine> voters, SimulatedMachine bootstrapNode) {
-        List<NodeId> others = new ArrayList<>(voters.stream()
+        List<NodeId> otherVoters = new ArrayList<>(voters.stream()
                 .map(SimulatedMachine::id)
                 .filter(id -> !id.equals(bootstrapNode.id()))
                 .toList());
-        random.shuffle(others);
-        Set<NodeId> unbound = others.stream().limit(world.plan().unbound()).collect(Collectors.toSet());
+        random.shuffle(otherVoters);
+        Set<NodeId> votersWithUnknownIncarnation =
+                otherVoters.stream().limit(world.plan().unboundVoters()).collect(Collectors.toSet());
         List<Member> members = voters.stream()
                 .map(machine -> new Member(
                         machine.id(),
-                        unbound.contains(machine.id()) ? Optional.empty() : Optional.of(machine.incarnation()),
+                        votersWithUnknownIncarnation.contains(machine.id())
+                                ? Optional.empty()
+                                : Optional.of(machine.incarnation()),
                         Suffrage.VOTER,
                         0,
                         new TreeMap<>()))

@@ -37,7 +37,7 @@ final class LeaseRules {
         if (received.message() instanceof VoteRequest request
                 && request.transfer().isEmpty()) {
             output.sendNow().forEach(outbound -> checkVote(machine, outbound));
-            output.sendAfter().forEach(outbound -> checkVote(machine, outbound));
+            output.sendAfterPersist().forEach(outbound -> checkVote(machine, outbound));
         } else if (isLeaderContact(received, after)) {
             lastLeaderContact.put(machine.id(), machine.clock().nanos());
         }
@@ -62,16 +62,16 @@ final class LeaseRules {
     }
 
     void afterEvent() {
-        NodeId holder = null;
+        NodeId leaseHolder = null;
         for (SimulatedMachine machine : world.machines()) {
             if (machine.isRunning()
                     && machine.process().filter(RaftProcess::holdsLease).isPresent()) {
-                NodeId other = holder;
+                NodeId previousHolder = leaseHolder;
                 SimulationFailure.check(
-                        other == null,
+                        previousHolder == null,
                         "one lease at a time",
-                        () -> machine.id() + " and " + other + " both hold a lease");
-                holder = machine.id();
+                        () -> machine.id() + " and " + previousHolder + " both hold a lease");
+                leaseHolder = machine.id();
             }
         }
     }

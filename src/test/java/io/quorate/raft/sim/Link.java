@@ -7,61 +7,61 @@ import java.util.Deque;
 final class Link {
 
     /** The capacity of a connection's buffers, in messages. Further messages are dropped. */
-    private static final int HELD_LIMIT = 200;
+    private static final int MAX_BUFFERED_MESSAGES = 200;
 
-    private final Deque<Runnable> held = new ArrayDeque<>();
-    private int cuts;
-    private int slowdowns;
+    private final Deque<Runnable> bufferedDeliveries = new ArrayDeque<>();
+    private int activeCuts;
+    private int activeSlowdowns;
     private boolean isDisconnected;
     private long lastArrival;
 
     boolean isCut() {
-        return cuts > 0;
+        return activeCuts > 0;
     }
 
     /** Whether messages are being buffered because the connection has not been reestablished since a cut. */
-    boolean isHolding() {
+    boolean isBuffering() {
         return isDisconnected;
     }
 
     boolean isSlow() {
-        return slowdowns > 0;
+        return activeSlowdowns > 0;
     }
 
     void cut() {
-        cuts++;
+        activeCuts++;
     }
 
     void beginSlowdown() {
-        slowdowns++;
+        activeSlowdowns++;
     }
 
     void endSlowdown() {
-        slowdowns--;
+        activeSlowdowns--;
     }
 
     /** Undoes one cut, and returns whether it was the last. */
-    boolean uncut() {
-        return --cuts == 0;
+    boolean undoCut() {
+        return --activeCuts == 0;
     }
 
-    void hold(Runnable delivery) {
+    void buffer(Runnable delivery) {
         isDisconnected = true;
-        if (held.size() < HELD_LIMIT) {
-            held.add(delivery);
+        if (bufferedDeliveries.size() < MAX_BUFFERED_MESSAGES) {
+            bufferedDeliveries.add(delivery);
         }
     }
 
     /** Reestablishes the connection, and returns the buffered deliveries in order. */
-    Deque<Runnable> release() {
-        Deque<Runnable> all = new ArrayDeque<>(held);
-        held.clear();
+    Deque<Runnable> reconnect() {
+        Deque<Runnable> deliveries = new ArrayDeque<>(bufferedDeliveries);
+        bufferedDeliveries.clear();
         isDisconnected = false;
-        return all;
+        return deliveries;
     }
 
     /** Delays the arrival if necessary, so that a message never overtakes an earlier one. */
-    long inOrder(long arrival) {
+    long orderedArrivalTime(long arrival) {
         lastArrival = Math.max(lastArrival, arrival);
         return lastArrival;
     }

@@ -18,7 +18,7 @@ final class LogRules {
     /** @param previousTerm the term of the preceding entry; -1 if that entry is compacted */
     private record ObservedEntry(Entry entry, long previousTerm) {}
 
-    private final Map<IndexAndTerm, ObservedEntry> entries = new HashMap<>();
+    private final Map<IndexAndTerm, ObservedEntry> observedEntries = new HashMap<>();
 
     void onStep(SimulatedMachine machine, RaftState before, RaftState after, Output output) {
         for (Write write : output.writes()) {
@@ -44,15 +44,15 @@ final class LogRules {
                 () -> machine.id() + " replaces entries from index " + splice.from() + ", but its commit index is "
                         + before.commitIndex());
         long previousTerm = after.log().termAt(splice.from() - 1).orElse(-1);
-        long stamp = Long.MIN_VALUE;
+        long previousTimestamp = Long.MIN_VALUE;
         for (Entry entry : splice.entries()) {
             checkLogMatching(machine, entry, previousTerm);
             SimulationFailure.check(
-                    entry.stampMillis() >= stamp,
+                    entry.stampMillis() >= previousTimestamp,
                     "entry timestamps never decrease",
                     () -> machine.id() + " writes " + entry + " after an entry with a later timestamp");
             previousTerm = entry.term();
-            stamp = entry.stampMillis();
+            previousTimestamp = entry.stampMillis();
         }
         checkMatchingEntriesKept(machine, before, splice);
     }
@@ -60,38 +60,43 @@ final class LogRules {
     /** A node may truncate its log only at a conflicting entry (§5.3). */
     private static void checkMatchingEntriesKept(SimulatedMachine machine, RaftState before, Write.Splice splice) {
         Entry first = splice.entries().get(0);
-        OptionalLong replaced = before.log().termAt(first.index());
+        OptionalLong replacedTerm = before.log().termAt(first.index());
         SimulationFailure.check(
-                replaced.isEmpty() || replaced.getAsLong() != first.term(),
+                replacedTerm.isEmpty() || replacedTerm.getAsLong() != first.term(),
                 "matching entries are never truncated",
                 () -> machine.id() + " truncates its log at " + first.index() + ", although its entry there matches");
     }
 
     private void checkLogMatching(SimulatedMachine machine, Entry entry, long previousTerm) {
         ObservedEntry observed = new ObservedEntry(entry, previousTerm);
-        ObservedEntry known = entries.putIfAbsent(new IndexAndTerm(entry.index(), entry.term()), observed);
-        if (known == null) {
+        ObservedEntry firstObservation =
+                observedEntries.putIfAbsent(new IndexAndTerm(entry.index(), entry.term()), observed);
+        if (firstObservation == null) {
             return;
         }
-        boolean same = known.entry().equals(entry);
+        boolean isSameEntry = firstObservation.entry().equals(entry);
         SimulationFailure.check(
-                same && (previousTerm < 0 || known.previousTerm() < 0 || known.previousTerm() == previousTerm),
+                isSameEntry
+                        && (previousTerm < 0
+                                || firstObservation.previousTerm() < 0
+                                || firstObservation.previousTerm() == previousTerm),
                 "logs match",
                 () -> machine.id() + " writes " + entry + " after an entry of term " + previousTerm
-                        + ", but another log has " + known);
+                        + ", but another log has " + firstObservation);
     }
 
     private static void checkMatchesDisk(SimulatedMachine machine, RaftState state) {
-        DurableState durable = machine.disk().durable();
-        boolean same = durable.term() == state.term()
+        DurableState durable = machine.disk().durableState();
+        boolean matchesDisk = durable.term() == state.term()
                 && durable.votedFor().equals(state.votedFor())
                 && durable.log().lastIndex() == state.log().lastIndex()
                 && durable.log().lastTerm() == state.log().lastTerm();
         SimulationFailure.check(
-                same,
+                matchesDisk,
                 "memory and disk agree",
                 () -> machine.id() + " has term " + state.term() + ", vote " + state.votedFor() + ", " + state.log()
-                        + "; no write is pending, but its disk has term " + durable.term() + ", vote " + durable.votedFor()
+                        + "; no write is pending, but its disk has term " + durable.term() + ", vote "
+                        + durable.votedFor()
                         + ", " + durable.log());
     }
 }

@@ -46,7 +46,7 @@ final class MembershipRules {
         }
     }
 
-    private static void checkNewChange(SimulatedMachine machine, RaftState before, Configuration next) {
+    private static void checkNewChange(SimulatedMachine machine, RaftState before, Configuration newConfiguration) {
         SimulationFailure.check(
                 before.configurationIndex() <= before.commitIndex(),
                 "one change at a time",
@@ -58,14 +58,15 @@ final class MembershipRules {
                 () -> machine.id() + " changes the membership in term " + before.term()
                         + " before it has committed an entry of that term");
         Set<NodeId> removedVoters = new HashSet<>(voters(activeConfiguration(before)));
-        Set<NodeId> addedVoters = new HashSet<>(voters(next));
+        Set<NodeId> addedVoters = new HashSet<>(voters(newConfiguration));
         Set<NodeId> oldVoters = voters(activeConfiguration(before));
         removedVoters.removeAll(addedVoters);
         addedVoters.removeAll(oldVoters);
         SimulationFailure.check(
                 removedVoters.size() + addedVoters.size() <= 1,
                 "majorities overlap",
-                () -> machine.id() + " goes from " + activeConfiguration(before) + " to " + next + " in one step");
+                () -> machine.id() + " goes from " + activeConfiguration(before) + " to " + newConfiguration
+                        + " in one step");
     }
 
     private static Set<NodeId> voters(Configuration configuration) {

@@ -15,11 +15,11 @@ sealed interface Mutant {
      * A bug in the core, made by replacing one piece of text in a copy of a source file.
      *
      * @param file relative to {@code io/quorate/raft/core}, without the extension
-     * @param text must occur exactly once
+     * @param originalText must occur exactly once
      */
-    record Core(String bug, String file, String text, String replacement) implements Mutant {
+    record Core(String bug, String file, String originalText, String replacement) implements Mutant {
         Patch patch() {
-            return new Patch("raft/core/" + file, text, replacement);
+            return new Patch("raft/core/" + file, originalText, replacement);
         }
     }
 }

@@ -15,7 +15,7 @@ final class Network {
     private final SimulationPlan plan;
     private final SeededRandom random;
     private final Map<Direction, Link> links = new HashMap<>();
-    private boolean healed;
+    private boolean isHealed;
 
     Network(Schedule schedule, SimulationPlan plan) {
         this.schedule = schedule;
@@ -29,35 +29,40 @@ final class Network {
 
     void send(NodeId from, NodeId to, Object message, Runnable delivery) {
         Link link = link(from, to);
-        boolean usesOrderedConnections = plan.has(Fault.LATE_BULK);
-        if (usesOrderedConnections && (link.isCut() || link.isHolding())) {
-            link.hold(() -> arriveIn(random.between(0, Schedule.MILLI), from, to, message, delivery, link));
+        boolean usesOrderedConnections = plan.has(Fault.DELAYED_BACKLOG);
+        if (usesOrderedConnections && (link.isCut() || link.isBuffering())) {
+            link.buffer(() -> deliverAfter(random.between(0, Schedule.MILLI), from, to, message, delivery, link));
             return;
         }
-        if (link.isCut() || isLost()) {
+        if (link.isCut() || shouldDropMessage()) {
             return;
         }
-        arriveIn(delay(link), from, to, message, delivery, link);
-        if (!healed && plan.has(Fault.DUPLICATION) && !usesOrderedConnections && random.chance(0.05)) {
-            arriveIn(delay(link) * 3, from, to, message, delivery, link);
+        deliverAfter(delay(link), from, to, message, delivery, link);
+        if (!isHealed && plan.has(Fault.DUPLICATION) && !usesOrderedConnections && random.chance(0.05)) {
+            deliverAfter(delay(link) * 3, from, to, message, delivery, link);
         }
     }
 
-    private boolean isLost() {
-        return !healed && plan.has(Fault.LOSS) && !plan.has(Fault.LATE_BULK) && random.chance(plan.loss());
+    private boolean shouldDropMessage() {
+        return !isHealed
+                && plan.has(Fault.MESSAGE_LOSS)
+                && !plan.has(Fault.DELAYED_BACKLOG)
+                && random.chance(plan.messageLossRate());
     }
 
     private long delay(Link link) {
         long delay = random.between(100_000, 5 * Schedule.MILLI);
-        if (!healed && plan.has(Fault.REORDERING) && random.chance(0.1)) {
+        if (!isHealed && plan.has(Fault.REORDERING) && random.chance(0.1)) {
             delay += random.exponential(150 * Schedule.MILLI);
         }
         return link.isSlow() ? delay + 200 * Schedule.MILLI : delay;
     }
 
-    private void arriveIn(long delay, NodeId from, NodeId to, Object message, Runnable delivery, Link link) {
-        long wait = plan.has(Fault.LATE_BULK) ? link.inOrder(schedule.now() + delay) - schedule.now() : delay;
-        schedule.after(wait, from + ">" + to, "arrives", message, delivery);
+    private void deliverAfter(long delay, NodeId from, NodeId to, Object message, Runnable delivery, Link link) {
+        long effectiveDelay = plan.has(Fault.DELAYED_BACKLOG)
+                ? link.orderedArrivalTime(schedule.now() + delay) - schedule.now()
+                : delay;
+        schedule.runAfter(effectiveDelay, from + ">" + to, "arrives", message, delivery);
     }
 
     void cut(NodeId from, NodeId to) {
@@ -65,33 +70,33 @@ final class Network {
     }
 
     /** Undoes one {@link #cut}. The connection is reestablished after a delay, which models exponential back-off. */
-    void uncut(NodeId from, NodeId to) {
+    void undoCut(NodeId from, NodeId to) {
         Link link = link(from, to);
-        if (link.uncut() && link.isHolding()) {
+        if (link.undoCut() && link.isBuffering()) {
             long backOff = random.chance(0.1)
                     ? random.between(0, 60 * Schedule.SECOND)
                     : random.between(0, 2 * Schedule.SECOND);
-            schedule.after(backOff, from + ">" + to, "reconnects", () -> reconnect(link));
+            schedule.runAfter(backOff, from + ">" + to, "reconnects", () -> reconnect(link));
         }
     }
 
     private void reconnect(Link link) {
         if (!link.isCut()) {
-            link.release().forEach(Runnable::run);
+            link.reconnect().forEach(Runnable::run);
         }
     }
 
     void resumeFaults() {
-        healed = false;
+        isHealed = false;
     }
 
     /** Stops injecting faults and reestablishes connections immediately. All cuts must have been undone first. */
     void heal() {
-        healed = true;
-        List<Link> inOrder = new ArrayList<>();
+        isHealed = true;
+        List<Link> sortedLinks = new ArrayList<>();
         links.keySet().stream()
                 .sorted(java.util.Comparator.comparing(Direction::from).thenComparing(Direction::to))
-                .forEach(direction -> inOrder.add(links.get(direction)));
-        inOrder.forEach(this::reconnect);
+                .forEach(direction -> sortedLinks.add(links.get(direction)));
+        sortedLinks.forEach(this::reconnect);
     }
 }

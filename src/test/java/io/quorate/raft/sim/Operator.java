@@ -38,8 +38,8 @@ final class Operator {
     }
 
     void scheduleNextAction() {
-        world.schedule().after(random.exponential(700 * Schedule.MILLI), "operator", "checks the membership", () -> {
-            act();
+        world.schedule().runAfter(random.exponential(700 * Schedule.MILLI), "operator", "checks the membership", () -> {
+            changeMembershipIfDue();
             scheduleNextAction();
         });
     }
@@ -51,7 +51,7 @@ final class Operator {
         }
     }
 
-    private void act() {
+    private void changeMembershipIfDue() {
         if (world.schedule().now() - requestedAt < CHANGE_TIMEOUT) {
             return;
         }
@@ -63,18 +63,21 @@ final class Operator {
         if (!leaders.isEmpty()) {
             RaftProcess leader = random.pick(leaders);
             do {
-                leader.state().configuration().flatMap(this::choose).ifPresent(change -> request(leader, change));
+                leader.state()
+                        .configuration()
+                        .flatMap(this::chooseChange)
+                        .ifPresent(change -> requestChange(leader, change));
             } while (random.chance(0.2));
         }
     }
 
-    private void request(RaftProcess leader, MembershipChange change) {
+    private void requestChange(RaftProcess leader, MembershipChange change) {
         requestedAt = world.schedule().now();
         leader.change(this, change);
     }
 
-    private Optional<MembershipChange> choose(Configuration configuration) {
-        List<MembershipChange> choices = new ArrayList<>(repairs(configuration));
+    private Optional<MembershipChange> chooseChange(Configuration configuration) {
+        List<MembershipChange> choices = new ArrayList<>(repairChanges(configuration));
         if (choices.isEmpty()
                 && world.plan().has(Fault.MEMBERSHIP)
                 && !world.isHealed()
@@ -88,14 +91,14 @@ final class Operator {
      * The changes that real nodes request automatically: recording an unknown incarnation, replacing the
      * incarnation of a wiped node, and promoting a learner.
      */
-    private List<MembershipChange> repairs(Configuration configuration) {
+    private List<MembershipChange> repairChanges(Configuration configuration) {
         List<MembershipChange> choices = new ArrayList<>();
         for (Member member : configuration.members()) {
             SimulatedMachine machine = world.machine(member.id());
             if (member.incarnation().isEmpty() && machine.isUp()) {
-                choices.add(new MembershipChange.Bind(member.id(), machine.incarnation()));
-            } else if (!member.is(member.id(), machine.incarnation())) {
-                choices.add(new MembershipChange.Replace(member.id(), machine.incarnation()));
+                choices.add(new MembershipChange.BindIncarnation(member.id(), machine.incarnation()));
+            } else if (!member.hasIdentity(member.id(), machine.incarnation())) {
+                choices.add(new MembershipChange.ReplaceIncarnation(member.id(), machine.incarnation()));
             } else if (!member.isVoter()) {
                 choices.add(new MembershipChange.Promote(member.id()));
             }
@@ -110,9 +113,9 @@ final class Operator {
             Optional<Member> member = configuration.member(id);
             if (member.isEmpty() && machine.isUp()) {
                 choices.add(new MembershipChange.AddLearner(new Member(
-                        id, Optional.of(machine.incarnation()), Suffrage.LEARNER, random.below(3), NO_LABELS)));
+                        id, Optional.of(machine.incarnation()), Suffrage.LEARNER, random.nextInt(3), NO_LABELS)));
             } else if (member.isPresent()) {
-                choices.add(new MembershipChange.Prefer(id, random.below(5)));
+                choices.add(new MembershipChange.SetPriority(id, random.nextInt(5)));
                 if (configuration.voters().size() > 2) {
                     choices.add(new MembershipChange.Remove(id));
                 }
@@ -142,14 +145,15 @@ final class Operator {
                 return false;
             }
         }
-        return agreedConfiguration.filter(this::isSettled).isPresent();
+        return agreedConfiguration.filter(this::isStable).isPresent();
     }
 
-    private boolean isSettled(Configuration configuration) {
+    private boolean isStable(Configuration configuration) {
         return needsNoRepair(configuration) && world.schedule().now() - requestedAt >= CHANGE_TIMEOUT;
     }
 
     boolean needsNoRepair(Configuration configuration) {
-        return configuration.voters().size() >= 3 && repairs(configuration).isEmpty();
+        return configuration.voters().size() >= 3
+                && repairChanges(configuration).isEmpty();
     }
 }

@@ -18,11 +18,11 @@ final class Partitions {
     }
 
     /** Creates a partition of a random shape. */
-    Runnable split() {
+    Runnable randomPartition() {
         List<NodeId> nodes = new ArrayList<>(
                 world.machines().stream().map(SimulatedMachine::id).toList());
         random.shuffle(nodes);
-        return switch (random.below(5)) {
+        return switch (random.nextInt(5)) {
             case 0 -> partition(nodes, 1);
             case 1 -> partition(nodes, nodes.size() / 2);
             case 2 -> bridge(nodes);
@@ -32,16 +32,16 @@ final class Partitions {
     }
 
     /** Drops the node's inbound or outbound messages, for all peers or for one. */
-    Runnable oneWay(NodeId node) {
+    Runnable oneWayPartition(NodeId node) {
         boolean dropsInbound = random.chance(0.5);
         boolean affectsAllPeers = random.chance(0.5);
         List<Cut> cuts = new ArrayList<>();
-        List<NodeId> others = new ArrayList<>(world.machines().stream()
+        List<NodeId> otherNodes = new ArrayList<>(world.machines().stream()
                 .map(SimulatedMachine::id)
                 .filter(id -> !id.equals(node))
                 .toList());
-        random.shuffle(others);
-        for (NodeId other : affectsAllPeers ? others : others.subList(0, 1)) {
+        random.shuffle(otherNodes);
+        for (NodeId other : affectsAllPeers ? otherNodes : otherNodes.subList(0, 1)) {
             cuts.add(dropsInbound ? new Cut(other, node) : new Cut(node, other));
         }
         return apply(cuts);
@@ -52,15 +52,15 @@ final class Partitions {
         world.machines().stream()
                 .map(SimulatedMachine::id)
                 .filter(id -> !id.equals(node))
-                .forEach(other -> cutBoth(cuts, node, other));
+                .forEach(other -> cutBothDirections(cuts, node, other));
         return apply(cuts);
     }
 
     private Runnable partition(List<NodeId> nodes, int size) {
         List<Cut> cuts = new ArrayList<>();
-        for (NodeId one : nodes.subList(0, size)) {
-            for (NodeId other : nodes.subList(size, nodes.size())) {
-                cutBoth(cuts, one, other);
+        for (NodeId first : nodes.subList(0, size)) {
+            for (NodeId second : nodes.subList(size, nodes.size())) {
+                cutBothDirections(cuts, first, second);
             }
         }
         return apply(cuts);
@@ -77,7 +77,7 @@ final class Partitions {
         for (int i = 0; i < nodes.size(); i++) {
             for (int j = i + 2; j < nodes.size(); j++) {
                 if (i > 0 || j < nodes.size() - 1) {
-                    cutBoth(cuts, nodes.get(i), nodes.get(j));
+                    cutBothDirections(cuts, nodes.get(i), nodes.get(j));
                 }
             }
         }
@@ -94,13 +94,13 @@ final class Partitions {
         return world.machine(node).process().filter(RaftProcess::isLeader).isEmpty();
     }
 
-    private static void cutBoth(List<Cut> cuts, NodeId one, NodeId other) {
-        cuts.add(new Cut(one, other));
-        cuts.add(new Cut(other, one));
+    private static void cutBothDirections(List<Cut> cuts, NodeId first, NodeId second) {
+        cuts.add(new Cut(first, second));
+        cuts.add(new Cut(second, first));
     }
 
     private Runnable apply(List<Cut> cuts) {
         cuts.forEach(cut -> world.network().cut(cut.from(), cut.to()));
-        return () -> cuts.forEach(cut -> world.network().uncut(cut.from(), cut.to()));
+        return () -> cuts.forEach(cut -> world.network().undoCut(cut.from(), cut.to()));
     }
 }

@@ -18,17 +18,17 @@ import org.junit.jupiter.api.Test;
  */
 class RaftMutationIT {
 
-    private static final Path PAGE = Path.of("docs/internals/raft-testing.md");
-    private static final String BEGIN = "<!-- mutants: begin -->";
-    private static final String END = "<!-- mutants: end -->";
+    private static final Path DOCUMENTATION_PAGE = Path.of("docs/internals/raft-testing.md");
+    private static final String TABLE_BEGIN = "<!-- mutants: begin -->";
+    private static final String TABLE_END = "<!-- mutants: end -->";
     private static final long FIRST_SEED = 1_000;
-    private static final int SEEDS = 500;
+    private static final int MAX_SEEDS = 500;
 
     /** One row of the table in the documentation. */
-    private record Detection(Mutant mutant, int seeds, String invariant) {
+    private record Detection(Mutant mutant, int seedsTried, String invariant) {
         String row() {
             String location = mutant instanceof Mutant.Core core ? "`" + core.file() + "`" : "shell";
-            return "| " + mutant.bug() + " | " + location + " | " + seeds + " | " + invariant + " |";
+            return "| " + mutant.bug() + " | " + location + " | " + seedsTried + " | " + invariant + " |";
         }
     }
 
@@ -36,27 +36,29 @@ class RaftMutationIT {
     @Tag("long")
     void findsEveryDeliberateBug() throws IOException {
         List<Detection> detections = new ArrayList<>();
-        List<String> missed = new ArrayList<>();
+        List<String> undetectedBugs = new ArrayList<>();
         for (Mutant mutant : Mutants.all()) {
-            Detection result = search(mutant);
+            Detection result = runUntilDetected(mutant);
             if (result.invariant().isEmpty()) {
-                missed.add(mutant.bug());
+                undetectedBugs.add(mutant.bug());
             } else {
                 detections.add(result);
             }
         }
         String table = table(detections);
         System.out.println("Raft mutants:\n" + table);
-        assertThat(missed).as("bugs that %d seeds did not find", SEEDS).isEmpty();
+        assertThat(undetectedBugs)
+                .as("bugs that %d seeds did not find", MAX_SEEDS)
+                .isEmpty();
         assertThat(detections).hasSizeGreaterThanOrEqualTo(20);
         if (Boolean.getBoolean("simulation.writeTable")) {
-            Files.writeString(PAGE, replaced(Files.readString(PAGE), table));
+            Files.writeString(DOCUMENTATION_PAGE, withTableReplaced(Files.readString(DOCUMENTATION_PAGE), table));
         }
     }
 
     @Test
     void everyMutantIsDocumented() throws IOException {
-        String page = Files.readString(PAGE);
+        String page = Files.readString(DOCUMENTATION_PAGE);
         assertThat(Mutants.all()).allSatisfy(mutant -> assertThat(page).contains("| " + mutant.bug() + " |"));
     }
 
@@ -64,19 +66,19 @@ class RaftMutationIT {
     void everyMutantsSourceTextOccursExactlyOnce() {
         assertThat(CoreMutants.ALL)
                 .allSatisfy(mutant -> assertThat(mutant.patch().isApplicable())
-                        .as("%s, in %s: %s", mutant.bug(), mutant.file(), mutant.text())
+                        .as("%s, in %s: %s", mutant.bug(), mutant.file(), mutant.originalText())
                         .isTrue());
     }
 
-    private static Detection search(Mutant mutant) {
+    private static Detection runUntilDetected(Mutant mutant) {
         LongFunction<String> trial = trial(mutant);
-        for (int i = 0; i < SEEDS; i++) {
+        for (int i = 0; i < MAX_SEEDS; i++) {
             String invariant = trial.apply(FIRST_SEED + i);
             if (!invariant.isEmpty()) {
                 return new Detection(mutant, i + 1, invariant);
             }
         }
-        return new Detection(mutant, SEEDS, "");
+        return new Detection(mutant, MAX_SEEDS, "");
     }
 
     private static LongFunction<String> trial(Mutant mutant) {
@@ -87,14 +89,15 @@ class RaftMutationIT {
     }
 
     private static String table(List<Detection> detections) {
-        StringBuilder table = new StringBuilder("| Bug | In | Seeds | Violated invariant |\n| --- | --- | --- | --- |\n");
+        StringBuilder table =
+                new StringBuilder("| Bug | In | Seeds | Violated invariant |\n| --- | --- | --- | --- |\n");
         detections.forEach(result -> table.append(result.row()).append('\n'));
         return table.toString();
     }
 
-    private static String replaced(String page, String table) {
-        int begin = page.indexOf(BEGIN) + BEGIN.length();
-        int end = page.indexOf(END);
+    private static String withTableReplaced(String page, String table) {
+        int begin = page.indexOf(TABLE_BEGIN) + TABLE_BEGIN.length();
+        int end = page.indexOf(TABLE_END);
         return page.substring(0, begin) + "\n\n" + table + "\n" + page.substring(end);
     }
 }

@@ -35,7 +35,7 @@ final class RaftProcess {
     private final World world;
     private final SimulatedMachine machine;
     private RaftCore core;
-    private final Application application;
+    private final SimulatedApplier applier;
     private final SnapshotTraffic snapshotTransfers;
     private final Deque<UnsyncedOutput> unsyncedOutputs = new ArrayDeque<>();
     private final Map<Long, Request> pendingProposals = new HashMap<>();
@@ -46,23 +46,23 @@ final class RaftProcess {
     private long lastToken;
     private long lastRequestNumber;
 
-    RaftProcess(World world, SimulatedMachine machine, DurableState durable, long seed) {
+    RaftProcess(World world, SimulatedMachine machine, DurableState durableState, long seed) {
         this.world = world;
         this.machine = machine;
         this.core = new RaftCore(world.plan().settings(), machine.id(), machine.incarnation());
-        this.application = new Application(world, machine);
+        this.applier = new SimulatedApplier(world, machine);
         this.snapshotTransfers = new SnapshotTraffic(world, machine, this);
-        this.state = core.start(durable, machine.clock().nanos(), seed);
+        this.state = core.start(durableState, machine.clock().nanos(), seed);
         world.rules().onStart(machine, state);
-        durable.snapshot().ifPresent(application::restore);
+        durableState.snapshot().ifPresent(applier::restore);
     }
 
     RaftState state() {
         return state;
     }
 
-    Application application() {
-        return application;
+    SimulatedApplier applier() {
+        return applier;
     }
 
     boolean isLeader() {
@@ -75,10 +75,10 @@ final class RaftProcess {
     }
 
     void scheduleNextTick() {
-        machine.deliverLater(TICK, "tick", running -> {
-            running.step(new Input.Tick());
-            running.snapshotTransfers.send();
-            running.scheduleNextTick();
+        machine.deliverLater(TICK, "tick", raftProcess -> {
+            raftProcess.step(new Input.Tick());
+            raftProcess.snapshotTransfers.sendAllDueChunks();
+            raftProcess.scheduleNextTick();
         });
     }
 
@@ -96,16 +96,16 @@ final class RaftProcess {
 
     /** A connection ends when the receiving process exits, so a report never reaches a later process. */
     private void sendLogReport(SimulatedMachine to, boolean wantsAnswer) {
-        LogReport report = state.report();
+        LogReport report = state.logReport();
         Optional<RaftProcess> recipient = to.process();
         world.network()
                 .send(
                         machine.id(),
                         to.id(),
                         report,
-                        () -> to.deliver("receives a log report", report, running -> {
-                            if (recipient.equals(Optional.of(running))) {
-                                running.onReport(machine, report, wantsAnswer);
+                        () -> to.deliver("receives a log report", report, raftProcess -> {
+                            if (recipient.equals(Optional.of(raftProcess))) {
+                                raftProcess.onReport(machine, report, wantsAnswer);
                             }
                         }));
     }
@@ -114,9 +114,9 @@ final class RaftProcess {
         if (state.isRolledBack(report)) {
             machine.takeNewIncarnation();
             core = new RaftCore(world.plan().settings(), machine.id(), machine.incarnation());
-            step(new Input.Renewed());
+            step(new Input.IncarnationRenewed());
         }
-        step(new Input.Reported(from.id(), report));
+        step(new Input.LogReportReceived(from.id(), report));
         if (wantsAnswer) {
             sendLogReport(from, false);
         }
@@ -131,35 +131,35 @@ final class RaftProcess {
     void receive(NodeId from, Incarnation incarnation, Message message) {
         step(new Input.Received(from, incarnation, message));
         if (message instanceof SnapshotAck ack) {
-            snapshotTransfers.acknowledged(from, ack);
+            snapshotTransfers.onAck(from, ack);
         }
     }
 
     void onPersisted(long token) {
         persistedToken = Math.max(persistedToken, token);
-        releaseHeld();
+        releaseSyncedOutputs();
         step(new Input.Persisted(token));
     }
 
     void request(Request request) {
-        long number = ++lastRequestNumber;
+        long requestNumber = ++lastRequestNumber;
         if (request.isRead() && !world.tampering().readsUseReadIndex()) {
-            application.awaitRead(0, request);
+            applier.awaitRead(0, request);
         } else if (request.isRead()) {
-            pendingReads.put(number, request);
-            step(new Input.ReadIndex(number));
+            pendingReads.put(requestNumber, request);
+            step(new Input.ReadIndex(requestNumber));
         } else {
-            pendingProposals.put(number, request);
-            Input.Proposal proposal =
-                    new Input.Proposal(number, request.id(), request.command().encode());
+            pendingProposals.put(requestNumber, request);
+            Input.Proposal proposal = new Input.Proposal(
+                    requestNumber, request.id(), request.command().encode());
             step(new Input.Propose(List.of(proposal), machine.clock().wallMillis()));
         }
     }
 
     void change(Operator operator, io.quorate.raft.core.membership.MembershipChange change) {
-        long number = ++lastRequestNumber;
-        pendingChanges.put(number, operator);
-        step(new Input.ChangeMembership(number, change));
+        long requestNumber = ++lastRequestNumber;
+        pendingChanges.put(requestNumber, operator);
+        step(new Input.ChangeMembership(requestNumber, change));
     }
 
     void transfer(Optional<NodeId> to) {
@@ -184,34 +184,35 @@ final class RaftProcess {
     private void execute(Output output) {
         if (output.token() > lastToken) {
             lastToken = output.token();
-            machine.journal(output.token(), output.writes());
+            machine.writeToJournal(output.token(), output.writes());
         }
         output.sendNow().forEach(this::send);
-        if (!output.sendAfter().isEmpty() || output.restore().isPresent()) {
-            unsyncedOutputs.add(new UnsyncedOutput(output.token(), output.sendAfter(), output.restore()));
-            output.restore().ifPresent(application::expectRestore);
-            releaseHeld();
+        if (!output.sendAfterPersist().isEmpty() || output.snapshotToRestore().isPresent()) {
+            unsyncedOutputs.add(
+                    new UnsyncedOutput(output.token(), output.sendAfterPersist(), output.snapshotToRestore()));
+            output.snapshotToRestore().ifPresent(applier::expectRestore);
+            releaseSyncedOutputs();
         }
-        output.chunk().ifPresent(snapshotTransfers::received);
-        output.applyTo().ifPresent(index -> application.schedule(state.log(), index));
-        snapshotTransfers.stop(output.stopSnapshot());
-        snapshotTransfers.start(output.sendSnapshot());
+        output.chunk().ifPresent(snapshotTransfers::onChunk);
+        output.applyUpToIndex().ifPresent(index -> applier.scheduleApply(state.log(), index));
+        snapshotTransfers.stopTransfers(output.snapshotTransfersToStop());
+        snapshotTransfers.startTransfers(output.snapshotTransfersToStart());
         if (output.wantsSnapshot()) {
             snapshotTransfers.takeSnapshot();
         }
-        output.proposed().forEach(this::onProposalAnswer);
-        output.reads().forEach(this::readAnswered);
-        output.changes().forEach(this::changeAnswered);
+        output.proposalResults().forEach(this::onProposalAnswer);
+        output.reads().forEach(this::onReadAnswer);
+        output.changes().forEach(this::onChangeAnswer);
     }
 
-    private void releaseHeld() {
+    private void releaseSyncedOutputs() {
         while (!unsyncedOutputs.isEmpty() && unsyncedOutputs.peek().token() <= persistedToken) {
-            UnsyncedOutput next = unsyncedOutputs.remove();
-            next.restore().ifPresent(meta -> {
-                application.restore(meta);
+            UnsyncedOutput syncedOutput = unsyncedOutputs.remove();
+            syncedOutput.restore().ifPresent(meta -> {
+                applier.restore(meta);
                 reportAppliedIndex();
             });
-            next.messages().forEach(this::send);
+            syncedOutput.messages().forEach(this::send);
         }
     }
 
@@ -228,39 +229,39 @@ final class RaftProcess {
 
     /** Reports the applied index to the core, and answers the reads that waited for it. */
     void reportAppliedIndex() {
-        machine.deliverLater(0, "applied", running -> {
-            running.application.answerReads();
-            running.step(new Input.Applied(running.application.index()));
+        machine.deliverLater(0, "applied", raftProcess -> {
+            raftProcess.applier.answerReads();
+            raftProcess.step(new Input.Applied(raftProcess.applier.appliedIndex()));
         });
     }
 
-    private void onProposalAnswer(Output.Proposed proposed) {
-        Request request = pendingProposals.remove(proposed.number());
+    private void onProposalAnswer(Output.ProposalResult proposed) {
+        Request request = pendingProposals.remove(proposed.requestNumber());
         if (request == null) {
             throw new SimulationFailure(
                     "responses match their requests", "an answer to an unknown proposal: " + proposed);
         }
-        if (proposed instanceof Output.Proposed.Appended appended) {
-            application.await(appended.index(), appended.term(), request);
-        } else if (proposed instanceof Output.Proposed.Refused refused) {
+        if (proposed instanceof Output.ProposalResult.Appended appended) {
+            applier.awaitProposal(appended.index(), appended.term(), request);
+        } else if (proposed instanceof Output.ProposalResult.Refused refused) {
             request.answer(new Request.Refused(refused.leader()));
         }
     }
 
-    private void readAnswered(Output.ReadAnswer answer) {
-        Request request = pendingReads.remove(answer.context());
+    private void onReadAnswer(Output.ReadAnswer answer) {
+        Request request = pendingReads.remove(answer.readId());
         if (request == null) {
             throw new SimulationFailure("responses match their requests", "an answer to an unknown read: " + answer);
         }
         if (answer instanceof Output.ReadAnswer.Granted granted) {
-            application.awaitRead(granted.index(), request);
+            applier.awaitRead(granted.index(), request);
         } else {
             request.answer(new Request.Refused(state.leader()));
         }
     }
 
-    private void changeAnswered(Output.ChangeAnswer answer) {
-        Operator operator = pendingChanges.remove(answer.number());
+    private void onChangeAnswer(Output.ChangeAnswer answer) {
+        Operator operator = pendingChanges.remove(answer.requestNumber());
         if (operator != null) {
             operator.onChangeAnswer(answer);
         }

@@ -14,13 +14,13 @@ record RegisterCommand(Operation.Kind kind, String key, Optional<String> value, 
      */
     Bytes encode() {
         String text = kind.name().charAt(0) + key + '|' + value.orElse("") + '|' + expected.orElse("");
-        return Bytes.owning(text.getBytes(StandardCharsets.UTF_8));
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     static RegisterCommand decode(Bytes bytes) {
         String text = new String(bytes.unsafeArray(), StandardCharsets.UTF_8);
-        int first = text.indexOf('|');
-        int second = text.indexOf('|', first + 1);
+        int firstSeparator = text.indexOf('|');
+        int secondSeparator = text.indexOf('|', firstSeparator + 1);
         Operation.Kind kind = switch (text.charAt(0)) {
             case 'W' -> Operation.Kind.WRITE;
             case 'C' -> Operation.Kind.CAS;
@@ -29,12 +29,12 @@ record RegisterCommand(Operation.Kind kind, String key, Optional<String> value, 
         };
         return new RegisterCommand(
                 kind,
-                text.substring(1, first),
-                part(text.substring(first + 1, second)),
-                part(text.substring(second + 1)));
+                text.substring(1, firstSeparator),
+                emptyAsAbsent(text.substring(firstSeparator + 1, secondSeparator)),
+                emptyAsAbsent(text.substring(secondSeparator + 1)));
     }
 
-    private static Optional<String> part(String text) {
+    private static Optional<String> emptyAsAbsent(String text) {
         return text.isEmpty() ? Optional.empty() : Optional.of(text);
     }
 }

@@ -15,19 +15,19 @@ import java.util.TreeMap;
 final class RegisterStore {
 
     static final String DONE = "ok";
-    static final String OTHER_VALUE = "other";
+    static final String VALUE_MISMATCH = "other";
 
     /** Keeps requests for longer than a {@link SimulatedClient} retries them. */
-    private static final Sessions NO_SESSIONS = Sessions.limited(240, Duration.ofHours(1));
+    private static final Sessions EMPTY_SESSIONS = Sessions.withLimits(240, Duration.ofHours(1));
 
     private final Map<String, String> registers = new TreeMap<>();
-    private Sessions sessions = NO_SESSIONS;
+    private Sessions sessions = EMPTY_SESSIONS;
 
     /** An incremental checksum, which is equal for equal states. */
     private long checksum;
 
     /** The client's result, and whether the command was executed rather than deduplicated. */
-    record Applied(String answer, boolean first) {}
+    record ApplyResult(String answer, boolean isFirstApplication) {}
 
     Optional<String> value(String key) {
         return Optional.ofNullable(registers.get(key));
@@ -37,28 +37,28 @@ final class RegisterStore {
         return checksum * 31 + sessions.size();
     }
 
-    Applied apply(Entry entry, Entry.Command command, boolean deduplicates) {
-        Optional<Bytes> known = command.request().flatMap(sessions::result);
-        if (known.isPresent() && deduplicates) {
-            return new Applied(text(known.get().unsafeArray()), false);
+    ApplyResult apply(Entry entry, Entry.Command command, boolean deduplicates) {
+        Optional<Bytes> previousResult = command.request().flatMap(sessions::result);
+        if (previousResult.isPresent() && deduplicates) {
+            return new ApplyResult(text(previousResult.get().unsafeArray()), false);
         }
-        String answer = change(RegisterCommand.decode(command.data()));
+        String answer = execute(RegisterCommand.decode(command.data()));
         command.request().ifPresent(request -> remember(request, answer, entry.stampMillis()));
-        return new Applied(answer, true);
+        return new ApplyResult(answer, true);
     }
 
-    private void remember(RequestId request, String answer, long stampMillis) {
-        sessions = sessions.remember(request, bytes(answer), stampMillis);
-        checksum += mix(request.text(), answer);
+    private void remember(RequestId request, String answer, long timestampMillis) {
+        sessions = sessions.withResult(request, bytes(answer), timestampMillis);
+        checksum += hashPair(request.text(), answer);
     }
 
-    private String change(RegisterCommand command) {
+    private String execute(RegisterCommand command) {
         switch (command.kind()) {
             case WRITE -> set(command.key(), command.value());
             case DELETE -> set(command.key(), Optional.empty());
             case CAS -> {
                 if (!value(command.key()).equals(command.expected())) {
-                    return OTHER_VALUE;
+                    return VALUE_MISMATCH;
                 }
                 set(command.key(), command.value());
             }
@@ -68,14 +68,14 @@ final class RegisterStore {
     }
 
     private void set(String key, Optional<String> value) {
-        String before = value.isPresent() ? registers.put(key, value.get()) : registers.remove(key);
-        if (before != null) {
-            checksum -= mix(key, before);
+        String previousValue = value.isPresent() ? registers.put(key, value.get()) : registers.remove(key);
+        if (previousValue != null) {
+            checksum -= hashPair(key, previousValue);
         }
-        value.ifPresent(text -> checksum += mix(key, text));
+        value.ifPresent(text -> checksum += hashPair(key, text));
     }
 
-    private static long mix(String key, String value) {
+    private static long hashPair(String key, String value) {
         long mixed = (key.hashCode() * 31L + value.hashCode()) * 0x9E3779B97F4A7C15L;
         return mixed ^ (mixed >>> 29);
     }
@@ -85,35 +85,35 @@ final class RegisterStore {
         StringBuilder text = new StringBuilder().append(checksum).append('\n');
         registers.forEach(
                 (key, value) -> text.append(key).append('=').append(value).append('\n'));
-        byte[] head = bytes(text.append('\n').toString()).unsafeArray();
-        byte[] tail = sessions.encode().unsafeArray();
-        byte[] snapshotBytes = Arrays.copyOf(head, head.length + tail.length);
-        System.arraycopy(tail, 0, snapshotBytes, head.length, tail.length);
-        return Bytes.owning(snapshotBytes);
+        byte[] registerBytes = bytes(text.append('\n').toString()).unsafeArray();
+        byte[] sessionBytes = sessions.encode().unsafeArray();
+        byte[] snapshotBytes = Arrays.copyOf(registerBytes, registerBytes.length + sessionBytes.length);
+        System.arraycopy(sessionBytes, 0, snapshotBytes, registerBytes.length, sessionBytes.length);
+        return Bytes.wrap(snapshotBytes);
     }
 
     static RegisterStore restore(Bytes snapshot) {
         byte[] snapshotBytes = snapshot.unsafeArray();
-        int end = 1;
-        while (snapshotBytes[end - 1] != '\n' || snapshotBytes[end] != '\n') {
-            end++;
+        int registersEnd = 1;
+        while (snapshotBytes[registersEnd - 1] != '\n' || snapshotBytes[registersEnd] != '\n') {
+            registersEnd++;
         }
         RegisterStore store = new RegisterStore();
-        String[] lines = text(Arrays.copyOf(snapshotBytes, end)).split("\n", -1);
+        String[] lines = text(Arrays.copyOf(snapshotBytes, registersEnd)).split("\n", -1);
         for (int i = 1; i < lines.length; i++) {
-            int equals = lines[i].indexOf('=');
-            if (equals > 0) {
-                store.registers.put(lines[i].substring(0, equals), lines[i].substring(equals + 1));
+            int separatorIndex = lines[i].indexOf('=');
+            if (separatorIndex > 0) {
+                store.registers.put(lines[i].substring(0, separatorIndex), lines[i].substring(separatorIndex + 1));
             }
         }
         store.checksum = Long.parseLong(lines[0]);
-        store.sessions =
-                NO_SESSIONS.decoded(Bytes.owning(Arrays.copyOfRange(snapshotBytes, end + 1, snapshotBytes.length)));
+        store.sessions = EMPTY_SESSIONS.decodeWithSameLimits(
+                Bytes.wrap(Arrays.copyOfRange(snapshotBytes, registersEnd + 1, snapshotBytes.length)));
         return store;
     }
 
     private static Bytes bytes(String text) {
-        return Bytes.owning(text.getBytes(StandardCharsets.UTF_8));
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String text(byte[] bytes) {

@@ -9,34 +9,34 @@ import java.util.List;
  */
 final class Registers {
 
-    private static final int MAX_UNKNOWN = 5;
+    private static final int MAX_UNKNOWN_OUTCOMES = 5;
 
     private final List<Integer> generations = new ArrayList<>();
-    private final List<Integer> unknown = new ArrayList<>();
+    private final List<Integer> unknownOutcomeCounts = new ArrayList<>();
 
-    Registers(int keys) {
-        for (int i = 0; i < keys; i++) {
+    Registers(int keyCount) {
+        for (int i = 0; i < keyCount; i++) {
             generations.add(0);
-            unknown.add(0);
+            unknownOutcomeCounts.add(0);
         }
     }
 
-    String pick(SeededRandom random) {
-        int number = random.below(generations.size());
-        return name(number);
+    String pickKey(SeededRandom random) {
+        int keyIndex = random.nextInt(generations.size());
+        return keyName(keyIndex);
     }
 
-    private String name(int number) {
-        return "k" + number + "." + generations.get(number);
+    private String keyName(int keyIndex) {
+        return "k" + keyIndex + "." + generations.get(keyIndex);
     }
 
-    void unknownOutcome(String key) {
-        for (int number = 0; number < generations.size(); number++) {
-            if (name(number).equals(key)) {
-                unknown.set(number, unknown.get(number) + 1);
-                if (unknown.get(number) > MAX_UNKNOWN) {
-                    unknown.set(number, 0);
-                    generations.set(number, generations.get(number) + 1);
+    void recordUnknownOutcome(String key) {
+        for (int keyIndex = 0; keyIndex < generations.size(); keyIndex++) {
+            if (keyName(keyIndex).equals(key)) {
+                unknownOutcomeCounts.set(keyIndex, unknownOutcomeCounts.get(keyIndex) + 1);
+                if (unknownOutcomeCounts.get(keyIndex) > MAX_UNKNOWN_OUTCOMES) {
+                    unknownOutcomeCounts.set(keyIndex, 0);
+                    generations.set(keyIndex, generations.get(keyIndex) + 1);
                 }
             }
         }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** One attempt by a client to run an operation on one node. */
-record Request(RegisterCommand command, Optional<RequestId> id, Consumer<Answer> reply) {
+record Request(RegisterCommand command, Optional<RequestId> id, Consumer<Answer> replyHandler) {
 
     sealed interface Answer {}
 
@@ -21,7 +21,7 @@ record Request(RegisterCommand command, Optional<RequestId> id, Consumer<Answer>
     }
 
     void answer(Answer answer) {
-        reply.accept(answer);
+        replyHandler.accept(answer);
     }
 
     @Override

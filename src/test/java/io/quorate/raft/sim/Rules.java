@@ -10,69 +10,69 @@ import io.quorate.raft.core.log.SnapshotMeta;
 /** Checks Raft's invariants as events happen, with a global view of all machines. */
 final class Rules {
 
-    private final DurabilityRules durability;
-    private final ElectionRules elections;
-    private final LeaseRules leases;
-    private final LogRules logs;
-    private final CommitRules commits;
-    private final MembershipRules memberships;
-    private final StateRules states;
+    private final DurabilityRules durabilityRules;
+    private final ElectionRules electionRules;
+    private final LeaseRules leaseRules;
+    private final LogRules logRules;
+    private final CommitRules commitRules;
+    private final MembershipRules membershipRules;
+    private final StateRules stateRules;
 
     Rules(World world) {
-        durability = new DurabilityRules();
-        elections = new ElectionRules();
-        leases = new LeaseRules(world);
-        logs = new LogRules();
-        commits = new CommitRules(world);
-        memberships = new MembershipRules();
-        states = new StateRules(commits);
+        durabilityRules = new DurabilityRules();
+        electionRules = new ElectionRules();
+        leaseRules = new LeaseRules(world);
+        logRules = new LogRules();
+        commitRules = new CommitRules(world);
+        membershipRules = new MembershipRules();
+        stateRules = new StateRules(commitRules);
     }
 
-    StateRules states() {
-        return states;
+    StateRules stateRules() {
+        return stateRules;
     }
 
-    CommitRules commits() {
-        return commits;
+    CommitRules commitRules() {
+        return commitRules;
     }
 
     void onStart(SimulatedMachine machine, RaftState state) {
-        durability.onStart(machine, state);
-        leases.onStart(machine);
+        durabilityRules.onStart(machine, state);
+        leaseRules.onStart(machine);
     }
 
     void onStep(SimulatedMachine machine, RaftState before, RaftState after, Input input, Output output) {
-        elections.onStep(machine, before, after);
-        leases.onStep(machine, before, after, input, output);
-        logs.onStep(machine, before, after, output);
-        memberships.onStep(machine, before, after, output);
-        commits.onStep(machine, before, after);
+        electionRules.onStep(machine, before, after);
+        leaseRules.onStep(machine, before, after, input, output);
+        logRules.onStep(machine, before, after, output);
+        membershipRules.onStep(machine, before, after, output);
+        commitRules.onStep(machine, before, after);
     }
 
     void onSend(SimulatedMachine machine, Output.Outbound outbound) {
-        durability.onSend(machine, outbound);
-        elections.onSend(machine, outbound);
+        durabilityRules.onSend(machine, outbound);
+        electionRules.onSend(machine, outbound);
     }
 
     void onSync(SimulatedMachine machine, DurableState before, DurableState after) {
-        durability.onSync(machine, before, after);
+        durabilityRules.onSync(machine, before, after);
     }
 
     void onApply(
             SimulatedMachine machine,
-            long indexBefore,
+            long previousAppliedIndex,
             Entry entry,
             RegisterStore store,
             String answer,
-            boolean firstEffect) {
-        states.onApply(machine, indexBefore, entry, store, answer, firstEffect);
+            boolean isFirstApplication) {
+        stateRules.onApply(machine, previousAppliedIndex, entry, store, answer, isFirstApplication);
     }
 
     void onRestore(SimulatedMachine machine, SnapshotMeta meta, RegisterStore store) {
-        states.onRestore(machine, meta, store);
+        stateRules.onRestore(machine, meta, store);
     }
 
     void afterEvent() {
-        leases.afterEvent();
+        leaseRules.afterEvent();
     }
 }

@@ -8,20 +8,23 @@ final class Schedule {
     /**
      * A scheduled event.
      *
-     * @param at nanoseconds of virtual time, without clock drift, since the simulation began
+     * @param timeNanos nanoseconds of virtual time, without clock drift, since the simulation began
      * @param component the machine, link or client
      * @param detail printed if the run fails; must be immutable
      */
-    record Event(long at, long number, String component, String eventName, Object detail, Runnable action)
+    record Event(
+            long timeNanos, long sequenceNumber, String component, String eventName, Object detail, Runnable action)
             implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
-            return at != other.at ? Long.compare(at, other.at) : Long.compare(number, other.number);
+            return timeNanos != other.timeNanos
+                    ? Long.compare(timeNanos, other.timeNanos)
+                    : Long.compare(sequenceNumber, other.sequenceNumber);
         }
 
         @Override
         public String toString() {
-            return String.format("%12.6f s  %-10s %-14s %s", at / 1e9, component, eventName, detail);
+            return String.format("%12.6f s  %-10s %-14s %s", timeNanos / 1e9, component, eventName, detail);
         }
     }
 
@@ -38,18 +41,18 @@ final class Schedule {
         return now;
     }
 
-    void after(long delayNanos, String component, String eventName, Runnable action) {
-        after(delayNanos, component, eventName, NO_DETAIL, action);
+    void runAfter(long delayNanos, String component, String eventName, Runnable action) {
+        runAfter(delayNanos, component, eventName, NO_DETAIL, action);
     }
 
-    void after(long delayNanos, String component, String eventName, Object detail, Runnable action) {
+    void runAfter(long delayNanos, String component, String eventName, Object detail, Runnable action) {
         events.add(new Event(now + delayNanos, nextEventNumber++, component, eventName, detail, action));
     }
 
     /** Advances the time to the next event and returns it. The queue is never empty, because ticks repeat forever. */
-    Event next() {
+    Event advanceToNextEvent() {
         Event event = events.remove();
-        now = event.at();
+        now = event.timeNanos();
         return event;
     }
 }

@@ -9,9 +9,9 @@ final class SeededRandom {
 
     private final SplittableRandom random;
 
-    SeededRandom(long seed, String stream) {
+    SeededRandom(long seed, String streamName) {
         // SplittableRandom mixes its seed well, and String.hashCode is the same on every machine.
-        this.random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + stream.hashCode());
+        this.random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + streamName.hashCode());
     }
 
     /** Returns true with the given probability. */
@@ -20,7 +20,7 @@ final class SeededRandom {
     }
 
     /** From 0, inclusive, to the bound, exclusive. */
-    int below(int bound) {
+    int nextInt(int bound) {
         return random.nextInt(bound);
     }
 

@@ -9,13 +9,13 @@ record SeededRun(long seed, Optional<Simulation.Outcome> outcome, Optional<Failu
      * A violated invariant.
      *
      * @param invariant the invariant's name
-     * @param event the number of the event that violated it
+     * @param eventNumber the number of the event that violated it
      * @param report the trace, the plan and how to reproduce the run
      */
-    record Failure(String invariant, long event, String report) {}
+    record Failure(String invariant, long eventNumber, String report) {}
 
-    static SeededRun of(long seed, int chaosEvents, Tampering tampering) {
-        return of(SimulationPlan.of(seed, chaosEvents), tampering);
+    static SeededRun of(long seed, int faultPhaseEvents, Tampering tampering) {
+        return of(SimulationPlan.of(seed, faultPhaseEvents), tampering);
     }
 
     static SeededRun of(SimulationPlan plan, Tampering tampering) {
@@ -30,13 +30,13 @@ record SeededRun(long seed, Optional<Simulation.Outcome> outcome, Optional<Failu
     }
 
     private static SeededRun failed(SimulationPlan plan, Simulation simulation, String invariant, Throwable e) {
-        Failure failure = new Failure(invariant, simulation.events(), report(plan, simulation, e));
+        Failure failure = new Failure(invariant, simulation.eventCount(), report(plan, simulation, e));
         return new SeededRun(plan.seed(), Optional.empty(), Optional.of(failure));
     }
 
     private static String report(SimulationPlan plan, Simulation simulation, Throwable e) {
         StringBuilder text = new StringBuilder();
-        text.append("seed ").append(plan.seed()).append(", event ").append(simulation.events());
+        text.append("seed ").append(plan.seed()).append(", event ").append(simulation.eventCount());
         text.append("\n").append(e instanceof SimulationFailure ? e.getMessage() : e.toString());
         text.append("\n\nthe last events:\n").append(simulation.trace());
         text.append("\n\n")
@@ -62,7 +62,7 @@ record SeededRun(long seed, Optional<Simulation.Outcome> outcome, Optional<Failu
         text.append("to reproduce: -Dsimulation.firstSeed=")
                 .append(plan.seed())
                 .append(" -Dsimulation.seeds=1 -Dsimulation.events=")
-                .append(plan.chaosEvents());
+                .append(plan.faultPhaseEvents());
         return text.append("\nseed ")
                 .append(plan.seed())
                 .append(": ")

@@ -19,8 +19,8 @@ final class ShellMutants {
                 @Override
                 public List<Write> writes(List<Write> writes) {
                     return writes.stream()
-                            .map(write -> write instanceof Write.HardState hard
-                                    ? new Write.HardState(hard.term(), Optional.empty())
+                            .map(write -> write instanceof Write.HardState hardState
+                                    ? new Write.HardState(hardState.term(), Optional.empty())
                                     : write)
                             .toList();
                 }
@@ -35,17 +35,17 @@ final class ShellMutants {
             }),
             new Mutant.Shell("vote forgotten by a restart", new Tampering() {
                 @Override
-                public DurableState recovered(DurableState durable) {
+                public DurableState recoveredState(DurableState durable) {
                     return new DurableState(durable.term(), Optional.empty(), durable.snapshot(), durable.log());
                 }
             }),
             new Mutant.Shell("all messages sent before their writes are durable", new Tampering() {
                 @Override
                 public Output output(RaftState before, RaftState after, Input input, Output output) {
-                    return sendingAllNow(output);
+                    return withAllMessagesSentImmediately(output);
                 }
             }),
-            new Mutant.Shell("lease kept after stepping down", new KeptLease()),
+            new Mutant.Shell("lease kept after stepping down", new StaleLeaseTampering()),
             new Mutant.Shell("repeated request takes effect twice", new Tampering() {
                 @Override
                 public boolean remembersRequests() {
@@ -79,36 +79,36 @@ final class ShellMutants {
 
     private ShellMutants() {}
 
-    private static Output sendingAllNow(Output output) {
-        List<Output.Outbound> all = new ArrayList<>(output.sendNow());
-        all.addAll(output.sendAfter());
+    private static Output withAllMessagesSentImmediately(Output output) {
+        List<Output.Outbound> allMessages = new ArrayList<>(output.sendNow());
+        allMessages.addAll(output.sendAfterPersist());
         return new Output(
                 output.token(),
                 output.writes(),
-                all,
+                allMessages,
                 List.of(),
-                output.applyTo(),
-                output.restore(),
+                output.applyUpToIndex(),
+                output.snapshotToRestore(),
                 output.chunk(),
-                output.sendSnapshot(),
-                output.stopSnapshot(),
+                output.snapshotTransfersToStart(),
+                output.snapshotTransfersToStop(),
                 output.wantsSnapshot(),
                 output.leadership(),
-                output.proposed(),
+                output.proposalResults(),
                 output.reads(),
                 output.changes(),
                 output.transfers());
     }
 
     /** Trusts the last lease that it saw, even after the node has stepped down. */
-    private static final class KeptLease implements Tampering {
+    private static final class StaleLeaseTampering implements Tampering {
         private final Map<RaftProcess, Long> leases = new WeakHashMap<>();
 
         @Override
         public boolean claimsLeadership(RaftProcess raftProcess, long nowNanos) {
-            raftProcess.state().leaseUntilNanos().ifPresent(until -> leases.put(raftProcess, until));
-            Long until = leases.get(raftProcess);
-            return until != null && nowNanos < until;
+            raftProcess.state().leaseUntilNanos().ifPresent(leaseExpiry -> leases.put(raftProcess, leaseExpiry));
+            Long leaseExpiry = leases.get(raftProcess);
+            return leaseExpiry != null && nowNanos < leaseExpiry;
         }
     }
 }

@@ -20,15 +20,15 @@ final class SimulatedClient {
     private static final class PendingOperation {
         private final long id;
         private final RegisterCommand command;
-        private final long call;
+        private final long callTime;
         private int attempts;
         /** An attempt timed out and may still take effect. */
-        private boolean uncertain;
+        private boolean mayHaveTakenEffect;
 
-        PendingOperation(long id, RegisterCommand command, long call) {
+        PendingOperation(long id, RegisterCommand command, long callTime) {
             this.id = id;
             this.command = command;
-            this.call = call;
+            this.callTime = callTime;
         }
     }
 
@@ -36,7 +36,7 @@ final class SimulatedClient {
     private final Clients clients;
     private final String name;
     private final SeededRandom random;
-    private @Nullable PendingOperation pending;
+    private @Nullable PendingOperation pendingOperation;
     private Optional<NodeId> leader = Optional.empty();
     private Optional<String> lastSeenValue = Optional.empty();
 
@@ -48,12 +48,12 @@ final class SimulatedClient {
     }
 
     boolean isIdle() {
-        return pending == null;
+        return pendingOperation == null;
     }
 
     void scheduleNextOperation() {
-        world.schedule().after(random.exponential(MEAN_THINK_TIME), name, "begins an operation", () -> {
-            if (clients.isOpen()) {
+        world.schedule().runAfter(random.exponential(MEAN_THINK_TIME), name, "begins an operation", () -> {
+            if (clients.acceptsNewOperations()) {
                 begin();
             }
         });
@@ -63,52 +63,59 @@ final class SimulatedClient {
         long id = clients.nextId();
         PendingOperation operation =
                 new PendingOperation(id, randomCommand(id), world.schedule().now());
-        pending = operation;
+        pendingOperation = operation;
         attempt(operation);
     }
 
     private RegisterCommand randomCommand(long id) {
-        String key = clients.registers().pick(random);
-        int kind = random.below(10);
+        String key = clients.registers().pickKey(random);
+        int roll = random.nextInt(10);
         Optional<String> value = Optional.of("v" + id);
-        if (kind < 4) {
+        if (roll < 4) {
             return new RegisterCommand(Operation.Kind.READ, key, Optional.empty(), Optional.empty());
-        } else if (kind < 7) {
+        } else if (roll < 7) {
             return new RegisterCommand(Operation.Kind.WRITE, key, value, Optional.empty());
-        } else if (kind < 9) {
+        } else if (roll < 9) {
             return new RegisterCommand(Operation.Kind.CAS, key, value, lastSeenValue);
         }
         return new RegisterCommand(Operation.Kind.DELETE, key, Optional.empty(), Optional.empty());
     }
 
     private void attempt(PendingOperation operation) {
-        int number = ++operation.attempts;
+        int attemptNumber = ++operation.attempts;
         boolean isRead = operation.command.kind() == Operation.Kind.READ;
         SimulatedMachine target = target(isRead);
         Optional<RequestId> id = isRead ? Optional.empty() : Optional.of(new RequestId(name + "-" + operation.id));
-        Request request =
-                new Request(operation.command, id, answer -> sendResponse(operation, number, target.id(), answer));
+        Request request = new Request(
+                operation.command, id, answer -> sendResponse(operation, attemptNumber, target.id(), answer));
         sendRequest(target, request);
         if (!isRead && !world.isHealed() && world.plan().has(Fault.DUPLICATION) && random.chance(0.05)) {
             sendRequest(target, request);
         }
-        world.schedule().after(ATTEMPT_TIMEOUT, name, "attempt times out", number, () -> onTimeout(operation, number));
+        world.schedule()
+                .runAfter(
+                        ATTEMPT_TIMEOUT,
+                        name,
+                        "attempt times out",
+                        attemptNumber,
+                        () -> onTimeout(operation, attemptNumber));
     }
 
     private void sendRequest(SimulatedMachine target, Request request) {
-        if (!isLost()) {
+        if (!shouldDropMessage()) {
             world.schedule()
-                    .after(
+                    .runAfter(
                             random.between(100_000, 5 * Schedule.MILLI),
                             name,
                             "sends a request to " + target.id(),
                             request,
-                            () -> target.deliver("receives a request", request, running -> running.request(request)));
+                            () -> target.deliver(
+                                    "receives a request", request, raftProcess -> raftProcess.request(request)));
         }
     }
 
-    private boolean isLost() {
-        return !world.isHealed() && world.plan().has(Fault.LOSS) && random.chance(0.03);
+    private boolean shouldDropMessage() {
+        return !world.isHealed() && world.plan().has(Fault.MESSAGE_LOSS) && random.chance(0.03);
     }
 
     private SimulatedMachine target(boolean isRead) {
@@ -119,52 +126,52 @@ final class SimulatedClient {
         return random.pick(machines);
     }
 
-    private void sendResponse(PendingOperation operation, int number, NodeId from, Request.Answer answer) {
-        if (!isLost()) {
+    private void sendResponse(PendingOperation operation, int attemptNumber, NodeId from, Request.Answer answer) {
+        if (!shouldDropMessage()) {
             world.schedule()
-                    .after(
+                    .runAfter(
                             random.between(100_000, 5 * Schedule.MILLI),
                             name,
                             "receives a response",
                             answer,
-                            () -> onResponse(operation, number, from, answer));
+                            () -> onResponse(operation, attemptNumber, from, answer));
         }
     }
 
-    private void onResponse(PendingOperation operation, int number, NodeId from, Request.Answer answer) {
-        if (pending != operation) {
+    private void onResponse(PendingOperation operation, int attemptNumber, NodeId from, Request.Answer answer) {
+        if (pendingOperation != operation) {
             return;
         }
         if (answer instanceof Request.Done done) {
             leader = leader.or(() -> Optional.of(from));
             finish(operation, from, Operation.Result.OK, Optional.of(done));
-        } else if (answer instanceof Request.Refused refused && number == operation.attempts) {
+        } else if (answer instanceof Request.Refused refused && attemptNumber == operation.attempts) {
             leader = refused.leader();
-            retryAfter(operation, number, random.between(5, 60) * Schedule.MILLI);
+            retryAfter(operation, attemptNumber, random.between(5, 60) * Schedule.MILLI);
         }
     }
 
-    private void onTimeout(PendingOperation operation, int number) {
-        if (pending == operation && number == operation.attempts) {
-            operation.uncertain = true;
+    private void onTimeout(PendingOperation operation, int attemptNumber) {
+        if (pendingOperation == operation && attemptNumber == operation.attempts) {
+            operation.mayHaveTakenEffect = true;
             leader = Optional.empty();
-            retryAfter(operation, number, 0);
+            retryAfter(operation, attemptNumber, 0);
         }
     }
 
-    private void retryAfter(PendingOperation operation, int number, long delay) {
-        boolean isPastDeadline = world.schedule().now() + delay > operation.call + OPERATION_TIMEOUT;
+    private void retryAfter(PendingOperation operation, int attemptNumber, long delay) {
+        boolean isPastDeadline = world.schedule().now() + delay > operation.callTime + OPERATION_TIMEOUT;
         if (isPastDeadline && !world.isHealed()) {
-            boolean unknown = operation.uncertain;
+            boolean isOutcomeUnknown = operation.mayHaveTakenEffect;
             finish(
                     operation,
                     new NodeId("none"),
-                    unknown ? Operation.Result.UNKNOWN : Operation.Result.NO,
+                    isOutcomeUnknown ? Operation.Result.UNKNOWN : Operation.Result.NO,
                     Optional.empty());
             return;
         }
-        world.schedule().after(delay, name, "tries again", operation.id, () -> {
-            if (pending == operation && number == operation.attempts) {
+        world.schedule().runAfter(delay, name, "tries again", operation.id, () -> {
+            if (pendingOperation == operation && attemptNumber == operation.attempts) {
                 attempt(operation);
             }
         });
@@ -173,7 +180,7 @@ final class SimulatedClient {
     private void finish(PendingOperation operation, NodeId node, Operation.Result result, Optional<Request.Done> done) {
         RegisterCommand command = operation.command;
         boolean isRead = command.kind() == Operation.Kind.READ;
-        Optional<String> read = isRead ? done.flatMap(Request.Done::value) : Optional.empty();
+        Optional<String> readValue = isRead ? done.flatMap(Request.Done::value) : Optional.empty();
         boolean applied = isRead || done.isEmpty() || done.get().text().equals(RegisterStore.DONE);
         clients.record(new Operation(
                 operation.id,
@@ -183,25 +190,26 @@ final class SimulatedClient {
                 command.key(),
                 command.value(),
                 command.expected(),
-                operation.call,
+                operation.callTime,
                 world.schedule().now(),
                 result,
-                read,
+                readValue,
                 applied));
         if (done.isPresent() && !isRead) {
             world.rules()
-                    .states()
-                    .acknowledged(name + "-" + operation.id, done.get().text());
+                    .stateRules()
+                    .checkAcknowledged(name + "-" + operation.id, done.get().text());
         }
-        lastSeenValue = isRead && done.isPresent() ? read : applied ? command.value() : lastSeenValue;
-        pending = null;
+        lastSeenValue = isRead && done.isPresent() ? readValue : applied ? command.value() : lastSeenValue;
+        pendingOperation = null;
         scheduleNextOperation();
     }
 
     /** Describes the pending operation, for failure reports. */
     @Override
     public String toString() {
-        PendingOperation current = pending;
-        return name + (current == null ? " idle" : " waits for " + current.command + " since " + current.call / 1e9);
+        PendingOperation current = pendingOperation;
+        return name
+                + (current == null ? " idle" : " waits for " + current.command + " since " + current.callTime / 1e9);
     }
 }

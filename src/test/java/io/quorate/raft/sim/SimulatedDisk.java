@@ -11,77 +11,77 @@ import java.util.List;
  */
 final class SimulatedDisk {
 
-    private DurableState durable;
-    private List<Write> syncing = List.of();
-    private List<Write> collecting = new ArrayList<>();
+    private DurableState durableState;
+    private List<Write> syncingWrites = List.of();
+    private List<Write> queuedWrites = new ArrayList<>();
     private long syncingToken;
-    private long collectingToken;
-    private boolean busy;
+    private long queuedToken;
+    private boolean isSyncing;
 
     SimulatedDisk() {
         this(DurableState.EMPTY);
     }
 
-    SimulatedDisk(DurableState durable) {
-        this.durable = durable;
+    SimulatedDisk(DurableState durableState) {
+        this.durableState = durableState;
     }
 
     /** The state that is certain to survive a crash. */
-    DurableState durable() {
-        return durable;
+    DurableState durableState() {
+        return durableState;
     }
 
-    void collect(long token, List<Write> writes) {
-        collecting.addAll(writes);
-        collectingToken = token;
+    void queue(long token, List<Write> writes) {
+        queuedWrites.addAll(writes);
+        queuedToken = token;
     }
 
-    boolean isBusy() {
-        return busy;
+    boolean isSyncing() {
+        return isSyncing;
     }
 
     /** Whether all writes are durable. */
     boolean isIdle() {
-        return !busy && collecting.isEmpty();
+        return !isSyncing && queuedWrites.isEmpty();
     }
 
     /** Starts syncing the queued writes. */
     void beginSync() {
-        busy = true;
-        syncing = collecting;
-        syncingToken = collectingToken;
-        collecting = new ArrayList<>();
+        isSyncing = true;
+        syncingWrites = queuedWrites;
+        syncingToken = queuedToken;
+        queuedWrites = new ArrayList<>();
     }
 
     /** Completes the sync, and returns the token that is now durable. */
     long finishSync() {
-        busy = false;
-        durable = apply(durable, syncing);
-        syncing = List.of();
+        isSyncing = false;
+        durableState = apply(durableState, syncingWrites);
+        syncingWrites = List.of();
         return syncingToken;
     }
 
     boolean hasWritesAfter(long persistedToken) {
-        return collectingToken > persistedToken;
+        return queuedToken > persistedToken;
     }
 
     /**
      * Discards the pending writes.
      *
-     * @param batchesKept how many pending batches reach the disk anyway: 0, 1 (the batch being synced) or 2
+     * @param survivingBatches how many pending batches reach the disk anyway: 0, 1 (the batch being synced) or 2
      */
-    void crash(int batchesKept) {
-        if (batchesKept > 0) {
-            durable = apply(durable, syncing);
+    void crash(int survivingBatches) {
+        if (survivingBatches > 0) {
+            durableState = apply(durableState, syncingWrites);
         }
-        if (batchesKept > 1) {
-            durable = apply(durable, collecting);
+        if (survivingBatches > 1) {
+            durableState = apply(durableState, queuedWrites);
         }
-        busy = false;
-        syncing = List.of();
-        collecting = new ArrayList<>();
+        isSyncing = false;
+        syncingWrites = List.of();
+        queuedWrites = new ArrayList<>();
         syncingToken = 0;
-        collectingToken = 0;
+        queuedToken = 0;
     }
 
     private static DurableState apply(DurableState before, List<Write> writes) {

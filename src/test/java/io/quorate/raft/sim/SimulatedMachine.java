@@ -48,13 +48,13 @@ final class SimulatedMachine {
         this.world = world;
         this.id = id;
         this.random = new SeededRandom(world.plan().seed(), "machine " + id);
-        SeededRandom clocks = new SeededRandom(world.plan().seed(), "clock of " + id);
-        boolean drifts = world.plan().has(Fault.CLOCK_RATE);
-        boolean skewed = world.plan().has(Fault.WALL_CLOCK);
+        SeededRandom clockRandom = new SeededRandom(world.plan().seed(), "clock of " + id);
+        boolean hasClockDrift = world.plan().has(Fault.CLOCK_DRIFT);
+        boolean hasWallClockSkew = world.plan().has(Fault.WALL_CLOCK_SKEW);
         this.clock = new Clock(
                 world.schedule(),
-                drifts ? clocks.nextDouble(0.99, 1.01) : 1,
-                skewed ? clocks.between(-36_000_000, 36_000_000) : 0);
+                hasClockDrift ? clockRandom.nextDouble(0.99, 1.01) : 1,
+                hasWallClockSkew ? clockRandom.between(-36_000_000, 36_000_000) : 0);
         this.incarnation = newIncarnation();
         this.meanSyncTime = world.plan().syncMillis() * Schedule.MILLI;
     }
@@ -94,37 +94,37 @@ final class SimulatedMachine {
     }
 
     /** The current and former disk states of the given incarnation. */
-    Stream<DurableState> durable(Incarnation wantedIncarnation) {
-        return Stream.concat(Stream.of(new FormerDisk(incarnation, disk.durable())), formerDisks.stream())
-                .filter(each -> each.incarnation().equals(wantedIncarnation))
+    Stream<DurableState> durableStates(Incarnation wantedIncarnation) {
+        return Stream.concat(Stream.of(new FormerDisk(incarnation, disk.durableState())), formerDisks.stream())
+                .filter(diskState -> diskState.incarnation().equals(wantedIncarnation))
                 .map(FormerDisk::durable);
     }
 
     /** Lets the node bootstrap the cluster whenever its log is empty. */
     void allowBootstrap(Configuration configuration) {
         bootstrapConfiguration = Optional.of(configuration);
-        deliver("may bootstrap", running -> running.bootstrap(configuration));
+        deliver("may bootstrap", process -> process.bootstrap(configuration));
     }
 
     void start() {
         clock.boot(random.between(1, 1_000_000_000_000L));
-        DurableState recoveredState = world.tampering().recovered(disk.durable());
-        RaftProcess started = new RaftProcess(world, this, recoveredState, random.nextLong());
-        raftProcess = started;
-        started.scheduleNextTick();
+        DurableState recoveredState = world.tampering().recoveredState(disk.durableState());
+        RaftProcess newProcess = new RaftProcess(world, this, recoveredState, random.nextLong());
+        raftProcess = newProcess;
+        newProcess.scheduleNextTick();
         if (world.plan().has(Fault.ROLLBACK)) {
-            started.rejoin();
+            newProcess.rejoin();
         }
-        bootstrapConfiguration.ifPresent(started::bootstrap);
+        bootstrapConfiguration.ifPresent(newProcess::bootstrap);
     }
 
     /** Kills the process. The disk keeps a random prefix of the pending batches. */
     void crash() {
         if (raftProcess != null) {
             raftProcess = null;
-            DurableState before = disk.durable();
-            disk.crash(random.below(3));
-            world.rules().onSync(this, before, disk.durable());
+            DurableState stateBefore = disk.durableState();
+            disk.crash(random.nextInt(3));
+            world.rules().onSync(this, stateBefore, disk.durableState());
         }
         paused = false;
         backlog = new ArrayList<>();
@@ -133,21 +133,21 @@ final class SimulatedMachine {
     /** Replaces the disk with an empty one, under a new incarnation. */
     void wipe() {
         crash();
-        formerDisks.add(new FormerDisk(incarnation, disk.durable()));
+        formerDisks.add(new FormerDisk(incarnation, disk.durableState()));
         incarnation = newIncarnation();
         disk = new SimulatedDisk();
         snapshots = new TreeMap<>();
         bootstrapConfiguration = Optional.empty();
     }
 
-    DiskCopy copy() {
-        return new DiskCopy(incarnation, disk.durable(), new TreeMap<>(snapshots));
+    DiskCopy copyDisk() {
+        return new DiskCopy(incarnation, disk.durableState(), new TreeMap<>(snapshots));
     }
 
     /** Restores the copy. Nothing on the disk tells the next process about the rollback. */
     void rollBack(DiskCopy copy) {
         crash();
-        formerDisks.add(new FormerDisk(incarnation, disk.durable()));
+        formerDisks.add(new FormerDisk(incarnation, disk.durableState()));
         disk = new SimulatedDisk(copy.durable());
         snapshots = new TreeMap<>(copy.snapshots());
     }
@@ -158,7 +158,7 @@ final class SimulatedMachine {
                 formerDisks.stream().anyMatch(former -> former.incarnation().equals(incarnation)),
                 "only a rolled-back node is readmitted",
                 () -> id + " is told to take a new incarnation, but was not rolled back");
-        formerDisks.add(new FormerDisk(incarnation, disk.durable()));
+        formerDisks.add(new FormerDisk(incarnation, disk.durableState()));
         incarnation = newIncarnation();
         incarnationChanges++;
     }
@@ -178,9 +178,9 @@ final class SimulatedMachine {
     /** Delivers all events queued during the pause, before any later event. */
     void resume() {
         paused = false;
-        List<QueuedEvent> queued = backlog;
+        List<QueuedEvent> queuedEvents = backlog;
         backlog = new ArrayList<>();
-        for (QueuedEvent event : queued) {
+        for (QueuedEvent event : queuedEvents) {
             world.trace().add("                after the pause: " + id + " " + event.eventName());
             deliver(event.eventName(), event.detail(), event.action());
             world.rules().afterEvent();
@@ -208,7 +208,7 @@ final class SimulatedMachine {
     void deliverLater(long delay, String eventName, Object detail, Consumer<RaftProcess> action) {
         RaftProcess recipient = raftProcess;
         if (recipient != null) {
-            world.schedule().after(delay, id.text(), eventName, detail, () -> {
+            world.schedule().runAfter(delay, id.text(), eventName, detail, () -> {
                 if (raftProcess == recipient) {
                     deliver(eventName, detail, action);
                 }
@@ -217,7 +217,7 @@ final class SimulatedMachine {
     }
 
     void receive(NodeId from, Incarnation sender, Message message) {
-        deliver("receives", message, running -> running.receive(from, sender, message));
+        deliver("receives", message, process -> process.receive(from, sender, message));
     }
 
     // --- disk ---
@@ -244,9 +244,9 @@ final class SimulatedMachine {
         return meanApplyTime == 0 ? 0 : random.exponential(meanApplyTime);
     }
 
-    void journal(long token, List<Write> writes) {
-        disk.collect(token, world.tampering().writes(writes));
-        if (!disk.isBusy()) {
+    void writeToJournal(long token, List<Write> writes) {
+        disk.queue(token, world.tampering().writes(writes));
+        if (!disk.isSyncing()) {
             sync();
         }
     }
@@ -254,30 +254,30 @@ final class SimulatedMachine {
     private void sync() {
         disk.beginSync();
         RaftProcess writer = raftProcess;
-        world.schedule().after(random.between(100_000, 2 * meanSyncTime), id.text(), "completes a disk sync", () -> {
+        world.schedule().runAfter(random.between(100_000, 2 * meanSyncTime), id.text(), "completes a disk sync", () -> {
             if (raftProcess == writer) {
-                synced();
+                onSyncCompleted();
             }
         });
     }
 
-    private void synced() {
+    private void onSyncCompleted() {
         if (nextSyncFails) {
             nextSyncFails = false;
             crash();
-            world.schedule().after(random.exponential(Schedule.SECOND), id.text(), "restarts", this::startIfDown);
+            world.schedule().runAfter(random.exponential(Schedule.SECOND), id.text(), "restarts", this::startIfDown);
             return;
         }
-        DurableState before = disk.durable();
+        DurableState stateBefore = disk.durableState();
         long token = disk.finishSync();
-        world.rules().onSync(this, before, disk.durable());
-        long needed = disk.durable().snapshotIndex();
-        deliver("persisted", token, running -> {
-            if (!disk.isBusy() && disk.hasWritesAfter(token)) {
+        world.rules().onSync(this, stateBefore, disk.durableState());
+        long oldestNeededSnapshotIndex = disk.durableState().snapshotIndex();
+        deliver("persisted", token, process -> {
+            if (!disk.isSyncing() && disk.hasWritesAfter(token)) {
                 sync();
             }
-            running.onPersisted(token);
-            snapshots.headMap(needed, false).clear();
+            process.onPersisted(token);
+            snapshots.headMap(oldestNeededSnapshotIndex, false).clear();
         });
     }
 
@@ -288,10 +288,10 @@ final class SimulatedMachine {
     }
 
     /** Stores a snapshot after a simulated delay, and then runs the callback. */
-    void store(StoredSnapshot snapshot, Consumer<RaftProcess> callback) {
+    void storeSnapshot(StoredSnapshot snapshot, Consumer<RaftProcess> callback) {
         RaftProcess writer = raftProcess;
         world.schedule()
-                .after(
+                .runAfter(
                         random.between(100_000, 3 * meanSyncTime),
                         id.text(),
                         "stores a snapshot",

@@ -18,7 +18,7 @@ final class Simulation {
     private final Clients clients;
     private final Operator operator;
     private final FaultInjector faultInjector;
-    private long events;
+    private long eventCount;
 
     Simulation(SimulationPlan plan, Tampering tampering) {
         world = new World(plan, tampering);
@@ -32,11 +32,11 @@ final class Simulation {
 
     /** The statistics of a successful run. */
     record Outcome(
-            long events,
-            long answered,
-            long committed,
+            long eventCount,
+            long answeredOperations,
+            long committedEntries,
             long lastTerm,
-            long changes,
+            long membershipChanges,
             long rollbacks,
             long incarnationChanges) {}
 
@@ -44,27 +44,27 @@ final class Simulation {
         new InitialBootstrap(world).begin();
         operator.scheduleNextAction();
         faultInjector.begin();
-        for (int i = 0; i < world.plan().chaosEvents(); i++) {
+        for (int i = 0; i < world.plan().faultPhaseEvents(); i++) {
             step();
         }
         faultInjector.end();
         awaitRecovery();
         clients.checkLinearizability();
         return new Outcome(
-                events,
-                clients.answered(),
-                world.rules().commits().lastCommittedIndex(),
+                eventCount,
+                clients.answeredOperationCount(),
+                world.rules().commitRules().lastCommittedIndex(),
                 lastTerm(),
                 operator.completedChanges(),
-                faultInjector.rollbacks(),
+                faultInjector.rollbackCount(),
                 world.machines().stream()
                         .mapToLong(SimulatedMachine::incarnationChanges)
                         .sum());
     }
 
     private void step() {
-        events++;
-        Schedule.Event event = world.schedule().next();
+        eventCount++;
+        Schedule.Event event = world.schedule().advanceToNextEvent();
         world.trace().add(event);
         event.action().run();
         world.rules().afterEvent();
@@ -80,18 +80,19 @@ final class Simulation {
         while (world.schedule().now() < electedAt + Schedule.SECOND) {
             step();
         }
-        clients.close();
+        clients.stopNewOperations();
         while (!clients.areIdle() || world.areFaultsSuspended() || !new Convergence(world).isReached()) {
-            checkDeadline(healedAt, CONVERGENCE_DEADLINE, "convergence (all operations answered, same state on all nodes)");
+            checkDeadline(
+                    healedAt, CONVERGENCE_DEADLINE, "convergence (all operations answered, same state on all nodes)");
             step();
         }
     }
 
-    private void checkDeadline(long since, long limit, String what) {
+    private void checkDeadline(long startedAt, long timeoutNanos, String expectedCondition) {
         SimulationFailure.check(
-                world.schedule().now() - since < limit,
+                world.schedule().now() - startedAt < timeoutNanos,
                 "the cluster recovers after the faults end",
-                () -> "no " + what + " " + limit / Schedule.SECOND + " s after the faults ended; "
+                () -> "no " + expectedCondition + " " + timeoutNanos / Schedule.SECOND + " s after the faults ended; "
                         + new Convergence(world) + "; " + clients);
     }
 
@@ -109,8 +110,8 @@ final class Simulation {
                 .orElse(0);
     }
 
-    long events() {
-        return events;
+    long eventCount() {
+        return eventCount;
     }
 
     Trace trace() {

@@ -25,8 +25,8 @@ final class SimulationFailure extends RuntimeException {
         return invariant;
     }
 
-    static void check(boolean holds, String invariant, java.util.function.Supplier<String> detail) {
-        if (!holds) {
+    static void check(boolean condition, String invariant, java.util.function.Supplier<String> detail) {
+        if (!condition) {
             throw new SimulationFailure(invariant, detail.get());
         }
     }

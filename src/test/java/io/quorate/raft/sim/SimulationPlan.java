@@ -11,25 +11,25 @@ import java.util.Set;
  *
  * @param voters the number of voters at bootstrap
  * @param spares the number of additional machines that may join
- * @param unbound the number of voters whose incarnation is unknown at bootstrap
- * @param chaosEvents the number of events before all faults end
+ * @param unboundVoters the number of voters whose incarnation is unknown at bootstrap
+ * @param faultPhaseEvents the number of events before all faults end
  * @param keys the number of registers in use at a time
  * @param syncMillis the mean sync time of a healthy disk
- * @param loss the fraction of peer messages that are lost, if {@link Fault#LOSS} is enabled
+ * @param messageLossRate the fraction of peer messages that are lost, if {@link Fault#MESSAGE_LOSS} is enabled
  */
 record SimulationPlan(
         long seed,
         int voters,
         int spares,
-        int unbound,
+        int unboundVoters,
         Set<Fault> faults,
         RaftSettings settings,
-        int chaosEvents,
+        int faultPhaseEvents,
         int clients,
         int keys,
         int chunkBytes,
         long syncMillis,
-        double loss) {
+        double messageLossRate) {
 
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
@@ -49,38 +49,38 @@ record SimulationPlan(
                 seed,
                 voters,
                 spares,
-                unbound,
+                unboundVoters,
                 extendedFaults,
                 settings,
-                chaosEvents,
+                faultPhaseEvents,
                 clients,
                 keys,
                 chunkBytes,
                 syncMillis,
-                loss);
+                messageLossRate);
     }
 
     /** Never enables {@link Fault#ROLLBACK}, which suspends the other faults and is therefore tested separately. */
-    static SimulationPlan of(long seed, int chaosEvents) {
+    static SimulationPlan of(long seed, int faultPhaseEvents) {
         SeededRandom random = new SeededRandom(seed, "plan");
         int voters = random.pick(List.of(3, 3, 3, 5, 5, 7));
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
-        double density = random.nextDouble(0.1, 0.9);
+        double faultProbability = random.nextDouble(0.1, 0.9);
         for (Fault fault : Fault.values()) {
-            if (fault != Fault.ROLLBACK && random.chance(density)) {
+            if (fault != Fault.ROLLBACK && random.chance(faultProbability)) {
                 faults.add(fault);
             }
         }
         return new SimulationPlan(
                 seed,
                 voters,
-                random.below(3),
-                random.chance(0.3) ? random.below((voters - 1) / 2 + 1) : 0,
+                random.nextInt(3),
+                random.chance(0.3) ? random.nextInt((voters - 1) / 2 + 1) : 0,
                 faults,
                 settings(random),
-                chaosEvents,
-                3 + random.below(4),
-                1 + random.below(3),
+                faultPhaseEvents,
+                3 + random.nextInt(4),
+                1 + random.nextInt(3),
                 random.pick(List.of(16, 16, 64, 1024)),
                 random.pick(List.of(1L, 2L, 2L, 10L, 60L)),
                 random.pick(List.of(0.02, 0.1, 0.3)));
@@ -101,6 +101,6 @@ record SimulationPlan(
                 64_000,
                 random.pick(List.of(10, 10, 30)),
                 64_000,
-                random.below(12));
+                random.nextInt(12));
     }
 }

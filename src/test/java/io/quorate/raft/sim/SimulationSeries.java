@@ -17,13 +17,13 @@ final class SimulationSeries {
     private final long firstSeed;
     private final int seeds;
     private final int chaosEvents;
-    private final List<SeededRun> failed = new ArrayList<>();
+    private final List<SeededRun> failedRuns = new ArrayList<>();
     private long runs;
     private long events;
-    private long answered;
-    private long committed;
+    private long answeredOperations;
+    private long committedEntries;
     private long terms;
-    private long changes;
+    private long membershipChanges;
     private long rollbacks;
     private long incarnationChanges;
 
@@ -41,12 +41,12 @@ final class SimulationSeries {
         return run(plan -> plan.with(Fault.ROLLBACK));
     }
 
-    private SimulationSeries run(UnaryOperator<SimulationPlan> change) {
-        for (long seed = firstSeed; seed < firstSeed + seeds && failed.size() < MAX_FAILURES; seed++) {
-            SeededRun run = SeededRun.of(change.apply(SimulationPlan.of(seed, chaosEvents)), Tampering.NONE);
+    private SimulationSeries run(UnaryOperator<SimulationPlan> planModifier) {
+        for (long seed = firstSeed; seed < firstSeed + seeds && failedRuns.size() < MAX_FAILURES; seed++) {
+            SeededRun run = SeededRun.of(planModifier.apply(SimulationPlan.of(seed, chaosEvents)), Tampering.NONE);
             run.outcome().ifPresent(this::count);
             if (run.failure().isPresent()) {
-                failed.add(run);
+                failedRuns.add(run);
             }
         }
         return this;
@@ -54,11 +54,11 @@ final class SimulationSeries {
 
     private void count(Simulation.Outcome outcome) {
         runs++;
-        events += outcome.events();
-        answered += outcome.answered();
-        committed += outcome.committed();
+        events += outcome.eventCount();
+        answeredOperations += outcome.answeredOperations();
+        committedEntries += outcome.committedEntries();
         terms += outcome.lastTerm();
-        changes += outcome.changes();
+        membershipChanges += outcome.membershipChanges();
         rollbacks += outcome.rollbacks();
         incarnationChanges += outcome.incarnationChanges();
     }
@@ -83,7 +83,7 @@ final class SimulationSeries {
     /** The first failure's report and one line for each further failure; empty if all seeds passed. */
     String failures() {
         StringBuilder text = new StringBuilder();
-        for (SeededRun run : failed) {
+        for (SeededRun run : failedRuns) {
             SeededRun.Failure failure = run.failure().orElseThrow();
             String report = failure.report();
             text.append(text.isEmpty() ? report : report.substring(report.lastIndexOf("\nseed ")));
@@ -93,8 +93,10 @@ final class SimulationSeries {
 
     @Override
     public String toString() {
-        return runs + " seeds from " + firstSeed + ": " + events + " events, " + terms + " terms, " + committed
-                + " entries committed, " + answered + " operations answered, " + changes + " membership changes, "
-                + rollbacks + " rollbacks, " + incarnationChanges + " new incarnations, " + failed.size() + " failures";
+        return runs + " seeds from " + firstSeed + ": " + events + " events, " + terms + " terms, " + committedEntries
+                + " entries committed, " + answeredOperations + " operations answered, " + membershipChanges
+                + " membership changes, "
+                + rollbacks + " rollbacks, " + incarnationChanges + " new incarnations, " + failedRuns.size()
+                + " failures";
     }
 }

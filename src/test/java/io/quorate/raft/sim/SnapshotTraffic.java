@@ -17,8 +17,8 @@ import java.util.TreeMap;
 /** Takes, sends and receives the snapshots of one process. */
 final class SnapshotTraffic {
 
-    private static final Duration RESEND = Duration.ofMillis(200);
-    private static final long RETRY = 50 * Schedule.MILLI;
+    private static final Duration RESEND_INTERVAL = Duration.ofMillis(200);
+    private static final long RETRY_DELAY_NANOS = 50 * Schedule.MILLI;
     private static final int MAX_BYTES = 1 << 20;
 
     private final World world;
@@ -35,64 +35,67 @@ final class SnapshotTraffic {
     }
 
     void takeSnapshot() {
-        Optional<SnapshotMeta> position = raftProcess.application().position();
+        Optional<SnapshotMeta> position = raftProcess.applier().appliedPosition();
         if (isTakingSnapshot || position.isEmpty()) {
             return;
         }
         isTakingSnapshot = true;
-        StoredSnapshot snapshot = new StoredSnapshot(
-                position.get(), raftProcess.application().store().snapshot());
-        machine.store(snapshot, running -> {
+        StoredSnapshot snapshot =
+                new StoredSnapshot(position.get(), raftProcess.applier().store().snapshot());
+        machine.storeSnapshot(snapshot, runningProcess -> {
             isTakingSnapshot = false;
-            running.step(new Input.SnapshotTaken(snapshot.meta()));
+            runningProcess.step(new Input.SnapshotTaken(snapshot.meta()));
         });
     }
 
-    void start(List<NodeId> receivers) {
+    void startTransfers(List<NodeId> receivers) {
         for (NodeId node : receivers) {
-            Optional<StoredSnapshot> newest =
+            Optional<StoredSnapshot> newestSnapshot =
                     raftProcess.state().snapshot().flatMap(meta -> machine.snapshot(meta.index()));
-            if (newest.isPresent()) {
-                StoredSnapshot snapshot = newest.get();
+            if (newestSnapshot.isPresent()) {
+                StoredSnapshot snapshot = newestSnapshot.get();
                 senders.put(
                         node,
                         new ChunkSender(
                                 snapshot.meta(),
                                 snapshot.content(),
                                 world.plan().chunkBytes(),
-                                RESEND));
-                sendDue(node);
+                                RESEND_INTERVAL));
+                sendDueChunks(node);
             } else {
                 machine.deliverLater(
-                        RETRY, "no snapshot", node, running -> running.step(new Input.SnapshotSendFailed(node)));
+                        RETRY_DELAY_NANOS,
+                        "no snapshot",
+                        node,
+                        runningProcess -> runningProcess.step(new Input.SnapshotSendFailed(node)));
             }
         }
     }
 
-    void stop(List<NodeId> receivers) {
+    void stopTransfers(List<NodeId> receivers) {
         receivers.forEach(senders::remove);
     }
 
-    void acknowledged(NodeId from, SnapshotAck ack) {
+    void onAck(NodeId from, SnapshotAck ack) {
         ChunkSender sender = senders.get(from);
         if (sender != null) {
             sender.onAck(ack, machine.clock().nanos());
-            sendDue(from);
+            sendDueChunks(from);
         }
     }
 
     /** Sends the chunks that are due to all receivers. */
-    void send() {
+    void sendAllDueChunks() {
         if (!raftProcess.isLeader()) {
             senders.clear();
         }
-        List.copyOf(senders.keySet()).forEach(this::sendDue);
+        List.copyOf(senders.keySet()).forEach(this::sendDueChunks);
     }
 
-    private void sendDue(NodeId node) {
+    private void sendDueChunks(NodeId node) {
         ChunkSender sender = senders.get(node);
         if (sender != null && raftProcess.isLeader()) {
-            sender.next(
+            sender.nextChunks(
                             machine.clock().nanos(),
                             MAX_BYTES,
                             raftProcess.state().term(),
@@ -101,17 +104,17 @@ final class SnapshotTraffic {
         }
     }
 
-    void received(SnapshotChunk chunk) {
+    void onChunk(SnapshotChunk chunk) {
         receiver.onChunk(chunk).ifPresent(progress -> {
             acknowledge(chunk, progress.nextOffset());
-            progress.complete().ifPresent(this::store);
+            progress.completedSnapshot().ifPresent(this::store);
         });
     }
 
-    private void store(ChunkReceiver.Received received) {
-        machine.store(
+    private void store(ChunkReceiver.ReceivedSnapshot received) {
+        machine.storeSnapshot(
                 new StoredSnapshot(received.snapshot(), received.content()),
-                running -> running.step(new Input.SnapshotReceived(received.snapshot())));
+                runningProcess -> runningProcess.step(new Input.SnapshotReceived(received.snapshot())));
     }
 
     private void acknowledge(SnapshotChunk chunk, long nextOffset) {

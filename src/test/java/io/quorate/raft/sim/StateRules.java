@@ -15,55 +15,55 @@ import java.util.Optional;
  */
 final class StateRules {
 
-    private final CommitRules commits;
+    private final CommitRules commitRules;
 
     /** The state's hash after each index, from the first node that applied the index. */
     private final List<Long> hashes = new ArrayList<>();
 
     private final Map<String, String> answersByRequest = new HashMap<>();
 
-    StateRules(CommitRules commits) {
-        this.commits = commits;
+    StateRules(CommitRules commitRules) {
+        this.commitRules = commitRules;
     }
 
     void onApply(
             SimulatedMachine machine,
-            long indexBefore,
+            long previousIndex,
             Entry entry,
             RegisterStore store,
             String answer,
             boolean isFirstExecution) {
         SimulationFailure.check(
-                entry.index() == indexBefore + 1,
+                entry.index() == previousIndex + 1,
                 "every entry is applied once, in order",
-                () -> machine.id() + " applies " + entry + " after index " + indexBefore);
+                () -> machine.id() + " applies " + entry + " after index " + previousIndex);
         SimulationFailure.check(
-                entry.index() <= commits.lastCommittedIndex()
-                        && commits.entry(entry.index()).equals(entry),
+                entry.index() <= commitRules.lastCommittedIndex()
+                        && commitRules.entry(entry.index()).equals(entry),
                 "only what is committed is applied",
-                () -> machine.id() + " applies " + entry + "; committed up to " + commits.lastCommittedIndex());
+                () -> machine.id() + " applies " + entry + "; committed up to " + commitRules.lastCommittedIndex());
         if (hashes.size() < entry.index()) {
             hashes.add(store.hash());
-            countEffect(machine, entry, answer, isFirstExecution);
+            checkExecutedOnce(machine, entry, answer, isFirstExecution);
         }
         checkSameState(machine, entry.index(), store);
     }
 
-    private void countEffect(SimulatedMachine machine, Entry entry, String answer, boolean isFirstExecution) {
+    private void checkExecutedOnce(SimulatedMachine machine, Entry entry, String answer, boolean isFirstExecution) {
         Optional<RequestId> request =
                 entry.content() instanceof Entry.Command command ? command.request() : Optional.empty();
         if (request.isEmpty()) {
             return;
         }
-        String before = answersByRequest.putIfAbsent(request.get().text(), answer);
+        String earlierAnswer = answersByRequest.putIfAbsent(request.get().text(), answer);
         SimulationFailure.check(
-                before == null || !isFirstExecution,
+                earlierAnswer == null || !isFirstExecution,
                 "a request takes effect once",
                 () -> machine.id() + " executes " + request.get().text() + " again at index " + entry.index());
         SimulationFailure.check(
-                before == null || before.equals(answer),
+                earlierAnswer == null || earlierAnswer.equals(answer),
                 "the same request has the same answer",
-                () -> request.get().text() + " got the answer " + answer + ", but earlier got " + before);
+                () -> request.get().text() + " got the answer " + answer + ", but earlier got " + earlierAnswer);
     }
 
     private void checkSameState(SimulatedMachine machine, long index, RegisterStore store) {
@@ -80,13 +80,13 @@ final class StateRules {
                 () -> machine.id() + " restores " + meta + ", which no node has applied");
         checkSameState(machine, meta.index(), store);
         SimulationFailure.check(
-                commits.entry(meta.index()).term() == meta.term(),
+                commitRules.entry(meta.index()).term() == meta.term(),
                 "a snapshot's term matches the committed entry",
-                () -> machine.id() + " restores " + meta + "; committed: " + commits.entry(meta.index()));
+                () -> machine.id() + " restores " + meta + "; committed: " + commitRules.entry(meta.index()));
     }
 
     /** Checks a result that a client received. */
-    void acknowledged(String request, String answer) {
+    void checkAcknowledged(String request, String answer) {
         SimulationFailure.check(
                 answer.equals(answersByRequest.get(request)),
                 "an acknowledged request was applied",

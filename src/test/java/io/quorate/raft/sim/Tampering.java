@@ -31,8 +31,8 @@ interface Tampering {
     }
 
     /** Replaces the state that a node loads at a restart. */
-    default DurableState recovered(DurableState durable) {
-        return durable;
+    default DurableState recoveredState(DurableState durableState) {
+        return durableState;
     }
 
     /** Whether an entry is given to the state machine a second time. */
@@ -47,7 +47,7 @@ interface Tampering {
 
     /** Whether the node claims leadership. */
     default boolean claimsLeadership(RaftProcess raftProcess, long nowNanos) {
-        return raftProcess.state().leadsAt(nowNanos);
+        return raftProcess.state().holdsLeaseAt(nowNanos);
     }
 
     default boolean readsUseReadIndex() {

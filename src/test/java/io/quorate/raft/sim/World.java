@@ -76,9 +76,9 @@ final class World {
         return areFaultsSuspended;
     }
 
-    void setFaultsSuspended(boolean on) {
-        areFaultsSuspended = on;
-        if (!on && !healed) {
+    void setFaultsSuspended(boolean isSuspended) {
+        areFaultsSuspended = isSuspended;
+        if (!isSuspended && !healed) {
             network.resumeFaults();
         }
     }

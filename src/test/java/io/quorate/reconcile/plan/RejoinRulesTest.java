@@ -22,11 +22,11 @@ class RejoinRulesTest {
         return pendingRejoinsAfter(Duration.ZERO);
     }
 
-    private List<String> pendingRejoinsAfter(Duration time) {
+    private List<String> pendingRejoinsAfter(Duration elapsedTime) {
         RecoveryHistory history = log.state().recoveries();
-        return history.servers().all().stream()
-                .filter(status -> RejoinRules.awaitingRecovery(
-                                status, history, Duration.ofHours(24), Topologies.NOW.plus(time))
+        return history.serverStatuses().all().stream()
+                .filter(status -> RejoinRules.recoveryAwaitingRejoin(
+                                status, history, Duration.ofHours(24), Topologies.NOW.plus(elapsedTime))
                         .isPresent())
                 .map(status ->
                         status.key().host() + " below " + status.primary().host())
@@ -39,7 +39,7 @@ class RejoinRulesTest {
     }
 
     @Test
-    void theOldPrimaryAndLostReplicasAreAwaitedForADay() {
+    void theOldPrimaryAndLostReplicasMayRejoinForOneDay() {
         pastRecoveries.addCompleted("db1", "db2", "db3");
         assertThat(pendingRejoins()).containsExactly("db1 below db2", "db3 below db2");
         assertThat(pendingRejoinsAfter(Duration.ofHours(25))).isEmpty();
@@ -66,14 +66,14 @@ class RejoinRulesTest {
     }
 
     @Test
-    void aServerThatWasPromotedSinceIsNotAwaited() {
+    void aServerThatWasLaterPromotedHasNoPendingRejoin() {
         pastRecoveries.addCompleted("db1", "db2", "db3");
         pastRecoveries.addCompleted("db2", "db3");
         assertThat(pendingRejoins()).containsExactly("db1 below db3", "db2 below db3");
     }
 
     @Test
-    void noServerIsAwaitedWithoutAPromotion() {
+    void noRejoinIsPendingIfNoPrimaryWasPromoted() {
         pastRecoveries.addCompleted("db1", "");
         pastRecoveries.addCompleted(RecoveryKind.INTERMEDIATE_SOURCE, "db5", "db6");
         assertThat(pendingRejoins()).isEmpty();

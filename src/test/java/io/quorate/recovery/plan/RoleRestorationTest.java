@@ -38,7 +38,7 @@ class RoleRestorationTest {
     }
 
     @Test
-    void semiSyncIsRestoredBeforeTheFirstWriteAndEventsAfterIt() {
+    void restoresSemiSyncThenMakesThePrimaryWritableThenEnablesScheduledEvents() {
         List<ScheduledEvents.Name> events = Topologies.parse(RESTARTED_PRIMARY)
                 .member(DB1)
                 .orElseThrow()
@@ -59,7 +59,7 @@ class RoleRestorationTest {
     }
 
     @Test
-    void aPrimaryThatLostWritesWhichAReplicaReceivedStaysReadOnly() {
+    void aPrimaryStaysReadOnlyIfItLostTransactionsThatAReplicaReceived() {
         assertThat(steps("db1 read-only gtid=1-995\n+ db2 gtid=1-990 retrieved=1-1000"))
                 .isEmpty();
         assertThat(steps("db1 mariadb read-only gtid=0-1-995\n+ db2 mariadb gtid=0-1-1000"))
@@ -71,7 +71,7 @@ class RoleRestorationTest {
     }
 
     @Test
-    void aPrimaryThatLostWritesOfItsPredecessorStaysReadOnly() {
+    void aPrimaryStaysReadOnlyIfItLostTransactionsOfThePreviousPrimary() {
         String predecessorUuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
         String primary = "db1 read-only gtid=" + predecessorUuid + ":1-995\n";
 

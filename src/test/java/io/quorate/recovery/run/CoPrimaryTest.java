@@ -47,19 +47,19 @@ class CoPrimaryTest {
     }
 
     @Test
-    void theSurvivorIsPromotedAndKeepsItsSourceAlthoughAReplicaIsAhead() {
+    void theOtherCoPrimaryIsPromotedAndKeepsItsSourceAlthoughAReplicaIsAhead() {
         Incident incident = incident(TOPOLOGY, true);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).as("%s", incident.timeline()).contains(key("db2"));
         assertThat(result.lostReplicas()).isEmpty();
-        FakeServer promoted = incident.servers.server("db2");
-        assertThat(promoted.isWritable()).isTrue();
-        assertThat(promoted.source()).contains(key("db1"));
-        assertThat(promoted.isReplicating()).isTrue();
+        FakeServer promotedServer = incident.servers.server("db2");
+        assertThat(promotedServer.isWritable()).isTrue();
+        assertThat(promotedServer.source()).contains(key("db1"));
+        assertThat(promotedServer.isReplicating()).isTrue();
         FakeServer replica = incident.servers.server("db3");
         assertThat(replica.source()).contains(key("db2"));
         assertThat(replica.isReplicating()).isTrue();
-        assertThat(promoted.executed().contains(replica.executed())).isTrue();
+        assertThat(promotedServer.executed().contains(replica.executed())).isTrue();
         assertThat(incident.hookPointsRun)
                 .containsExactly(
                         HookPoint.ON_FAILURE_DETECTION,
@@ -96,7 +96,7 @@ class CoPrimaryTest {
                 """;
         Incident incident = incident(topologyText, true);
         new PastRecoveries(incident.log).addCompleted(RecoveryKind.CO_PRIMARY, "db2", "db1");
-        RecoveryRecord.Result result = result(incident.recover(incident.forced(Optional.empty())));
+        RecoveryRecord.Result result = result(incident.recover(incident.forcedRequest(Optional.empty())));
         assertThat(result.successor()).as("%s", incident.timeline()).contains(key("db4"));
         assertThat(incident.servers.server("db4").source()).isEmpty();
         assertThat(incident.servers.server("db3").source()).contains(key("db4"));
@@ -104,28 +104,28 @@ class CoPrimaryTest {
         Incident afterTwoFailovers = incident(topologyText, true);
         new PastRecoveries(afterTwoFailovers.log).addCompleted(RecoveryKind.CO_PRIMARY, "db2", "db1");
         new PastRecoveries(afterTwoFailovers.log).addCompleted(RecoveryKind.CO_PRIMARY, "db1", "db2");
-        assertThat(afterTwoFailovers.recover(afterTwoFailovers.forced(Optional.empty())))
+        assertThat(afterTwoFailovers.recover(afterTwoFailovers.forcedRequest(Optional.empty())))
                 .as("db1 is fenced")
                 .isInstanceOf(RecoveryOutcome.NotAttempted.class);
-        ServerStatus fenced = afterTwoFailovers
+        ServerStatus fencedStatus = afterTwoFailovers
                 .log
                 .state()
                 .recoveries()
-                .servers()
+                .serverStatuses()
                 .of(key("db1"))
                 .orElseThrow();
         new StatusWriter(afterTwoFailovers.log, afterTwoFailovers.services().tasks())
-                .commit(fenced, ServerStatus.Event.RELEASED, "")
+                .commit(fencedStatus, ServerStatus.Event.RELEASED, "")
                 .toCompletableFuture()
                 .join();
-        assertThat(result(afterTwoFailovers.recover(afterTwoFailovers.forced(Optional.empty())))
+        assertThat(result(afterTwoFailovers.recover(afterTwoFailovers.forcedRequest(Optional.empty())))
                         .successor())
                 .as("no successor, because the last failover promoted db2, which is dead")
                 .isEmpty();
     }
 
     @Test
-    void promotesTheMostAdvancedReplicaIfTheCoPrimaryRuleIsOff() {
+    void promotesTheMostAdvancedReplicaIfTheSuccessorNeedNotBeACoPrimary() {
         Incident incident = incident(TOPOLOGY, false);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).as("%s", incident.timeline()).contains(key("db3"));
@@ -135,15 +135,15 @@ class CoPrimaryTest {
     }
 
     @Test
-    void promotesAWritableCoPrimaryEvenIfTheCoPrimaryRuleIsOff() {
+    void promotesAWritableCoPrimaryEvenIfTheSuccessorNeedNotBeACoPrimary() {
         Incident incident = incident(TOPOLOGY.replace("read-only", "writable"), false);
         assertThat(result(incident.recover()).successor()).contains(key("db2"));
     }
 
     @Test
-    void aDesignatedReplicaIsNotMadeWritableWhileTheSurvivorIsWritable() {
+    void aDesignatedReplicaIsNotMadeWritableWhileTheOtherCoPrimaryIsWritable() {
         Incident incident = incident(TOPOLOGY.replace("read-only", "writable"), false);
-        RecoveryRecord.Result result = result(incident.recover(incident.forced(Optional.of("db3"))));
+        RecoveryRecord.Result result = result(incident.recover(incident.forcedRequest(Optional.of("db3"))));
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(e -> e.startsWith("db2:3306, the other co-primary, is writable"));
         assertThat(incident.servers.server("db3").isWritable()).isFalse();
@@ -151,11 +151,11 @@ class CoPrimaryTest {
     }
 
     @Test
-    void promotionConstraintsApplyToTheSurvivor() {
-        Incident lagging = incident(TOPOLOGY.replace("read-only", "read-only lag=20m"), true);
-        lagging.policy =
-                lagging.policy.with(RecoveryPolicy.Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(10))));
-        RecoveryRecord.Result result = result(lagging.recover());
+    void promotionConstraintsApplyToTheOtherCoPrimary() {
+        Incident laggingIncident = incident(TOPOLOGY.replace("read-only", "read-only lag=20m"), true);
+        laggingIncident.policy = laggingIncident.policy.with(
+                RecoveryPolicy.Constraints.NONE.withLagLimit(Optional.of(Duration.ofMinutes(10))));
+        RecoveryRecord.Result result = result(laggingIncident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(e -> e.contains("FailMasterPromotionOnLagMinutes"));
 
@@ -176,7 +176,7 @@ class CoPrimaryTest {
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,
-                        refused -> assertThat(refused.reason()).contains("(RecoverMasterClusterFilters)"));
+                        outcome -> assertThat(outcome.reason()).contains("(RecoverMasterClusterFilters)"));
     }
 
     private static InstanceKey key(String name) {

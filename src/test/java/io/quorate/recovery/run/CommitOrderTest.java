@@ -29,7 +29,7 @@ class CommitOrderTest {
     }
 
     @Test
-    void registrationDirectlyFollowsDetection() {
+    void theRecoveryIsRegisteredDirectlyAfterTheDetection() {
         incident.recover();
         assertThat(incident.log.changes().subList(0, 4))
                 .hasExactlyElementsOfTypes(
@@ -40,17 +40,17 @@ class CommitOrderTest {
     @Test
     void candidateVerdictsAreCommittedInOneChangeAfterThePromotionIntent() {
         incident.recover();
-        List<Change> fromIntent = incident.log.changes().stream()
+        List<Change> changesFromPromotionIntent = incident.log.changes().stream()
                 .dropWhile(change -> !(change instanceof RecordIntent intent
-                        && intent.undertaking().successor().isPresent()))
+                        && intent.intent().successor().isPresent()))
                 .toList();
-        assertThat(((RecordSteps) fromIntent.get(1)).steps())
+        assertThat(((RecordSteps) changesFromPromotionIntent.get(1)).steps())
                 .map(step -> step.message().substring(0, 3))
                 .contains("db2", "db3");
     }
 
     @Test
-    void evidenceDoesNotWaitForADetectionHook() {
+    void failureEvidenceIsStoredWithoutWaitingForADetectionHook() {
         incident.withHook(HookPoint.ON_FAILURE_DETECTION, "true", Duration.ofMinutes(1))
                 .recover();
         assertThat(incident.log.changes().get(1)).isInstanceOf(RecordSteps.class);

@@ -45,50 +45,50 @@ class CompleteSuccessorIT {
     @ParameterizedTest
     @CsvSource({"MARIADB_11_4, 0", "MYSQL_8_4, 5"})
     void aRestoredPrimaryThatSkippedItsOwnEventsIsNotPromoted(
-            ServerDistribution version, int laterRows, @TempDir Path backup) throws Exception {
+            ServerDistribution version, int rowsWrittenAfterFailover, @TempDir Path backup) throws Exception {
         try (SandboxTopology servers = TestServers.topology(version).replicas(2).start()) {
-            SandboxServer restored = servers.primary();
+            SandboxServer restoredServer = servers.primary();
             SandboxServer secondPrimary = servers.server("replica1");
-            SandboxServer complete = servers.server("replica2");
-            createTable(restored);
-            insert(restored, 5);
+            SandboxServer completeReplica = servers.server("replica2");
+            createTable(restoredServer);
+            insert(restoredServer, 5);
             servers.awaitCaughtUp(TIMEOUT);
-            restored.stop();
-            copy(restored.dataFolder(), backup);
-            restored.start();
-            restored.execute("SET GLOBAL read_only = 0");
-            insert(restored, 30);
+            restoredServer.stop();
+            copy(restoredServer.dataFolder(), backup);
+            restoredServer.start();
+            restoredServer.execute("SET GLOBAL read_only = 0");
+            insert(restoredServer, 30);
             servers.replicas().forEach(replica -> replica.replication().reconnect());
             servers.awaitCaughtUp(TIMEOUT);
-            restored.kill();
+            restoredServer.kill();
             secondPrimary.replication().reset();
             secondPrimary.execute("SET GLOBAL read_only = 0");
-            complete.replication().follow(secondPrimary, ReplicationLink.standard());
-            insert(secondPrimary, laterRows);
-            deleteContents(restored.dataFolder());
-            copy(backup, restored.dataFolder());
-            restored.start();
-            restored.execute("SET GLOBAL read_only = 1");
+            completeReplica.replication().replicateFrom(secondPrimary, ReplicationLink.standard());
+            insert(secondPrimary, rowsWrittenAfterFailover);
+            deleteContents(restoredServer.dataFolder());
+            copy(backup, restoredServer.dataFolder());
+            restoredServer.start();
+            restoredServer.execute("SET GLOBAL read_only = 1");
             if (version.isMariaDb()) {
-                restored.execute("SET GLOBAL gtid_slave_pos = @@GLOBAL.gtid_binlog_pos");
+                restoredServer.execute("SET GLOBAL gtid_slave_pos = @@GLOBAL.gtid_binlog_pos");
             }
-            restored.replication().follow(secondPrimary, ReplicationLink.standard());
-            SandboxTopology.awaitCaughtUp(complete, secondPrimary, TIMEOUT);
-            awaitSameCoordinates(restored, complete);
-            assertThat(rows(restored)).isEqualTo(5 + laterRows);
+            restoredServer.replication().replicateFrom(secondPrimary, ReplicationLink.standard());
+            SandboxTopology.awaitCaughtUp(completeReplica, secondPrimary, TIMEOUT);
+            awaitSameCoordinates(restoredServer, completeReplica);
+            assertThat(rows(restoredServer)).isEqualTo(5 + rowsWrittenAfterFailover);
 
-            Topology topology = recovery.probe(secondPrimary, restored, complete);
+            Topology topology = recovery.probe(secondPrimary, restoredServer, completeReplica);
             RecoveryRecord.Result result = recovery.failOver(secondPrimary, topology);
 
-            assertThat(result.successor()).contains(complete.key());
-            assertThat(rows(complete)).isEqualTo(35 + laterRows);
-            assertThat(gap(restored, topology))
+            assertThat(result.successor()).contains(completeReplica.key());
+            assertThat(rows(completeReplica)).isEqualTo(35 + rowsWrittenAfterFailover);
+            assertThat(gap(restoredServer, topology))
                     .hasValueSatisfying(gap -> assertThat(gap.kind())
                             .isEqualTo(
                                     version.isMariaDb()
                                             ? ReplicationGap.Kind.OWN_SERVER_ID
                                             : ReplicationGap.Kind.SKIPPED));
-            assertThat(gap(complete, topology)).isEmpty();
+            assertThat(gap(completeReplica, topology)).isEmpty();
         }
     }
 
@@ -96,45 +96,46 @@ class CompleteSuccessorIT {
     @ParameterizedTest
     @CsvSource({"MARIADB_11_4, 5", "MARIADB_10_11, 5", "MYSQL_5_7, 0"})
     void aRestoredPrimaryThatSkippedItsOwnEventsIsNotPromotedOnOtherVersions(
-            ServerDistribution version, int laterRows, @TempDir Path backup) throws Exception {
-        aRestoredPrimaryThatSkippedItsOwnEventsIsNotPromoted(version, laterRows, backup);
+            ServerDistribution version, int rowsWrittenAfterFailover, @TempDir Path backup) throws Exception {
+        aRestoredPrimaryThatSkippedItsOwnEventsIsNotPromoted(version, rowsWrittenAfterFailover, backup);
     }
 
     @Test
     void aReplicaWhoseApplierWaitsForSemiSyncIsRepointedButNotPromoted() throws Exception {
-        failOverWithWaitingApplier(ServerDistribution.MARIADB_11_4);
+        aReplicaWhoseApplierWaitsForSemiSyncIsNotPromotedOnVersion(ServerDistribution.MARIADB_11_4);
     }
 
     @Tag("long")
     @ParameterizedTest
     @EnumSource(names = "MYSQL_8_4")
-    void failOverWithWaitingApplier(ServerDistribution version) throws Exception {
+    void aReplicaWhoseApplierWaitsForSemiSyncIsNotPromotedOnVersion(ServerDistribution version) throws Exception {
         String variablePrefix = version.isMariaDb() ? "rpl_semi_sync_master" : "rpl_semi_sync_source";
         String[] plugins = version.isMariaDb() ? new String[0] : new String[] {"plugin-load-add=semisync_source.so"};
         try (SandboxTopology servers =
                 TestServers.topology(version).with(plugins).replicas(2).start()) {
-            SandboxServer stuck = servers.server("replica1");
-            SandboxServer complete = servers.server("replica2");
+            SandboxServer stuckReplica = servers.server("replica1");
+            SandboxServer completeReplica = servers.server("replica2");
             createTable(servers.primary());
             servers.awaitCaughtUp(TIMEOUT);
-            stuck.execute(
+            stuckReplica.execute(
                     "SET GLOBAL " + variablePrefix + "_timeout = 3600000",
                     "SET GLOBAL " + variablePrefix + "_enabled = ON");
             insert(servers.primary(), 21);
-            SandboxTopology.awaitCaughtUp(complete, servers.primary(), TIMEOUT);
+            SandboxTopology.awaitCaughtUp(completeReplica, servers.primary(), TIMEOUT);
             Awaitility.await()
                     .atMost(TIMEOUT)
-                    .until(() -> stuck.queryOne("SELECT id FROM information_schema.processlist"
+                    .until(() -> stuckReplica
+                            .queryOne("SELECT id FROM information_schema.processlist"
                                     + " WHERE state LIKE 'Waiting for semi-sync ACK%'")
                             .isPresent());
 
-            RecoveryRecord.Result result =
-                    recovery.failOver(servers.primary(), recovery.probe(servers.primary(), stuck, complete));
+            RecoveryRecord.Result result = recovery.failOver(
+                    servers.primary(), recovery.probe(servers.primary(), stuckReplica, completeReplica));
 
-            assertThat(result.successor()).contains(complete.key());
+            assertThat(result.successor()).contains(completeReplica.key());
             assertThat(result.lostReplicas()).isEmpty();
-            insert(complete, 1);
-            Awaitility.await().atMost(TIMEOUT).until(() -> rows(stuck) == 22);
+            insert(completeReplica, 1);
+            Awaitility.await().atMost(TIMEOUT).until(() -> rows(stuckReplica) == 22);
         }
     }
 
@@ -144,53 +145,54 @@ class CompleteSuccessorIT {
         try (SandboxTopology servers = TestServers.topology(ServerDistribution.MARIADB_11_4)
                 .replicas(2)
                 .start()) {
-            SandboxServer stuck = servers.server("replica1");
-            SandboxServer complete = servers.server("replica2");
+            SandboxServer stuckReplica = servers.server("replica1");
+            SandboxServer completeReplica = servers.server("replica2");
             createTable(servers.primary());
             servers.awaitCaughtUp(TIMEOUT);
-            stuck.execute(
+            stuckReplica.execute(
                     "SET GLOBAL binlog_commit_wait_count = 100", "SET GLOBAL binlog_commit_wait_usec = 3600000000");
             insert(servers.primary(), 3);
-            SandboxTopology.awaitCaughtUp(complete, servers.primary(), TIMEOUT);
+            SandboxTopology.awaitCaughtUp(completeReplica, servers.primary(), TIMEOUT);
 
-            RecoveryRecord.Result result =
-                    recovery.failOver(servers.primary(), recovery.probe(servers.primary(), stuck, complete));
+            RecoveryRecord.Result result = recovery.failOver(
+                    servers.primary(), recovery.probe(servers.primary(), stuckReplica, completeReplica));
 
-            assertThat(result.successor()).contains(complete.key());
-            assertThat(rows(complete)).isEqualTo(3);
+            assertThat(result.successor()).contains(completeReplica.key());
+            assertThat(rows(completeReplica)).isEqualTo(3);
             assertThat(recovery.timeline())
-                    .anyMatch(line -> line.contains(stuck.replication()
+                    .anyMatch(line -> line.contains(stuckReplica
+                            .replication()
                             .status("Slave_SQL_Running_State")
                             .orElseThrow()));
-            stuck.kill();
+            stuckReplica.kill();
         }
     }
 
     /** When the candidate stalls, it already replicates from the replica that it has to catch up with. */
     @Tag("long")
     @Test
-    void promotesTheDonorIfTheCandidatesCatchUpStalls() throws Exception {
+    void promotesTheCatchUpSourceIfTheCandidateStalls() throws Exception {
         try (SandboxTopology servers =
                 TestServers.topology(ServerDistribution.MYSQL_8_4).replicas(2).start()) {
-            SandboxServer stuck = servers.server("replica1");
-            SandboxServer donor = servers.server("replica2");
+            SandboxServer stuckReplica = servers.server("replica1");
+            SandboxServer catchUpSource = servers.server("replica2");
             createTable(servers.primary());
             servers.awaitCaughtUp(TIMEOUT);
-            Topology probed = recovery.probe(servers.primary(), stuck, donor);
-            stuck.execute("STOP REPLICA IO_THREAD");
+            Topology probedTopology = recovery.probe(servers.primary(), stuckReplica, catchUpSource);
+            stuckReplica.execute("STOP REPLICA IO_THREAD");
             insert(servers.primary(), 3);
-            SandboxTopology.awaitCaughtUp(donor, servers.primary(), TIMEOUT);
+            SandboxTopology.awaitCaughtUp(catchUpSource, servers.primary(), TIMEOUT);
             // Row locks are invisible until the applier waits for them.
-            try (Connection lockHolder = stuck.connect();
+            try (Connection lockHolder = stuckReplica.connect();
                     Statement statement = lockHolder.createStatement()) {
                 statement.execute("BEGIN");
                 statement.execute("SELECT * FROM work.t FOR SHARE");
 
-                assertThat(recovery.failOver(servers.primary(), probed).successor())
-                        .contains(donor.key());
+                assertThat(recovery.failOver(servers.primary(), probedTopology).successor())
+                        .contains(catchUpSource.key());
             }
-            insert(donor, 1);
-            Awaitility.await().atMost(TIMEOUT).until(() -> rows(stuck) == 4);
+            insert(catchUpSource, 1);
+            Awaitility.await().atMost(TIMEOUT).until(() -> rows(stuckReplica) == 4);
         }
     }
 
@@ -199,26 +201,26 @@ class CompleteSuccessorIT {
         try (SandboxTopology servers = TestServers.topology(ServerDistribution.MARIADB_11_4)
                 .replicas(2)
                 .start()) {
-            SandboxServer chosen = servers.server("replica1");
-            SandboxServer complete = servers.server("replica2");
+            SandboxServer chosenReplica = servers.server("replica1");
+            SandboxServer completeReplica = servers.server("replica2");
             createTable(servers.primary());
             servers.awaitCaughtUp(TIMEOUT);
-            String earlierPosition = chosen.replication().position();
+            String earlierPosition = chosenReplica.replication().position();
             insert(servers.primary(), 3);
             servers.awaitCaughtUp(TIMEOUT);
             recovery.onHook(
                     HookPoint.FENCING,
-                    () -> chosen.execute(
+                    () -> chosenReplica.execute(
                             "STOP SLAVE",
                             "DELETE FROM work.t",
                             "RESET MASTER",
                             "SET GLOBAL gtid_slave_pos = '" + earlierPosition + "'"));
 
-            RecoveryRecord.Result result =
-                    recovery.failOver(servers.primary(), recovery.probe(servers.primary(), chosen, complete));
+            RecoveryRecord.Result result = recovery.failOver(
+                    servers.primary(), recovery.probe(servers.primary(), chosenReplica, completeReplica));
 
-            assertThat(result.successor()).contains(complete.key());
-            Awaitility.await().atMost(TIMEOUT).until(() -> rows(chosen) == 3);
+            assertThat(result.successor()).contains(completeReplica.key());
+            Awaitility.await().atMost(TIMEOUT).until(() -> rows(chosenReplica) == 3);
         }
     }
 

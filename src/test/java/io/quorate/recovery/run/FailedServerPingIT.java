@@ -21,18 +21,18 @@ class FailedServerPingIT {
 
     @Test
     void aPrimaryWithHighLatencyCountsAsReachableUntilItsNetworkStalls() {
-        SandboxServer server = TestServers.shared(ServerDistribution.MYSQL_8_0);
+        SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);
         ServerGateways gateways = new JdbcServerGateways(
                 MySqlSettings.withAccount("quorate", Secret.of("quorate")), InstantSource.system());
         try (StallableLink link = StallableLink.to(server.port());
-                FailedServerPing failedServer = new FailedServerPing(
+                FailedServerPing ping = new FailedServerPing(
                         gateways.forProbing(new InstanceKey("127.0.0.1", link.port())),
                         new ThreadTasks(call -> new Thread(call).start(), InstantSource.system()))) {
             link.setRoundTrip(Duration.ofMillis(300));
-            Awaitility.await().atMost(Duration.ofSeconds(40)).until(failedServer::isReachable);
+            Awaitility.await().atMost(Duration.ofSeconds(40)).until(ping::isReachable);
 
             link.stall();
-            assertThat(failedServer.isReachable()).isFalse();
+            assertThat(ping.isReachable()).isFalse();
         }
     }
 }

@@ -17,10 +17,10 @@ class FailedServerPingTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {ServerGateway.class},
                 (proxy, method, arguments) -> Optional.empty());
-        FailedServerPing failedServer = new FailedServerPing(
+        FailedServerPing ping = new FailedServerPing(
                 respondingGateway,
                 new ThreadTasks(CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS), InstantSource.system()));
 
-        assertThat(failedServer.isReachable()).isTrue();
+        assertThat(ping.isReachable()).isTrue();
     }
 }

@@ -89,7 +89,7 @@ class FailoverSafetyTest {
         incident.servers.server("db2").failOn("readStatus", ProbeFailure.Kind.TIMEOUT);
         incident.servers.server("db2").replyWaitTime = Optional.of(Duration.ofSeconds(4));
 
-        incident.start(incident.automatic());
+        incident.start(incident.automaticRequest());
 
         Awaitility.await()
                 .atMost(Step.STATEMENT_TIMEOUT.minusSeconds(5))
@@ -105,12 +105,12 @@ class FailoverSafetyTest {
         "filtered, false, false, db1"
     })
     void intermediateRecoveryFollowsTheLastResortPolicy(
-            String defect, boolean preventsLastResort, boolean allowsFiltered, String source) {
+            String defect, boolean preventsLastResort, boolean allowsFiltered, String expectedSource) {
         assertThat(sourceOfDb4(
                         "  + db3 io-error " + defect + "\n  + db4 io-error rule=must_not "
                                 + defect.replace("errant=1", ""),
                         new LastResort(preventsLastResort, allowsFiltered)))
-                .isEqualTo(source);
+                .isEqualTo(expectedSource);
     }
 
     @ParameterizedTest
@@ -121,9 +121,9 @@ class FailoverSafetyTest {
         "tag=incomplete-data, false, true, db3"
     })
     void intermediateRecoveryAppliesTheLastResortPolicyToSiblings(
-            String defect, boolean preventsLastResort, boolean allowsFiltered, String source) {
+            String defect, boolean preventsLastResort, boolean allowsFiltered, String expectedSource) {
         assertThat(sourceOfDb4("  + db4 io-error\n+ db3 " + defect, new LastResort(preventsLastResort, allowsFiltered)))
-                .isEqualTo(source);
+                .isEqualTo(expectedSource);
     }
 
     private static String sourceOfDb4(String servers, LastResort lastResort) {

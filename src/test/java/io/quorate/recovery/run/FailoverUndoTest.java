@@ -24,9 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A failover that cannot continue either undoes its changes or stays open for the next attempt. */
 class FailoverUndoTest {
 
-    private static final ExecutorService THREADS = Executors.newCachedThreadPool();
+    private static final ExecutorService EXECUTOR = Executors.newCachedThreadPool();
 
-    private Incident incident = new Incident(THREADS, """
+    private Incident incident = new Incident(EXECUTOR, """
             db1 primary refused gtid=1-905
             + db2 io-error gtid=1-905
             + db3 io-error gtid=1-900
@@ -34,12 +34,12 @@ class FailoverUndoTest {
 
     @AfterAll
     static void stop() {
-        THREADS.shutdownNow();
+        EXECUTOR.shutdownNow();
     }
 
     @Test
     void aShutdownBeforeTheUndoLeavesTheRecoveryOpen() {
-        incident.duringHook.put(HookPoint.FENCING, () -> {
+        incident.hookPointActions.put(HookPoint.FENCING, () -> {
             server("db1").makeReachable();
             incident.runner().stop();
         });
@@ -52,11 +52,11 @@ class FailoverUndoTest {
 
     /** This node must record no result, because the next leader would accept it and skip the undo. */
     @Test
-    void theNextLeaderFinishesAnUndoThatLostTheLease() {
+    void theNextLeaderFinishesAnUndoThatWasInterruptedByALeaderChange() {
         incident.withHook(HookPoint.FENCING, "exit 1", Duration.ofSeconds(10));
-        incident.duringHook.put(HookPoint.FENCING, incident.log::loseLeadership);
+        incident.hookPointActions.put(HookPoint.FENCING, incident.log::loseLeadership);
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
-        incident.duringHook.clear();
+        incident.hookPointActions.clear();
         int earlierCallCount = server("db3").calls().size();
 
         assertThat(result(resume()).successor()).isEmpty();
@@ -65,9 +65,9 @@ class FailoverUndoTest {
     }
 
     @Test
-    void anInternalErrorBeforeThePromotionIsUndone() {
+    void theFailoverIsUndoneAfterAnInternalErrorBeforeThePromotion() {
         useUnwritablePrimary();
-        incident.duringHook.put(HookPoint.FENCING, FailoverUndoTest::throwInternalError);
+        incident.hookPointActions.put(HookPoint.FENCING, FailoverUndoTest::throwInternalError);
 
         assertThat(result(incident.recover()).isSuccessful()).isFalse();
 
@@ -78,7 +78,7 @@ class FailoverUndoTest {
 
     @Test
     void anInternalErrorAfterThePromotionLeavesTheFailoverToBeResumed() {
-        server("db2").before("readLogEnd", FailoverUndoTest::throwInternalError);
+        server("db2").beforeCall("readLogEnd", FailoverUndoTest::throwInternalError);
 
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
 
@@ -88,7 +88,7 @@ class FailoverUndoTest {
     @Test
     void offlineModeIsNotEnabledIfTheStatusChangeIsRejected() {
         useUnwritablePrimary();
-        server("db1").before("setReadOnly", () -> {
+        server("db1").beforeCall("setReadOnly", () -> {
             setStatus(ServerStatus.Event.FENCE);
             setStatus(ServerStatus.Event.RELEASED);
         });
@@ -102,7 +102,7 @@ class FailoverUndoTest {
     @Test
     void aFailureToRecordOfflineModeLeavesTheRecoveryOpen() {
         useUnwritablePrimary();
-        server("db1").before("setReadOnly", incident.log::loseQuorum);
+        server("db1").beforeCall("setReadOnly", incident.log::loseQuorum);
         server("db1").failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
 
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
@@ -115,19 +115,20 @@ class FailoverUndoTest {
     void aFencedPrimaryIsNotMadeWritableAgain() {
         useUnwritablePrimary();
         incident.log.propose(new RecoveryChange.MigrateServerStatuses(Topologies.NOW));
-        server("db3").before("changeSource", incident.log::loseQuorum);
+        server("db3").beforeCall("changeSource", incident.log::loseQuorum);
         incident.recover();
         server("db2").makeUnreachable();
         server("db3").makeUnreachable();
 
-        assertThat(result(resume(incident.automatic().topology())).successor()).isEmpty();
+        assertThat(result(resume(incident.automaticRequest().topology())).successor())
+                .isEmpty();
 
         assertThat(server("db1").isWritable()).isFalse();
     }
 
     @Test
     void aHalfPromotedCandidateStaysAParticipantAfterTheUndo() {
-        server("db2").before("setReadOnly", incident.log::loseQuorum);
+        server("db2").beforeCall("setReadOnly", incident.log::loseQuorum);
         incident.recover();
         server("db2").makeUnreachable();
         incident.withHook(HookPoint.FENCING, "exit 1", Duration.ofSeconds(10));
@@ -141,12 +142,12 @@ class FailoverUndoTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aResumedFailoverThatIsRefusedRestartsTheReplicas(boolean isPrimaryBack) {
-        incident = new Incident(THREADS, """
+        incident = new Incident(EXECUTOR, """
                 db1 primary refused gtid=1-905
                 + db2 io-error gtid=1-905
                 + db3 io-error gtid=1-905 rule=must_not
                 """);
-        incident.duringHook.put(HookPoint.FENCING, incident.log::loseQuorum);
+        incident.hookPointActions.put(HookPoint.FENCING, incident.log::loseQuorum);
         incident.recover();
         server("db2").makeUnreachable();
         if (isPrimaryBack) {
@@ -166,8 +167,8 @@ class FailoverUndoTest {
 
     @Test
     void anotherReplicaIsPromotedIfAResumedPromotionGetsNoReply() {
-        interruptAfterTheReset();
-        server("db2").before("setReadOnly", server("db2")::makeUnreachable);
+        interruptAfterReplicationReset();
+        server("db2").beforeCall("setReadOnly", server("db2")::makeUnreachable);
 
         RecoveryRecord.Result result = result(resume());
 
@@ -178,7 +179,7 @@ class FailoverUndoTest {
     /** The candidate is reachable, and has transactions that db3 lacks. */
     @Test
     void theReplicasAreRestartedIfAResumedPromotionIsRejected() {
-        interruptAfterTheReset();
+        interruptAfterReplicationReset();
         server("db2").failOn("setReadOnly", ProbeFailure.Kind.ACCESS_DENIED);
         int earlierCallCount = server("db3").calls().size();
 
@@ -189,8 +190,8 @@ class FailoverUndoTest {
         assertThat(server("db3").calls().stream().skip(earlierCallCount)).anyMatch(call -> call.startsWith("start"));
     }
 
-    private void interruptAfterTheReset() {
-        server("db2").before("reset", incident.log::loseQuorum);
+    private void interruptAfterReplicationReset() {
+        server("db2").beforeCall("reset", incident.log::loseQuorum);
         incident.recover();
         assertThat(server("db2").source()).isEmpty();
     }
@@ -200,7 +201,7 @@ class FailoverUndoTest {
     }
 
     private void useUnwritablePrimary() {
-        incident = new Incident(THREADS, """
+        incident = new Incident(EXECUTOR, """
                 db1 primary gtid=1-905
                 + db2 gtid=1-905
                 + db3 gtid=1-900

@@ -49,7 +49,7 @@ public final class Incident {
     public final Map<HookPoint, HookContext> hookContexts = Collections.synchronizedMap(new EnumMap<>(HookPoint.class));
     public final List<HookPoint> hookPointsRun = Collections.synchronizedList(new ArrayList<>());
     /** An action to run at each hook point, just before the hooks. */
-    public final Map<HookPoint, Runnable> duringHook = new EnumMap<>(HookPoint.class);
+    public final Map<HookPoint, Runnable> hookPointActions = new EnumMap<>(HookPoint.class);
 
     public RecoveryPolicy policy =
             RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
@@ -61,14 +61,14 @@ public final class Incident {
     private final Topology topology;
     private volatile Optional<RecoveryRunner> runner = Optional.empty();
     private CompletionStage<RecoveryOutcome> outcome = new CompletableFuture<>();
-    private InstanceKey failed;
-    private String analysis = "DeadMaster";
+    private InstanceKey failedServer;
+    private String diagnosisCode = "DeadMaster";
     private RecoveryKind kind = RecoveryKind.PRIMARY;
 
     public Incident(ExecutorService executor, String topologyText) {
         this.executor = executor;
         this.topology = Topologies.parse(topologyText);
-        this.failed = InstanceKey.parse(topology.name()).orElseThrow();
+        this.failedServer = InstanceKey.parse(topology.name()).orElseThrow();
         this.servers = FakeServers.of(topology);
     }
 
@@ -81,19 +81,19 @@ public final class Incident {
     /** Replaces the default failure, which is {@code DeadMaster} of the first server. */
     Incident withFailure(RecoveryKind recoveryKind, String code, String server) {
         kind = recoveryKind;
-        analysis = code;
-        failed = Topologies.key(server);
+        diagnosisCode = code;
+        failedServer = Topologies.key(server);
         return this;
     }
 
     public FailureSummary failure() {
         List<InstanceKey> replicas =
-                topology.replicasOf(failed).stream().map(Member::key).toList();
+                topology.replicasOf(failedServer).stream().map(Member::key).toList();
         return new FailureSummary(
-                failed,
-                analysis,
+                failedServer,
+                diagnosisCode,
                 "the primary does not answer",
-                List.of(failed + " refused the connection"),
+                List.of(failedServer + " refused the connection"),
                 topology.name(),
                 alias,
                 clusterDomain,
@@ -103,16 +103,16 @@ public final class Incident {
                 "");
     }
 
-    public RecoveryRequest automatic() {
+    public RecoveryRequest automaticRequest() {
         return RecoveryRequest.automatic(UID, failure(), Optional.of(kind), topology);
     }
 
-    public RecoveryRequest forced(Optional<String> candidate) {
+    public RecoveryRequest forcedRequest(Optional<String> candidate) {
         return RecoveryRequest.forced(UID, failure(), kind, topology, candidate.map(Topologies::key), false);
     }
 
     public RecoveryOutcome recover() {
-        return recover(automatic());
+        return recover(automaticRequest());
     }
 
     public RecoveryOutcome recover(RecoveryRequest request) {
@@ -150,7 +150,7 @@ public final class Incident {
                 hookContexts.put(point, context);
             }
             hookPointsRun.add(point);
-            duringHook.getOrDefault(point, () -> {}).run();
+            hookPointActions.getOrDefault(point, () -> {}).run();
             return hookRunner.run(point, values, listener);
         };
         return new RecoveryServices(

@@ -52,16 +52,17 @@ final class RealRecovery implements AutoCloseable {
     }
 
     /** Probes the three servers, the primary first, and gives one replica the promotion rule {@code prefer}. */
-    Topology probe(SandboxServer primary, SandboxServer preferred, SandboxServer other) throws ServerException {
+    Topology probe(SandboxServer primary, SandboxServer preferredReplica, SandboxServer otherReplica)
+            throws ServerException {
         List<Observation> observations = new ArrayList<>();
-        for (SandboxServer server : List.of(primary, preferred, other)) {
+        for (SandboxServer server : List.of(primary, preferredReplica, otherReplica)) {
             try (ServerGateway gateway = gateways.forOperations(server.key())) {
                 Instant startedAt = Instant.now();
                 observations.add(
                         Observation.unprobed(server.key()).succeeded(gateway.probe(), startedAt, Instant.now()));
             }
         }
-        Annotations prefer = new Annotations(
+        Annotations preferAnnotations = new Annotations(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -69,27 +70,30 @@ final class RealRecovery implements AutoCloseable {
                 new TreeMap<>(),
                 "");
         return Topology.of(
-                primary.key().toString(), observations, key -> key.equals(preferred.key()) ? prefer : Annotations.NONE);
+                primary.key().toString(),
+                observations,
+                key -> key.equals(preferredReplica.key()) ? preferAnnotations : Annotations.NONE);
     }
 
     /** Kills the primary and runs a failover that is based on the given topology. */
-    RecoveryRecord.Result failOver(SandboxServer primary, Topology probed) {
+    RecoveryRecord.Result failOver(SandboxServer primary, Topology probedTopology) {
         primary.kill();
-        InstanceKey failed = primary.key();
+        InstanceKey failedPrimary = primary.key();
         Instant now = Instant.now();
-        ProbeFailure killed = new ProbeFailure(ProbeFailure.Kind.REFUSED, "killed", false);
+        ProbeFailure probeFailure = new ProbeFailure(ProbeFailure.Kind.REFUSED, "killed", false);
         Topology topology = Topology.of(
-                probed.name(),
-                probed.members().stream()
+                probedTopology.name(),
+                probedTopology.members().stream()
                         .map(Member::observation)
-                        .map(observation ->
-                                observation.key().equals(failed) ? observation.failed(killed, now, now) : observation)
+                        .map(observation -> observation.key().equals(failedPrimary)
+                                ? observation.failed(probeFailure, now, now)
+                                : observation)
                         .toList(),
-                key -> probed.member(key).orElseThrow().annotations());
+                key -> probedTopology.member(key).orElseThrow().annotations());
         List<InstanceKey> replicas =
-                topology.replicasOf(failed).stream().map(Member::key).toList();
+                topology.replicasOf(failedPrimary).stream().map(Member::key).toList();
         FailureSummary failure = new FailureSummary(
-                failed, "DeadMaster", "", List.of(), topology.name(), "", "", true, false, replicas, "");
+                failedPrimary, "DeadMaster", "", List.of(), topology.name(), "", "", true, false, replicas, "");
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
@@ -128,11 +132,11 @@ final class RealRecovery implements AutoCloseable {
 
     /** All servers have the same host name, so instance keys keep the address that was used to connect. */
     private static MySqlSettings settings() {
-        MySqlSettings.Names names = MySqlSettings.Names.DEFAULT;
+        MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
         return MySqlSettings.withAccount("quorate", Secret.of("quorate"))
-                .with(new MySqlSettings.Names(
+                .with(new MySqlSettings.NameResolution(
                         names.resolve(),
-                        MySqlSettings.Names.OwnName.AS_CONNECTED,
+                        MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
                         names.rejectPattern(),
                         names.expiry(),
                         names.dnsTimeout(),

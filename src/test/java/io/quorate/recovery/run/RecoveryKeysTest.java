@@ -11,7 +11,7 @@ import io.quorate.model.Topologies;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
 import io.quorate.recovery.plan.RecoveryPolicy.LostServers;
-import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
+import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +35,8 @@ class RecoveryKeysTest {
         return new Incident(EXECUTOR, topologyText);
     }
 
-    private static Incident withLostReplica(boolean areDetached, Duration downtime, Optional<Duration> postponeAbove) {
+    private static Incident withLostReplica(
+            boolean areDetached, Duration downtime, Optional<Duration> postponeLagThreshold) {
         Incident incident = incident("""
                 db1 primary refused
                 + db2 io-error gtid=1-905
@@ -43,11 +44,11 @@ class RecoveryKeysTest {
                 """);
         incident.servers.server("db3").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
         incident.policy = incident.policy.with(
-                new LostServers(areDetached, downtime, "me", Duration.ofSeconds(5), postponeAbove));
+                new LostServers(areDetached, downtime, "me", Duration.ofSeconds(5), postponeLagThreshold));
         return incident;
     }
 
-    private static Incident withBacklog(RelayLogs rule) {
+    private static Incident withRelayLogBacklog(RelayLogPolicy rule) {
         Incident incident = incident("""
                 db1 primary refused
                 + db2 io-error sql-stopped gtid=1-850 retrieved=851-905
@@ -57,8 +58,8 @@ class RecoveryKeysTest {
     }
 
     @Test
-    void delayMasterPromotionIfSqlThreadNotUpToDateStartsTheThreadAndWaits() {
-        Incident incident = withBacklog(RelayLogs.WAIT_LONG);
+    void startsTheSqlThreadAndWaitsIfPromotionIsDelayedForRelayLogs() {
+        Incident incident = withRelayLogBacklog(RelayLogPolicy.WAIT_LONG);
         assertThat(result(incident.recover()).successor()).contains(key("db2"));
         assertThat(incident.servers.server("db2").calls())
                 .containsSubsequence("start SQL", "awaitApplied", "reset", "setReadOnly false");
@@ -72,8 +73,8 @@ class RecoveryKeysTest {
     }
 
     @Test
-    void failMasterPromotionIfSqlThreadNotUpToDatePromotesNoReplica() {
-        Incident incident = withBacklog(RelayLogs.REFUSE);
+    void promotesNoReplicaIfUnappliedRelayLogsAreForbidden() {
+        Incident incident = withRelayLogBacklog(RelayLogPolicy.REFUSE);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(e -> e.contains("FailMasterPromotionIfSQLThreadNotUpToDate"));
@@ -82,13 +83,13 @@ class RecoveryKeysTest {
 
     /** The best replica applies too slowly. It is not lost, and no replica with fewer transactions is promoted. */
     @Test
-    void failMasterPromotionIfSqlThreadNotUpToDateDoesNotLoseASlowReplica() {
+    void aSlowReplicaIsNotLostIfUnappliedRelayLogsAreForbidden() {
         Incident incident = incident("""
                 db1 primary refused
                 + db2 io-error gtid=1-850 retrieved=851-905
                 + db3 io-error gtid=1-880
                 """);
-        incident.policy = incident.policy.with(Constraints.NONE.withRelayLogs(RelayLogs.REFUSE));
+        incident.policy = incident.policy.with(Constraints.NONE.withRelayLogs(RelayLogPolicy.REFUSE));
         incident.servers.server("db2").pauseApplier();
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
@@ -97,7 +98,7 @@ class RecoveryKeysTest {
     }
 
     @Test
-    void failMasterPromotionOnLagMinutesExcludesLaggingReplicas() {
+    void theLagLimitExcludesLaggingReplicas() {
         Incident incident = incident("""
                 db1 primary refused
                 + db2 io-error gtid=1-905 lag=20m
@@ -111,7 +112,7 @@ class RecoveryKeysTest {
     }
 
     @Test
-    void preventCrossRegionMasterFailoverStaysInTheRegionAlthoughARemoteReplicaIsAhead() {
+    void promotesWithinTheRegionIfCrossRegionFailoverIsPrevented() {
         Incident incident = incident("""
                 db1 primary refused region=eu
                 + db2 io-error gtid=1-905 region=us
@@ -124,7 +125,7 @@ class RecoveryKeysTest {
     }
 
     @Test
-    void preventCrossDataCenterMasterFailoverRefusesRatherThanPromoteARemoteReplica() {
+    void refusesARemoteReplicaIfCrossDataCenterFailoverIsPrevented() {
         Incident incident = incident("""
                 db1 primary refused dc=a
                 + db2 io-error dc=b
@@ -137,32 +138,32 @@ class RecoveryKeysTest {
     }
 
     @Test
-    void detachLostReplicasAfterMasterFailoverDetachesThemOnlyWhenOn() {
-        Incident detaching = withLostReplica(true, Duration.ofHours(1), Optional.empty());
-        assertThat(result(detaching.recover()).lostReplicas()).containsExactly(key("db3"));
-        assertThat(detaching.timeline()).anyMatch(step -> step.contains("db3:3306: detach it from db1:3306"));
-        Incident notDetaching = withLostReplica(false, Duration.ofHours(1), Optional.empty());
-        assertThat(result(notDetaching.recover()).lostReplicas()).containsExactly(key("db3"));
-        assertThat(notDetaching.timeline()).noneMatch(step -> step.contains("detach"));
+    void detachesLostReplicasOnlyIfConfigured() {
+        Incident withDetach = withLostReplica(true, Duration.ofHours(1), Optional.empty());
+        assertThat(result(withDetach.recover()).lostReplicas()).containsExactly(key("db3"));
+        assertThat(withDetach.timeline()).anyMatch(step -> step.contains("db3:3306: detach it from db1:3306"));
+        Incident withoutDetach = withLostReplica(false, Duration.ofHours(1), Optional.empty());
+        assertThat(result(withoutDetach.recover()).lostReplicas()).containsExactly(key("db3"));
+        assertThat(withoutDetach.timeline()).noneMatch(step -> step.contains("detach"));
     }
 
     @Test
-    void masterFailoverLostInstancesDowntimeMinutesSetsTheDowntimeUnlessZero() {
+    void downtimesLostServersUnlessTheConfiguredDurationIsZero() {
         Incident withDowntime = withLostReplica(true, Duration.ofHours(1), Optional.empty());
         withDowntime.recover();
         for (String server : List.of("db1", "db3")) {
             Downtime downtime = Objects.requireNonNull(
-                    withDowntime.log.state().notes().downtimes().get(key(server)), server);
+                    withDowntime.log.state().metadata().downtimes().get(key(server)), server);
             assertThat(Duration.between(downtime.begins(), downtime.ends())).isEqualTo(Duration.ofHours(1));
             assertThat(downtime.owner()).isEqualTo("me");
         }
         Incident withoutDowntime = withLostReplica(true, Duration.ZERO, Optional.empty());
         withoutDowntime.recover();
-        assertThat(withoutDowntime.log.state().notes().downtimes()).isEmpty();
+        assertThat(withoutDowntime.log.state().metadata().downtimes()).isEmpty();
     }
 
     @Test
-    void postponeReplicaRecoveryOnLagMinutesMovesLaggingReplicasLast() {
+    void repointsReplicasLastIfTheirLagExceedsTheThreshold() {
         Incident incident = incident("""
                 db1 primary refused
                 + db2 io-error gtid=1-905
@@ -178,7 +179,7 @@ class RecoveryKeysTest {
     }
 
     @Test
-    void applyMySqlPromotionAfterMasterFailoverOffLeavesTheSuccessorReadOnly() {
+    void leavesTheSuccessorReadOnlyIfMySqlPromotionIsDisabled() {
         Incident incident = incident("""
                 db1 primary refused
                 + db2 io-error gtid=1-905
@@ -191,13 +192,13 @@ class RecoveryKeysTest {
         assertThat(incident.timeline()).anyMatch(step -> step.contains("db2:3306: detach it from db1:3306"));
     }
 
-    private static int indexOfStep(List<String> steps, String part) {
+    private static int indexOfStep(List<String> steps, String fragment) {
         for (int i = 0; i < steps.size(); i++) {
-            if (steps.get(i).contains(part)) {
+            if (steps.get(i).contains(fragment)) {
                 return i;
             }
         }
-        throw new AssertionError(part + " was not found in the timeline: " + steps);
+        throw new AssertionError(fragment + " was not found in the timeline: " + steps);
     }
 
     private static InstanceKey key(String name) {

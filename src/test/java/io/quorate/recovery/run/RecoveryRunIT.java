@@ -79,11 +79,12 @@ class RecoveryRunIT {
                 writer.awaitRows(200);
                 servers.primary().kill();
             }
-            List<GtidSet> received = receivedGtids(servers.replicas());
+            List<GtidSet> receivedGtidSets = receivedGtids(servers.replicas());
             RecoveryRecord.Result result = recover(topology, servers, Optional.empty(), "SIGKILL " + version);
             SandboxServer successor = promotedServer(result, servers);
             assertThat(result.lostReplicas()).isEmpty();
-            assertThat(received).allMatch(set -> executed(successor).contains(set));
+            assertThat(receivedGtidSets)
+                    .allMatch(set -> executedGtids(successor).contains(set));
             assertAllReplicasFollow(successor, servers);
         }
     }
@@ -102,11 +103,12 @@ class RecoveryRunIT {
             laggingReplica.replication().stop();
             Topology topology = observe(servers);
             servers.primary().kill();
-            GtidSet mostAdvancedGtids = executed(servers.server("replica2"));
+            GtidSet mostAdvancedGtids = executedGtids(servers.server("replica2"));
             RecoveryRecord.Result result =
                     recover(topology, servers, Optional.of(laggingReplica.key()), "catch-up " + version);
             assertThat(result.successor()).contains(laggingReplica.key());
-            assertThat(executed(laggingReplica).contains(mostAdvancedGtids)).isTrue();
+            assertThat(executedGtids(laggingReplica).contains(mostAdvancedGtids))
+                    .isTrue();
             assertAllReplicasFollow(laggingReplica, servers);
         }
     }
@@ -155,7 +157,7 @@ class RecoveryRunIT {
             SandboxServer successor = promotedServer(result, servers);
             assertAllReplicasFollow(successor, servers);
             servers.primary().resume();
-            Awaitility.await().atMost(TIMEOUT).until(servers.primary()::isSeenReadOnly);
+            Awaitility.await().atMost(TIMEOUT).until(servers.primary()::reportsReadOnly);
         }
     }
 
@@ -165,14 +167,14 @@ class RecoveryRunIT {
         try (SandboxTopology servers = TestServers.topology(version).replicas(3).start()) {
             prepareTable(servers);
             Topology topology = observe(servers);
-            SandboxServer hung = servers.server("replica1");
+            SandboxServer hungReplica = servers.server("replica1");
             servers.primary().kill();
-            hung.pause();
+            hungReplica.pause();
             Instant startedAt = Instant.now();
             RecoveryRecord.Result result = recover(topology, servers, Optional.empty(), "hung replica " + version);
             assertThat(Duration.between(startedAt, Instant.now())).isLessThan(Duration.ofSeconds(40));
             assertThat(result.isSuccessful()).isTrue();
-            assertThat(result.lostReplicas()).containsExactly(hung.key());
+            assertThat(result.lostReplicas()).containsExactly(hungReplica.key());
         }
     }
 
@@ -187,19 +189,19 @@ class RecoveryRunIT {
     }
 
     private RecoveryRecord.Result recover(
-            Topology topology, SandboxTopology servers, Optional<InstanceKey> designated, String title) {
-        InstanceKey failed = servers.primary().key();
+            Topology topology, SandboxTopology servers, Optional<InstanceKey> designatedSuccessor, String title) {
+        InstanceKey failedPrimary = servers.primary().key();
         List<InstanceKey> replicas =
-                topology.replicasOf(failed).stream().map(m -> m.key()).toList();
+                topology.replicasOf(failedPrimary).stream().map(m -> m.key()).toList();
         FailureSummary failure = new FailureSummary(
-                failed, "DeadMaster", "", List.of(), topology.name(), "", "", true, false, replicas, "");
+                failedPrimary, "DeadMaster", "", List.of(), topology.name(), "", "", true, false, replicas, "");
         RecoveryRequest request = new RecoveryRequest(
                 Incident.UID,
                 failure,
                 Optional.of(RecoveryKind.PRIMARY),
                 topology,
-                designated.isPresent(),
-                designated,
+                designatedSuccessor.isPresent(),
+                designatedSuccessor,
                 false,
                 Optional.empty());
         FakeLog log = new FakeLog("n1", 7);
@@ -271,13 +273,13 @@ class RecoveryRunIT {
                 .succeeded(primary, now, now)
                 .failed(new ProbeFailure(ProbeFailure.Kind.REFUSED, "killed", false), now, now));
         for (SandboxServer server : servers.replicas()) {
-            Instance replica = withErrant(probe(server), primary);
+            Instance replica = withErrantGtids(probe(server), primary);
             observations.add(Observation.unprobed(replica.key()).succeeded(replica, now, now));
         }
         return Topology.of(primary.key().toString(), observations, key -> Annotations.NONE);
     }
 
-    private static Instance withErrant(Instance replica, Instance primary) {
+    private static Instance withErrantGtids(Instance replica, Instance primary) {
         Lineage lineage = GtidSource.parseUuid(primary.serverUuid())
                 .map(uuid -> Lineage.none().withUuids(Set.of(uuid)))
                 .orElse(Lineage.none());
@@ -296,18 +298,18 @@ class RecoveryRunIT {
     }
 
     private List<GtidSet> receivedGtids(List<SandboxServer> replicas) throws ServerException {
-        List<GtidSet> all = new ArrayList<>();
+        List<GtidSet> gtidSets = new ArrayList<>();
         for (SandboxServer replica : replicas) {
             try (ServerGateway gateway = gateways.forOperations(replica.key())) {
                 ReplicationStatus status = gateway.readStatus();
-                status.executed().ifPresent(all::add);
-                status.channels().forEach(c -> c.retrievedGtids().ifPresent(all::add));
+                status.executed().ifPresent(gtidSets::add);
+                status.channels().forEach(c -> c.retrievedGtids().ifPresent(gtidSets::add));
             }
         }
-        return all;
+        return gtidSets;
     }
 
-    private GtidSet executed(SandboxServer server) {
+    private GtidSet executedGtids(SandboxServer server) {
         try (ServerGateway gateway = gateways.forOperations(server.key())) {
             return gateway.readStatus().executed().orElseThrow();
         } catch (ServerException e) {
@@ -317,11 +319,11 @@ class RecoveryRunIT {
 
     /** Instance keys keep the address that was used to connect, because all servers have the same host name. */
     private static MySqlSettings settings() {
-        MySqlSettings.Names names = MySqlSettings.Names.DEFAULT;
+        MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
         return MySqlSettings.withAccount("quorate", Secret.of("quorate"))
-                .with(new MySqlSettings.Names(
+                .with(new MySqlSettings.NameResolution(
                         names.resolve(),
-                        MySqlSettings.Names.OwnName.AS_CONNECTED,
+                        MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
                         names.rejectPattern(),
                         names.expiry(),
                         names.dnsTimeout(),

@@ -26,17 +26,17 @@ class RefutedFailureTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PRE_FAILOVER", "FENCING"})
-    void noReplicaIsPromotedIfTheVotesRefuteTheFailureDuringAHook(HookPoint hookPoint) {
-        incident.duringHook.put(hookPoint, () -> incident.refutation = Optional.of("the-votes"));
+    void noReplicaIsPromotedIfOtherNodesRefuteTheFailureDuringAHook(HookPoint hookPoint) {
+        incident.hookPointActions.put(hookPoint, () -> incident.refutation = Optional.of("the-votes"));
         RecoveryRecord.Result result = Incident.result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).anyMatch(error -> error.contains("the-votes"));
     }
 
     @Test
-    void aManualRecoveryIgnoresTheVotes() {
+    void aManualRecoveryProceedsEvenIfOtherNodesRefuteTheFailure() {
         incident.refutation = Optional.of("the-votes");
-        assertThat(Incident.result(incident.recover(incident.forced(Optional.empty())))
+        assertThat(Incident.result(incident.recover(incident.forcedRequest(Optional.empty())))
                         .successor())
                 .isPresent();
     }

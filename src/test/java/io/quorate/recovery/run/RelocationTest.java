@@ -96,7 +96,8 @@ class RelocationTest {
         assertThat(incident.hookContexts)
                 .hasEntrySatisfying(
                         HookPoint.POST_FAILOVER,
-                        c -> assertThat(c.successor().map(s -> s.instance())).contains(key("db3")));
+                        context -> assertThat(context.successor().map(s -> s.instance()))
+                                .contains(key("db3")));
     }
 
     @Test
@@ -111,7 +112,7 @@ class RelocationTest {
     }
 
     @Test
-    void aVetoChangesNoServer() {
+    void noServerIsChangedIfAHookVetoesTheRecovery() {
         incident.withHook(HookPoint.PRE_FAILOVER, "exit 3", Duration.ofSeconds(10));
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).isFalse();
@@ -121,7 +122,8 @@ class RelocationTest {
 
     @Test
     void movesNoReplicaIfTheFailedServerIsReachableAgain() {
-        incident.duringHook.put(HookPoint.PRE_FAILOVER, () -> server("db2").makeReachable());
+        incident.hookPointActions.put(
+                HookPoint.PRE_FAILOVER, () -> server("db2").makeReachable());
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.participants()).isEmpty();
@@ -175,20 +177,24 @@ class RelocationTest {
     @Test
     void theNextLeaderCompletesInterruptedMoves() {
         for (String call : new String[] {"stop", "changeSource", "start"}) {
-            Incident interrupted = incident(TOPOLOGY);
+            Incident interruptedIncident = incident(TOPOLOGY);
             // A leader that dies after its last statement leaves no work for the next one.
-            interrupted
+            interruptedIncident
                     .servers
                     .server("db5")
-                    .before(call, call.equals("start") ? interrupted.log::loseQuorum : interrupted.log::loseLeadership);
-            interrupted.recover();
-            interrupted.log.becomeLeader(9);
-            Topology currentTopology = interrupted.servers.observedTopology("db1:3306", Topologies.NOW);
-            RecoveryRecord.Result result = result(
-                    interrupted.recover(RecoveryRequest.resuming("uid-2", interrupted.record(), currentTopology)));
+                    .beforeCall(
+                            call,
+                            call.equals("start")
+                                    ? interruptedIncident.log::loseQuorum
+                                    : interruptedIncident.log::loseLeadership);
+            interruptedIncident.recover();
+            interruptedIncident.log.becomeLeader(9);
+            Topology currentTopology = interruptedIncident.servers.observedTopology("db1:3306", Topologies.NOW);
+            RecoveryRecord.Result result = result(interruptedIncident.recover(
+                    RecoveryRequest.resuming("uid-2", interruptedIncident.record(), currentTopology)));
             assertThat(result.isSuccessful()).as(call).isTrue();
             for (String replica : new String[] {"db4", "db5", "db6"}) {
-                assertReplicatesFrom(interrupted, replica, "db3");
+                assertReplicatesFrom(interruptedIncident, replica, "db3");
             }
         }
     }
@@ -197,18 +203,19 @@ class RelocationTest {
     @Test
     void aCancelledRelocationLeavesNoReplicaStopped() {
         for (String call : new String[] {"stop", "changeSource"}) {
-            Incident interrupted = incident(TOPOLOGY);
-            interrupted.duringHook.put(
+            Incident interruptedIncident = incident(TOPOLOGY);
+            interruptedIncident.hookPointActions.put(
                     HookPoint.PRE_FAILOVER,
-                    () -> interrupted.servers.server("db5").before(call, () -> {
-                        interrupted.runner().cancel(Incident.UID, "the failure of db1:3306 takes priority");
-                        interrupted.log.awaitStep(Incident.UID, "cancelled: the failure of db1:3306 takes priority");
+                    () -> interruptedIncident.servers.server("db5").beforeCall(call, () -> {
+                        interruptedIncident.runner().cancel(Incident.UID, "the failure of db1:3306 takes priority");
+                        interruptedIncident.log.awaitStep(
+                                Incident.UID, "cancelled: the failure of db1:3306 takes priority");
                     }));
-            interrupted.start(interrupted.automatic());
-            assertThat(result(interrupted.await()).isSuccessful()).isFalse();
+            interruptedIncident.start(interruptedIncident.automaticRequest());
+            assertThat(result(interruptedIncident.await()).isSuccessful()).isFalse();
             for (String replica : new String[] {"db4", "db5", "db6"}) {
-                assertThat(interrupted.servers.server(replica).isIoRunning())
-                        .as("%s at %s: %s", replica, call, interrupted.timeline())
+                assertThat(interruptedIncident.servers.server(replica).isIoThreadRunning())
+                        .as("%s at %s: %s", replica, call, interruptedIncident.timeline())
                         .isTrue();
             }
         }

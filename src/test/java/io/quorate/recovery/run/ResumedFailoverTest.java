@@ -89,9 +89,9 @@ class ResumedFailoverTest {
         FakeServer successor = incident.servers.server("db2");
         FakeServer replica = incident.servers.server("db3");
         GtidSet newerGtids = GtidSet.parse("00000000-0000-0000-0000-000000000001:906-912");
-        successor.before("probe", () -> replica.before("readStatus", () -> successor.commit(newerGtids)));
+        successor.beforeCall("probe", () -> replica.beforeCall("readStatus", () -> successor.commit(newerGtids)));
         RecoveryRecord.Result result =
-                Incident.result(resume(incident.automatic().topology()));
+                Incident.result(resume(incident.automaticRequest().topology()));
         assertThat(result.successor()).contains(key("db2"));
         assertThat(result.lostReplicas()).isEmpty();
         assertThat(replica.source()).contains(key("db2"));
@@ -105,7 +105,7 @@ class ResumedFailoverTest {
         Topology topology = incident.servers.observedTopology("db1:3306", Topologies.NOW);
         FakeServer successor = incident.servers.server("db2");
         successor.failOn("probe", ProbeFailure.Kind.TIMEOUT);
-        successor.before("probe", () -> successor.before("probe", () -> successor.stopFailing("probe")));
+        successor.beforeCall("probe", () -> successor.beforeCall("probe", () -> successor.stopFailing("probe")));
 
         RecoveryRecord.Result result = Incident.result(resume(topology));
 
@@ -118,10 +118,10 @@ class ResumedFailoverTest {
     void theInterruptedRecoveryIsEndedAndAcknowledged() {
         killLeaderBefore("db3", "stop");
         resume();
-        RecoveryRecord interrupted = incident.record();
-        assertThat(interrupted.isRunning()).isFalse();
-        assertThat(interrupted.result().orElseThrow().isSuccessful()).isFalse();
-        assertThat(interrupted.acknowledgement()).isPresent();
+        RecoveryRecord interruptedRecovery = incident.record();
+        assertThat(interruptedRecovery.isRunning()).isFalse();
+        assertThat(interruptedRecovery.result().orElseThrow().isSuccessful()).isFalse();
+        assertThat(interruptedRecovery.acknowledgement()).isPresent();
         assertThat(incident.log.steps("uid-2")).first().asString().contains("interrupted on n1");
     }
 
@@ -134,7 +134,7 @@ class ResumedFailoverTest {
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
         assertThat(incident.servers.server("db3").source()).contains(key("db4"));
         assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
-        assertThat(incident.log.steps("uid-2")).contains(FenceAttempts.candidateStep(Topologies.key("db2")));
+        assertThat(incident.log.steps("uid-2")).contains(FenceAttempts.candidateFenceMessage(Topologies.key("db2")));
     }
 
     /** Clients may already use the candidate, and a newly promoted primary is not replaced automatically. */
@@ -162,7 +162,7 @@ class ResumedFailoverTest {
         RecoveryRecord.Result result = Incident.result(resume());
         assertThat(result.successor()).isEmpty();
         for (String replica : List.of("db2", "db3", "db4")) {
-            assertThat(incident.servers.server(replica).isIoRunning()).isTrue();
+            assertThat(incident.servers.server(replica).isIoThreadRunning()).isTrue();
             assertThat(incident.servers.server(replica).source()).contains(key("db1"));
         }
     }
@@ -177,13 +177,13 @@ class ResumedFailoverTest {
         RecoveryRecord.Result result = Incident.result(resume(topology));
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).contains(key("db2"));
-        assertThat(incident.servers.server("db3").isIoRunning()).isTrue();
-        assertThat(incident.servers.server("db4").isIoRunning()).isTrue();
+        assertThat(incident.servers.server("db3").isIoThreadRunning()).isTrue();
+        assertThat(incident.servers.server("db4").isIoThreadRunning()).isTrue();
     }
 
     @Test
     void aDeposedLeaderPromotesNoReplicaBecauseItsIntentIsRefused() {
-        incident.servers.server("db3").before("stop", () -> {
+        incident.servers.server("db3").beforeCall("stop", () -> {
             // Another leader has abandoned the recovery, and this node does not know yet.
             incident.log.propose(new AbandonRecovery(Incident.UID, "taken over", Instant.EPOCH));
         });
@@ -194,29 +194,29 @@ class ResumedFailoverTest {
     }
 
     @Test
-    void theNextLeaderRunsUnconfirmedHooks() throws Exception {
-        incident.duringHook.put(HookPoint.POST_PRIMARY_FAILOVER, incident.log::loseQuorum);
+    void theNextLeaderRunsHooksThatWereNotRecordedAsCompleted() throws Exception {
+        incident.hookPointActions.put(HookPoint.POST_PRIMARY_FAILOVER, incident.log::loseQuorum);
         Incident.result(incident.recover());
-        assertThat(incident.record().owesHooks()).isTrue();
-        incident.duringHook.clear();
+        assertThat(incident.record().hasPendingHooks()).isTrue();
+        incident.hookPointActions.clear();
         incident.hookPointsRun.clear();
 
         incident.log.becomeLeader(9);
         assertThat(uidsWithPendingHooks()).containsExactly(Incident.UID);
-        InterruptedRecoveries interrupted =
+        InterruptedRecoveries interruptedRecoveries =
                 new InterruptedRecoveries(incident.services(), incident.runner(), recovery -> {}, node -> false);
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
-            interrupted.check(Map.of());
-            return !incident.record().owesHooks();
+            interruptedRecoveries.check(Map.of());
+            return !incident.record().hasPendingHooks();
         });
-        incident.runner().ended().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        incident.runner().allEnded().toCompletableFuture().get(60, TimeUnit.SECONDS);
 
         assertThat(incident.hookPointsRun)
                 .containsExactly(HookPoint.POST_TAKE_PRIMARY, HookPoint.POST_PRIMARY_FAILOVER, HookPoint.POST_FAILOVER);
         assertThat(incident.hookContexts.get(HookPoint.POST_FAILOVER))
                 .asString()
                 .contains("db2", Incident.UID);
-        assertThat(incident.record().owesHooks()).isFalse();
+        assertThat(incident.record().hasPendingHooks()).isFalse();
         assertThat(uidsWithPendingHooks()).isEmpty();
         assertThat(incident.timeline()).anyMatch(step -> step.contains("some may run twice"));
     }
@@ -224,7 +224,7 @@ class ResumedFailoverTest {
     @Test
     void aCompletedRecoveryHasNoPendingHooks() {
         Incident.result(incident.recover());
-        assertThat(incident.record().owesHooks()).isFalse();
+        assertThat(incident.record().hasPendingHooks()).isFalse();
     }
 
     @Test
@@ -245,7 +245,7 @@ class ResumedFailoverTest {
     }
 
     private void killLeaderBefore(String server, String call) {
-        incident.servers.server(server).before(call, incident.log::loseQuorum);
+        incident.servers.server(server).beforeCall(call, incident.log::loseQuorum);
         incident.recover();
         assertThat(incident.record().isRunning()).isTrue();
     }
@@ -263,7 +263,7 @@ class ResumedFailoverTest {
 
     private List<String> uidsWithPendingHooks() {
         return incident.log.state().recoveries().recoveries().stream()
-                .filter(recovery -> !recovery.isRunning() && recovery.owesHooks())
+                .filter(recovery -> !recovery.isRunning() && recovery.hasPendingHooks())
                 .map(RecoveryRecord::uid)
                 .toList();
     }

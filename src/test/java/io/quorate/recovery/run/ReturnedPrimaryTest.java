@@ -51,18 +51,19 @@ class ReturnedPrimaryTest {
 
     @Test
     void aPrimaryThatReturnsWithOldDataIsSetReadOnlyAndReplaced() {
-        Incident restored = new Incident(EXECUTOR, TOPOLOGY.replace("refused gtid=1-905", "refused gtid=1-10"));
-        restored.duringHook.put(HookPoint.PRE_FAILOVER, restored.servers.server("db1")::makeReachable);
+        Incident restoredIncident = new Incident(EXECUTOR, TOPOLOGY.replace("refused gtid=1-905", "refused gtid=1-10"));
+        restoredIncident.hookPointActions.put(
+                HookPoint.PRE_FAILOVER, restoredIncident.servers.server("db1")::makeReachable);
 
-        RecoveryRecord.Result result = result(restored.recover(incident.automatic()));
+        RecoveryRecord.Result result = result(restoredIncident.recover(incident.automaticRequest()));
 
         assertThat(result.successor()).contains(Topologies.key("db2"));
-        assertThat(restored.servers.server("db1").isWritable()).isFalse();
+        assertThat(restoredIncident.servers.server("db1").isWritable()).isFalse();
     }
 
     @Test
     void thePrimaryIsNotReplacedIfItAnswersAfterTheHooks() {
-        incident.duringHook.put(HookPoint.PRE_FAILOVER, oldPrimary::makeReachable);
+        incident.hookPointActions.put(HookPoint.PRE_FAILOVER, oldPrimary::makeReachable);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).isEmpty();
@@ -79,7 +80,7 @@ class ReturnedPrimaryTest {
     @Test
     void thePrimaryIsNotReplacedIfOnlyTheReplicasReachIt() {
         oldPrimary.failOn("ping", ProbeFailure.Kind.TIMEOUT);
-        incident.duringHook.put(HookPoint.PRE_FAILOVER, oldPrimary::makeReachable);
+        incident.hookPointActions.put(HookPoint.PRE_FAILOVER, oldPrimary::makeReachable);
         assertThat(result(incident.recover()).errors())
                 .singleElement()
                 .asString()
@@ -92,7 +93,7 @@ class ReturnedPrimaryTest {
         Incident withStoppedReplica = new Incident(EXECUTOR, TOPOLOGY.replace("+ db3 io-error", "+ db3 stopped"));
         List.of("db2", "db4")
                 .forEach(name -> withStoppedReplica.servers.server(name).stayDisconnected());
-        withStoppedReplica.duringHook.put(
+        withStoppedReplica.hookPointActions.put(
                 HookPoint.PRE_FAILOVER, withStoppedReplica.servers.server("db1")::makeReachable);
         assertThat(result(withStoppedReplica.recover()).errors())
                 .singleElement()
@@ -104,7 +105,7 @@ class ReturnedPrimaryTest {
     void aReplicaStartedAfterTheDiagnosisReplicatesFromTheNewPrimary() {
         Incident withStoppedReplica = new Incident(EXECUTOR, TOPOLOGY.replace("+ db3 io-error", "+ db3 stopped"));
         FakeServer startedReplica = withStoppedReplica.servers.server("db3");
-        withStoppedReplica.duringHook.put(HookPoint.PRE_FAILOVER, startedReplica::startReplicating);
+        withStoppedReplica.hookPointActions.put(HookPoint.PRE_FAILOVER, startedReplica::startReplicating);
         assertThat(result(withStoppedReplica.recover()).successor()).contains(Topologies.key("db2"));
         assertThat(startedReplica.source()).contains(Topologies.key("db2"));
         assertThat(startedReplica.isReplicating()).isTrue();
@@ -121,9 +122,9 @@ class ReturnedPrimaryTest {
     @Test
     void aCandidateIsRepointedBackIfThePrimaryReturnsAfterTheCatchUp() {
         Incident withPreferredReplica = new Incident(EXECUTOR, TOPOLOGY.replace("+ db3", "+ db3 rule=prefer"));
-        FakeServer preferred = withPreferredReplica.servers.server("db3");
-        withPreferredReplica.duringHook.put(HookPoint.FENCING, () -> {
-            if (preferred.source().equals(Optional.of(Topologies.key("db2")))) {
+        FakeServer preferredReplica = withPreferredReplica.servers.server("db3");
+        withPreferredReplica.hookPointActions.put(HookPoint.FENCING, () -> {
+            if (preferredReplica.source().equals(Optional.of(Topologies.key("db2")))) {
                 withPreferredReplica.servers.server("db1").makeReachable();
             }
         });
@@ -132,13 +133,13 @@ class ReturnedPrimaryTest {
 
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).isEmpty();
-        assertThat(preferred.source()).contains(Topologies.key("db1"));
-        assertThat(preferred.isReplicating()).isTrue();
+        assertThat(preferredReplica.source()).contains(Topologies.key("db1"));
+        assertThat(preferredReplica.isReplicating()).isTrue();
     }
 
     @Test
     void ioThreadsAreRestartedIfThePrimaryReturnsAfterTheyWereStopped() {
-        incident.servers.server("db4").before("stop", oldPrimary::makeReachable);
+        incident.servers.server("db4").beforeCall("stop", oldPrimary::makeReachable);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.participants()).isEmpty();
@@ -160,7 +161,7 @@ class ReturnedPrimaryTest {
         blockedFailover
                 .servers
                 .server("db2")
-                .before("awaitApplied", blockedFailover.servers.server("db1")::makeReachable);
+                .beforeCall("awaitApplied", blockedFailover.servers.server("db1")::makeReachable);
 
         assertAbandoned(blockedFailover, result(blockedFailover.recover()));
     }
@@ -169,7 +170,7 @@ class ReturnedPrimaryTest {
     void stopsCatchingUpFromABlockedReplicaIfThePrimaryReturns() {
         Incident blockedFailover = withBlockedRelayLog("");
         FakeServer unblockedReplica = blockedFailover.servers.server("db3");
-        unblockedReplica.before("awaitExecuted", blockedFailover.servers.server("db1")::makeReachable);
+        unblockedReplica.beforeCall("awaitExecuted", blockedFailover.servers.server("db1")::makeReachable);
 
         assertAbandoned(blockedFailover, result(blockedFailover.recover()));
         assertThat(unblockedReplica.calls()).containsSubsequence("changeSource db2:3306", "changeSource db1:3306");
@@ -182,11 +183,11 @@ class ReturnedPrimaryTest {
                 + db2 io-error gtid=1-900 retrieved=1-905
                 + db3 io-error gtid=1-900 retrieved=1-905
                 """);
-        blockedFailover.servers.server("db2").block(Blockage.APPLIER_WAITING);
-        blockedFailover.servers.server("db3").block(Blockage.APPLIER_WAITING);
-        blockedFailover.start(blockedFailover.automatic());
+        blockedFailover.servers.server("db2").blockSqlThread(Blockage.APPLIER_WAITING);
+        blockedFailover.servers.server("db3").blockSqlThread(Blockage.APPLIER_WAITING);
+        blockedFailover.start(blockedFailover.automaticRequest());
         await().atMost(TIMEOUT)
-                .until(() -> blockedFailover.servers.server("db3").blockageChecks() > 2);
+                .until(() -> blockedFailover.servers.server("db3").blockageCheckCount() > 2);
 
         blockedFailover.servers.server("db1").makeReachable();
 
@@ -197,18 +198,18 @@ class ReturnedPrimaryTest {
     void keepsWaitingForTheCandidateIfThePrimaryReturnsWithOldData() {
         Incident blockedFailover = new Incident(
                 EXECUTOR, TOPOLOGY_WITH_BACKLOG.formatted(MUST_NOT_RULE).replace("gtid=1-905", "gtid=1-10"));
-        FakeServer restored = blockedFailover.servers.server("db1");
-        FakeServer blocked = blockedFailover.servers.server("db2");
-        blocked.block(Blockage.APPLIER_WAITING);
-        blocked.waitInRealTime();
-        blocked.before("awaitApplied", restored::makeReachable);
-        blockedFailover.start(withBlockedRelayLog(MUST_NOT_RULE).automatic());
-        await().atMost(TIMEOUT).until(() -> Collections.frequency(restored.calls(), "probe") > 1);
+        FakeServer restoredPrimary = blockedFailover.servers.server("db1");
+        FakeServer blockedCandidate = blockedFailover.servers.server("db2");
+        blockedCandidate.blockSqlThread(Blockage.APPLIER_WAITING);
+        blockedCandidate.waitInRealTime();
+        blockedCandidate.beforeCall("awaitApplied", restoredPrimary::makeReachable);
+        blockedFailover.start(withBlockedRelayLog(MUST_NOT_RULE).automaticRequest());
+        await().atMost(TIMEOUT).until(() -> Collections.frequency(restoredPrimary.calls(), "probe") > 1);
 
-        blocked.unblock();
+        blockedCandidate.unblockSqlThread();
 
         assertThat(result(blockedFailover.await()).successor()).contains(Topologies.key("db2"));
-        assertThat(restored.isWritable()).isFalse();
+        assertThat(restoredPrimary.isWritable()).isFalse();
         assertThat(blockedFailover.timeline())
                 .filteredOn(step -> step.contains("lacks the failed primary's data"))
                 .hasSize(1);
@@ -217,7 +218,7 @@ class ReturnedPrimaryTest {
     /** Only db2 has received the last transactions, and it cannot apply them from its relay log. */
     private static Incident withBlockedRelayLog(String ruleOfDb3) {
         Incident blockedFailover = new Incident(EXECUTOR, TOPOLOGY_WITH_BACKLOG.formatted(ruleOfDb3));
-        blockedFailover.servers.server("db2").block(Blockage.APPLIER_WAITING);
+        blockedFailover.servers.server("db2").blockSqlThread(Blockage.APPLIER_WAITING);
         List.of("db2", "db3")
                 .forEach(name -> blockedFailover.servers.server(name).waitInRealTime());
         return blockedFailover;
@@ -237,19 +238,19 @@ class ReturnedPrimaryTest {
 
     @Test
     void aPrimaryThatReturnsTooLateIsSetReadOnlyBeforeTheSuccessorIsWritable() {
-        List<String> order = new ArrayList<>();
-        candidate.before("reset", oldPrimary::makeReachable);
-        oldPrimary.before("setReadOnly", () -> order.add("old primary set read-only"));
-        candidate.before("setReadOnly", () -> order.add("new primary made writable"));
+        List<String> callOrder = new ArrayList<>();
+        candidate.beforeCall("reset", oldPrimary::makeReachable);
+        oldPrimary.beforeCall("setReadOnly", () -> callOrder.add("old primary set read-only"));
+        candidate.beforeCall("setReadOnly", () -> callOrder.add("new primary made writable"));
         assertThat(result(incident.recover()).successor()).contains(Topologies.key("db2"));
-        assertThat(order).containsExactly("old primary set read-only", "new primary made writable");
+        assertThat(callOrder).containsExactly("old primary set read-only", "new primary made writable");
         assertThat(incident.servers.countWritableReachableServers()).isEqualTo(1);
         assertThat(incident.timeline()).contains("the primary came back too late: db1:3306 is reachable again");
     }
 
     @Test
     void theCandidateStaysReadOnlyIfTheReturnedPrimaryCannotBeSetReadOnly() {
-        candidate.before("reset", oldPrimary::makeReachable);
+        candidate.beforeCall("reset", oldPrimary::makeReachable);
         oldPrimary.failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).isEmpty();

@@ -72,7 +72,7 @@ class SettingsAdjustmentTest {
     }
 
     @Test
-    void ruleEnoughEnablesSemiSyncOnlyOnAsManyReplicasAsNeeded() {
+    void theEnoughRuleEnablesSemiSyncOnlyOnAsManyReplicasAsNeeded() {
         Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.ENOUGH);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).as("%s", incident.timeline()).isTrue();
@@ -85,7 +85,7 @@ class SettingsAdjustmentTest {
     }
 
     @Test
-    void ruleExactLeavesSemiSyncEnabledOnlyOnTheBestRankedReplicas() {
+    void theExactRuleLeavesSemiSyncEnabledOnlyOnTheBestRankedReplicas() {
         Incident incident = semiSyncIncident(LOCKED_SEMI_SYNC, SemiSyncRule.EXACT);
         assertThat(result(incident.recover()).isSuccessful()).isTrue();
         assertThat(semiSyncCalls(incident, "db2")).isEmpty();
@@ -117,7 +117,7 @@ class SettingsAdjustmentTest {
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,
-                        refused -> assertThat(refused.reason())
+                        outcome -> assertThat(outcome.reason())
                                 .contains("RecoverLockedSemiSyncMaster or EnforceExactSemiSyncReplicas"));
         assertThat(incident.log.changeTypes()).containsExactly("RegisterDetection");
     }
@@ -132,7 +132,7 @@ class SettingsAdjustmentTest {
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,
-                        refused -> assertThat(refused.reason())
+                        outcome -> assertThat(outcome.reason())
                                 .startsWith("db1:3306 waits for 2 acknowledgements and has 1 replica with semi-sync"));
         assertThat(incident.log.changeTypes()).containsExactly("RegisterDetection");
     }
@@ -156,16 +156,16 @@ class SettingsAdjustmentTest {
     }
 
     @Test
-    void aReadOnlyPrimaryStaysReadOnlyUnlessTheRuleIsOn() {
+    void aReadOnlyPrimaryStaysReadOnlyIfItsRecoveryIsDisabled() {
         Incident incident = readOnlyIncident("db1 primary read-only\n+ db2", false);
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,
-                        refused -> assertThat(refused.reason()).contains("RecoverNonWriteableMaster"));
+                        outcome -> assertThat(outcome.reason()).contains("RecoverNonWriteableMaster"));
     }
 
     @Test
-    void aVetoKeepsThePrimaryReadOnly() {
+    void aHookVetoKeepsThePrimaryReadOnly() {
         Incident incident = readOnlyIncident("db1 primary read-only\n+ db2", true)
                 .withHook(HookPoint.PRE_FAILOVER, "exit 1", Duration.ofSeconds(10));
         assertThat(result(incident.recover()).isSuccessful()).isFalse();

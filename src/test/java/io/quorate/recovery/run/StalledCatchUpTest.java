@@ -33,13 +33,13 @@ class StalledCatchUpTest {
         candidate.pauseApplier();
         candidate.waitInRealTime();
 
-        incident.start(incident.automatic());
+        incident.start(incident.automaticRequest());
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> incident.timeline().stream().anyMatch(step -> step.contains("no progress")));
         assertThat(incident.servers.countWritableReachableServers()).isZero();
         candidate.setExecutedCoordinates(BinlogCoordinates.binary("bin.000001", 2000));
-        candidate.unblock();
+        candidate.unblockSqlThread();
         RecoveryRecord.Result result = Incident.result(incident.await());
 
         assertThat(result.successor()).contains(key("db2"));

@@ -55,13 +55,13 @@ class StuckReplicaTest {
             + db4 io-error gtid=1-903
             """;
 
-    private static final String TWO_WITH_BACKLOG = """
+    private static final String TWO_REPLICAS_WITH_BACKLOG = """
             db1 primary refused gtid=1-905
             + db2 io-error gtid=1-900 retrieved=1-905
             + db3 io-error gtid=1-900 retrieved=1-905
             """;
 
-    private static final String INTERMEDIATE = """
+    private static final String DEAD_INTERMEDIATE_SOURCE = """
             db1 primary
             + db2 refused
               + db3 io-error gtid=1-905
@@ -81,7 +81,7 @@ class StuckReplicaTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "STOP_PENDING")
     void aBlockedMySqlReplicaIsRepointedWithoutStoppingItsSqlThread(Blockage cause) {
-        server("db3").block(cause);
+        server("db3").blockSqlThread(cause);
 
         RecoveryRecord.Result result = result(incident.recover());
 
@@ -91,9 +91,9 @@ class StuckReplicaTest {
     }
 
     @Test
-    void aStopThatHangsDelaysNeitherHooksNorPublishing() {
-        CompletableFuture<Boolean> released = new CompletableFuture<>();
-        server("db2").before("reset", () -> server("db3").before("stop", released::join));
+    void aHungStopReplicaDelaysNeitherTheHooksNorPublishingTheSuccessor() {
+        CompletableFuture<Boolean> stopMayFinish = new CompletableFuture<>();
+        server("db2").beforeCall("reset", () -> server("db3").beforeCall("stop", stopMayFinish::join));
 
         RecoveryRecord.Result result = result(incident.recover());
 
@@ -102,14 +102,14 @@ class StuckReplicaTest {
         assertThat(incident.hookPointsRun).contains(HookPoint.POST_FAILOVER);
         assertThat(incident.log.state().keyValues().pairs()).containsEntry("mysql/master/orders", "db2:3306");
         assertReplicatesFrom("db4", "db2");
-        released.complete(true);
+        stopMayFinish.complete(true);
         retryUntil("db3", State.REJOINED);
         assertReplicatesFrom("db3", "db2");
     }
 
     @Test
-    void aRejectedStopIsRetriedByTheNextLeader() {
-        server("db2").before("reset", () -> server("db3").block(Blockage.BACKUP_LOCK));
+    void aRejectedStopReplicaIsRetriedByTheNextLeader() {
+        server("db2").beforeCall("reset", () -> server("db3").blockSqlThread(Blockage.BACKUP_LOCK));
         assertThat(result(incident.recover()).lostReplicas()).isEmpty();
         incident.log.loseLeadership();
         runOneRetry("db3");
@@ -122,9 +122,9 @@ class StuckReplicaTest {
     }
 
     @Test
-    void noStatementQueuesBehindAnUnfinishedStop() {
-        failOverLeavingDb3Pending();
-        server("db3").block(Blockage.STOP_PENDING);
+    void noStatementIsSentWhileStopReplicaIsStillRunning() {
+        failOverWithDb3RepointPending();
+        server("db3").blockSqlThread(Blockage.STOP_PENDING);
         int earlierCallCount = server("db3").calls().size();
 
         runOneRetry("db3");
@@ -134,8 +134,8 @@ class StuckReplicaTest {
     }
 
     @Test
-    void aPendingReplicaInMaintenanceIsLeftAlone() {
-        failOverLeavingDb3Pending();
+    void aPendingRepointIsSkippedWhileTheReplicaIsInMaintenance() {
+        failOverWithDb3RepointPending();
         incident.log.propose(
                 new MetadataChange.BeginMaintenance(key("db3"), "dba", "restore", Instant.now(), Optional.empty()));
 
@@ -145,8 +145,8 @@ class StuckReplicaTest {
     }
 
     @Test
-    void aPendingReplicaKeepsTheSourceThatAnOperatorGaveIt() throws ServerException {
-        failOverLeavingDb3Pending();
+    void aPendingRepointDoesNotOverrideASourceSetByAnOperator() throws ServerException {
+        failOverWithDb3RepointPending();
         try (ServerGateway gateway = incident.servers.forOperations(key("db3"))) {
             gateway.stopReplication("", ReplicationThreads.BOTH);
             gateway.changeSource(
@@ -160,14 +160,14 @@ class StuckReplicaTest {
     }
 
     @Test
-    void aPendingReplicaThatAnOperatorHadStoppedStaysStopped() {
+    void aPendingRepointDoesNotStartAReplicaThatAnOperatorStopped() {
         incident = incident(TOPOLOGY.replace("db3 io-error", "db3 stopped"));
-        failOverLeavingDb3Pending();
+        failOverWithDb3RepointPending();
 
         retryUntil("db3", State.REJOINED);
 
         assertThat(server("db3").source()).contains(key("db2"));
-        assertThat(server("db3").isIoRunning()).isFalse();
+        assertThat(server("db3").isIoThreadRunning()).isFalse();
     }
 
     /** In the topology text, db1 has the server ID 1 and db3 has 3. */
@@ -177,8 +177,8 @@ class StuckReplicaTest {
             0-1-905,0-3-906 | true
             0-1-906,7-3-1 | false
             """)
-    void aPendingMariaDbReplicaFollowsDespiteItsOwnErrantTransactions(String executed, boolean isRepointed) {
-        failOverLeavingDb3Pending();
+    void aPendingRepointOnMariaDbProceedsDespiteErrantTransactions(String executed, boolean isRepointed) {
+        failOverWithDb3RepointPending();
         RecoveryRecord recovery = incident.log
                 .state()
                 .recoveries()
@@ -215,8 +215,8 @@ class StuckReplicaTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TIMEOUT", "SERVER_ERROR"})
-    void aCandidateThatCannotBeStoppedServesAsADonor(ProbeFailure.Kind failure) {
-        incident.duringHook.put(HookPoint.FENCING, () -> server("db2").failOn("stop", failure));
+    void theSuccessorCatchesUpFromACandidateThatCannotBeStopped(ProbeFailure.Kind failure) {
+        incident.hookPointActions.put(HookPoint.FENCING, () -> server("db2").failOn("stop", failure));
 
         RecoveryRecord.Result result = result(incident.recover());
 
@@ -228,9 +228,9 @@ class StuckReplicaTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"STOP_PENDING", "TABLE_LOCK"})
-    void aReplicaWhoseIoThreadStopsLateIsPromotedAheadOfABlockedOne(Blockage cause) {
-        incident = incident(TWO_WITH_BACKLOG);
-        server("db2").block(cause);
+    void aReplicaWhoseIoThreadStopsLateIsPreferredToABlockedReplica(Blockage cause) {
+        incident = incident(TWO_REPLICAS_WITH_BACKLOG);
+        server("db2").blockSqlThread(cause);
         failFirstStop(server("db3"));
 
         RecoveryRecord.Result result = result(incident.recover());
@@ -242,13 +242,13 @@ class StuckReplicaTest {
     @ParameterizedTest
     @CsvSource({"APPLIER_WAITING, db2", "APPLIER_WAITING, db3", "GLOBAL_READ_LOCK, db3", "BACKUP_LOCK, db3"})
     void promotesTheFirstReplicaToUnblockIfAllAreBlocked(Blockage cause, String unblockedReplica) {
-        incident = incident(TWO_WITH_BACKLOG);
-        server("db2").block(cause);
-        server("db3").block(cause);
+        incident = incident(TWO_REPLICAS_WITH_BACKLOG);
+        server("db2").blockSqlThread(cause);
+        server("db3").blockSqlThread(cause);
         var unused = CompletableFuture.runAsync(
                 () -> {
-                    Awaitility.await().until(() -> server(unblockedReplica).blockageChecks() > 2);
-                    server(unblockedReplica).unblock();
+                    Awaitility.await().until(() -> server(unblockedReplica).blockageCheckCount() > 2);
+                    server(unblockedReplica).unblockSqlThread();
                 },
                 EXECUTOR);
 
@@ -259,10 +259,10 @@ class StuckReplicaTest {
     }
 
     @Test
-    void aReplicaWhoseIoThreadStopsLateIsPromotedAheadOfAFilteredOne() {
+    void aReplicaWhoseIoThreadStopsLateIsPreferredToAFilteredReplica() {
         incident = incident("db1 primary refused\n+ db2 io-error filtered\n+ db3 io-error");
         incident.policy =
-                incident.policy.with(incident.policy.constraints().with(LastResort.DEFAULT.allowingFiltered(true)));
+                incident.policy.with(incident.policy.constraints().with(LastResort.DEFAULT.withFilteredAllowed(true)));
         failFirstStop(server("db3"));
 
         assertThat(result(incident.recover()).successor()).contains(key("db3"));
@@ -270,26 +270,26 @@ class StuckReplicaTest {
 
     @Test
     void stopsWaitingForBlockedReplicasWhenTheLeadershipIsLost() {
-        incident = incident(TWO_WITH_BACKLOG);
-        server("db2").block(Blockage.APPLIER_WAITING);
-        server("db3").block(Blockage.APPLIER_WAITING);
+        incident = incident(TWO_REPLICAS_WITH_BACKLOG);
+        server("db2").blockSqlThread(Blockage.APPLIER_WAITING);
+        server("db3").blockSqlThread(Blockage.APPLIER_WAITING);
         var unused = CompletableFuture.runAsync(
                 () -> {
-                    Awaitility.await().until(() -> server("db3").blockageChecks() > 2);
+                    Awaitility.await().until(() -> server("db3").blockageCheckCount() > 2);
                     incident.log.loseLeadership();
                 },
                 EXECUTOR);
 
         incident.recover();
 
-        assertThat(server("db3").blockageChecks()).isGreaterThan(2);
+        assertThat(server("db3").blockageCheckCount()).isGreaterThan(2);
         assertThat(incident.servers.countWritableReachableServers()).isZero();
     }
 
     @Test
-    void nothingIsPromotedWhileOnlyABlockedRelayLogHoldsTransactions() {
+    void noReplicaIsPromotedIfOnlyABlockedReplicaReceivedTheLastTransactions() {
         incident = incident(TOPOLOGY.replace("db2 io-error gtid=1-905", "db2 io-error gtid=1-900 retrieved=1-905"));
-        server("db2").block(Blockage.APPLIER_WAITING);
+        server("db2").blockSqlThread(Blockage.APPLIER_WAITING);
 
         assertThat(result(incident.recover()).successor()).isEmpty();
 
@@ -329,24 +329,24 @@ class StuckReplicaTest {
         assertThat(result.successor()).contains(key("db2"));
         assertThat(result.errors()).anyMatch(error -> error.contains(SemiSyncSettings.PENDING_TAG));
         assertThat(server("db2").calls()).doesNotContain("setSemiSyncSource true");
-        assertThat(incident.log.state().notes().tags().get(key("db2"))).containsKey(SemiSyncSettings.PENDING_TAG);
+        assertThat(incident.log.state().metadata().tags().get(key("db2"))).containsKey(SemiSyncSettings.PENDING_TAG);
     }
 
     @Test
-    void pendingSemiSyncMovesToTheNextPrimary() {
+    void pendingSemiSyncSettingsMoveToTheNextPrimary() {
         incident = incident("db1 primary refused\n+ db2 io-error semi-sync-replica");
         String settings = "3600000ms/1/wait_no_replica/AFTER_SYNC";
         incident.log.propose(new MetadataChange.PutTag(key("db1"), SemiSyncSettings.PENDING_TAG, settings));
 
         result(incident.recover());
 
-        assertThat(incident.log.state().notes().tags())
+        assertThat(incident.log.state().metadata().tags())
                 .containsOnlyKeys(key("db2"))
                 .containsValue(new TreeMap<>(Map.of(SemiSyncSettings.PENDING_TAG, settings)));
     }
 
     @Test
-    void waitsTheFullStallPeriodIfASemiSyncReplicaCannotBeStopped() {
+    void delaysThePromotionIfASemiSyncReplicaCannotBeStopped() {
         String topologyText = """
                 db1 primary unreachable failing=7s semi-sync-active semi-sync-timeout=1h gtid=1-905
                 + db2 io-error semi-sync-replica gtid=1-905
@@ -355,23 +355,24 @@ class StuckReplicaTest {
         incident = incident(topologyText);
         server("db3").failOn("stop", ProbeFailure.Kind.TIMEOUT);
         CompletableFuture<Instant> promotedAt = new CompletableFuture<>();
-        server("db2").before("reset", () -> promotedAt.complete(Instant.now()));
-        Instant currentTopology = Instant.now();
+        server("db2").beforeCall("reset", () -> promotedAt.complete(Instant.now()));
+        Instant startedAt = Instant.now();
 
         incident.recover(RecoveryRequest.automatic(
                 Incident.UID,
                 incident.failure(),
                 Optional.of(RecoveryKind.PRIMARY),
-                Topologies.parse(topologyText, currentTopology)));
+                Topologies.parse(topologyText, startedAt)));
 
-        assertThat(promotedAt.getNow(Instant.MIN)).isAfterOrEqualTo(currentTopology.plusSeconds(1));
+        assertThat(promotedAt.getNow(Instant.MIN)).isAfterOrEqualTo(startedAt.plusSeconds(1));
     }
 
     @Test
     void aCatchUpEndsAsSoonAsTheSqlThreadFails() {
         server("db3").failOnNextTransaction();
 
-        assertThat(result(incident.recover(incident.forced(Optional.of("db3")))).successor())
+        assertThat(result(incident.recover(incident.forcedRequest(Optional.of("db3"))))
+                        .successor())
                 .isEmpty();
 
         assertThat(server("db3").calls())
@@ -382,7 +383,7 @@ class StuckReplicaTest {
     @Test
     void aFailoverIsUnsuccessfulIfTheSuccessorHasAGlobalReadLock() {
         incident = incident("db1 primary refused\n+ db2 io-error");
-        server("db2").block(Blockage.GLOBAL_READ_LOCK);
+        server("db2").blockSqlThread(Blockage.GLOBAL_READ_LOCK);
 
         RecoveryRecord.Result result = result(incident.recover());
 
@@ -392,8 +393,8 @@ class StuckReplicaTest {
 
     @Test
     void aBlockedReplicaDoesNotReplaceAnIntermediateSource() {
-        useIntermediateFailure(INTERMEDIATE);
-        server("db3").block(Blockage.APPLIER_WAITING);
+        useIntermediateFailure(DEAD_INTERMEDIATE_SOURCE);
+        server("db3").blockSqlThread(Blockage.APPLIER_WAITING);
 
         assertThat(result(incident.recover()).errors()).isEmpty();
 
@@ -403,17 +404,17 @@ class StuckReplicaTest {
     }
 
     @Test
-    void aStuckReplicaOfAnIntermediateSourceFollowsLater() {
-        useIntermediateFailure(INTERMEDIATE + "+ db6\n");
-        CompletableFuture<Boolean> released = new CompletableFuture<>();
-        server("db3").before("stop", released::join);
+    void aStuckReplicaOfAnIntermediateSourceIsRepointedLater() {
+        useIntermediateFailure(DEAD_INTERMEDIATE_SOURCE + "+ db6\n");
+        CompletableFuture<Boolean> stopMayFinish = new CompletableFuture<>();
+        server("db3").beforeCall("stop", stopMayFinish::join);
 
         RecoveryRecord.Result result = result(incident.recover());
 
         assertThat(result.lostReplicas()).isEmpty();
         assertThat(incident.hookPointsRun).contains(HookPoint.POST_INTERMEDIATE_FAILOVER);
         assertReplicatesFrom("db4", "db6");
-        released.complete(true);
+        stopMayFinish.complete(true);
         retryUntil("db3", State.REJOINED);
         assertReplicatesFrom("db3", "db6");
     }
@@ -432,16 +433,16 @@ class StuckReplicaTest {
     }
 
     private static void failFirstStop(FakeServer replica) {
-        replica.before("stop", () -> {
+        replica.beforeCall("stop", () -> {
             replica.failOn("stop", ProbeFailure.Kind.TIMEOUT);
-            replica.before("readStatus", () -> replica.stopFailing("stop"));
+            replica.beforeCall("readStatus", () -> replica.stopFailing("stop"));
         });
     }
 
-    private void failOverLeavingDb3Pending() {
-        server("db3").block(Blockage.STOP_PENDING);
+    private void failOverWithDb3RepointPending() {
+        server("db3").blockSqlThread(Blockage.STOP_PENDING);
         incident.recover();
-        server("db3").unblock();
+        server("db3").unblockSqlThread();
         assertThat(status("db3").state()).isEqualTo(State.REPOINT_PENDING);
     }
 
@@ -466,7 +467,7 @@ class StuckReplicaTest {
     }
 
     private ServerStatus status(String name) {
-        return incident.log.state().recoveries().servers().of(key(name)).orElseThrow();
+        return incident.log.state().recoveries().serverStatuses().of(key(name)).orElseThrow();
     }
 
     private FakeServer server(String name) {

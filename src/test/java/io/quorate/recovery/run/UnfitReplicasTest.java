@@ -86,7 +86,7 @@ class UnfitReplicasTest {
         List<InstanceKey> replicas = incident.failure().replicas();
         FakeServer server = incident.servers.server(pick(random, replicas).host());
         if (random.nextInt(3) == 0) {
-            server.before(
+            server.beforeCall(
                     pick(random, List.of("stop", "reset", "readStatus")),
                     incident.servers.server("db1")::makeReachable);
             return;
@@ -95,7 +95,7 @@ class UnfitReplicasTest {
                 random,
                 List.of("stop", "reset", "setReadOnly", "changeSource", "start", "readStatus", "awaitExecuted"));
         if (random.nextBoolean()) {
-            server.before(call, server::makeUnreachable);
+            server.beforeCall(call, server::makeUnreachable);
         } else {
             server.failOn(call, pick(random, List.of(ProbeFailure.Kind.SERVER_ERROR, ProbeFailure.Kind.TIMEOUT)));
         }
@@ -110,8 +110,9 @@ class UnfitReplicasTest {
         FakeServer primary = incident.servers.server(successor.host());
         assertThat(primary.isWritable()).as(description).isTrue();
         boolean isLossReported = result.errors().stream().anyMatch(error -> error.contains("stay only there"));
-        for (Member member :
-                incident.automatic().topology().replicasOf(incident.failure().key())) {
+        for (Member member : incident.automaticRequest()
+                .topology()
+                .replicasOf(incident.failure().key())) {
             if (member.key().equals(successor) || !member.isLastCheckValid()) {
                 continue;
             }
@@ -132,36 +133,36 @@ class UnfitReplicasTest {
     private static GtidSet receivedBy(Member member) {
         Instance instance = member.instance().orElseThrow();
         GtidSet executed = instance.gtid().executed().orElseThrow();
-        GtidSet all = instance.channel()
+        GtidSet receivedGtids = instance.channel()
                 .flatMap(ReplicationChannel::retrievedGtids)
                 .map(executed::union)
                 .orElse(executed);
-        return instance.gtid().errant().map(all::subtract).orElse(all);
+        return instance.gtid().errant().map(receivedGtids::subtract).orElse(receivedGtids);
     }
 
     private static String randomTopology(Random random) {
         StringBuilder text = new StringBuilder("db1 primary refused gtid=1-880\n");
-        int replicas = 1 + random.nextInt(5);
-        for (int i = 2; i < 2 + replicas; i++) {
+        int replicaCount = 1 + random.nextInt(5);
+        for (int i = 2; i < 2 + replicaCount; i++) {
             int executed = 900 + random.nextInt(20);
             int received = executed + (random.nextBoolean() ? random.nextInt(10) : 0);
             text.append("+ db").append(i).append(" gtid=1-").append(executed);
             text.append(" retrieved=1-").append(received);
-            text.append(sometimes(random, 4, " rule=prefer"));
-            text.append(sometimes(random, 8, " rule=prefer_not"));
-            text.append(sometimes(random, 8, " rule=must_not"));
+            text.append(randomlyInclude(random, 4, " rule=prefer"));
+            text.append(randomlyInclude(random, 8, " rule=prefer_not"));
+            text.append(randomlyInclude(random, 8, " rule=must_not"));
             for (String defect :
                     List.of(" no-binlog", " no-log-updates", " errant=1-2", " delay=600s", " version=5.7.22")) {
-                text.append(sometimes(random, 8, defect));
+                text.append(randomlyInclude(random, 8, defect));
             }
-            text.append(sometimes(random, 6, " dc=other"));
-            text.append(sometimes(random, 12, " refused"));
+            text.append(randomlyInclude(random, 6, " dc=other"));
+            text.append(randomlyInclude(random, 12, " refused"));
             text.append(random.nextInt(10) == 0 ? " stopped" : " io-error").append('\n');
         }
         return text.toString();
     }
 
-    private static String sometimes(Random random, int oneIn, String attribute) {
+    private static String randomlyInclude(Random random, int oneIn, String attribute) {
         return random.nextInt(oneIn) == 0 ? attribute : "";
     }
 }

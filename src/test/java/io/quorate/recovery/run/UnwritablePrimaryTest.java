@@ -43,7 +43,7 @@ class UnwritablePrimaryTest {
     }
 
     @Test
-    void offlineModeIsEnabledIfHungCommitsBlockReadOnly() {
+    void offlineModeIsEnabledIfSettingReadOnlyTimesOut() {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(Topologies.key("db2"));
@@ -86,7 +86,7 @@ class UnwritablePrimaryTest {
     @Test
     void theNextLeaderDisablesOfflineMode() {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
-        primary.before("setOfflineMode", incident.log::loseLeadership);
+        primary.beforeCall("setOfflineMode", incident.log::loseLeadership);
         incident.recover();
         assertThat(primary.isWritable()).isFalse();
 
@@ -104,7 +104,7 @@ class UnwritablePrimaryTest {
     @Test
     void theNextLeaderDisablesOfflineModeEvenIfNoReplicaAnswers() {
         primary.failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT);
-        primary.before("setOfflineMode", incident.log::loseLeadership);
+        primary.beforeCall("setOfflineMode", incident.log::loseLeadership);
         incident.recover();
         incident.servers.server("db2").makeUnreachable();
         incident.servers.server("db3").makeUnreachable();

@@ -16,7 +16,7 @@ final class Writer implements AutoCloseable {
 
     private final SandboxServer server;
     private final AtomicBoolean isStopped = new AtomicBoolean();
-    private final AtomicInteger rows = new AtomicInteger();
+    private final AtomicInteger insertedRows = new AtomicInteger();
     private final Future<?> writerTask;
 
     private Writer(SandboxServer server, ExecutorService executor) {
@@ -33,15 +33,15 @@ final class Writer implements AutoCloseable {
                 Statement statement = connection.createStatement()) {
             while (!isStopped.get()) {
                 statement.execute("INSERT INTO work.t (who) VALUES ('writer')");
-                rows.incrementAndGet();
+                insertedRows.incrementAndGet();
             }
-        } catch (SQLException killed) {
+        } catch (SQLException e) {
             isStopped.set(true);
         }
     }
 
     void awaitRows(int count) {
-        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> rows.get() >= count);
+        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> insertedRows.get() >= count);
     }
 
     @Override

@@ -25,52 +25,54 @@ class BackupTest {
                     .state(),
             NOW);
 
-    private static byte[] bytes(Backup backup) throws IOException {
+    private static byte[] serialize(Backup backup) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         backup.writeTo(out);
         return out.toByteArray();
     }
 
     private static void assertRefused(byte[] bytes) {
-        assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(bytes))).isInstanceOf(Backup.Unreadable.class);
-        assertThatThrownBy(() -> Backup.verify(new ByteArrayInputStream(bytes))).isInstanceOf(Backup.Unreadable.class);
+        assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(bytes)))
+                .isInstanceOf(Backup.UnreadableException.class);
+        assertThatThrownBy(() -> Backup.verify(new ByteArrayInputStream(bytes)))
+                .isInstanceOf(Backup.UnreadableException.class);
     }
 
     @Test
     void refusesEveryTruncation() throws IOException {
-        byte[] intact = bytes(BACKUP);
-        assertThat(Backup.read(new ByteArrayInputStream(intact))).isEqualTo(BACKUP);
-        for (int length = 0; length < intact.length; length++) {
-            assertRefused(Arrays.copyOf(intact, length));
+        byte[] intactBytes = serialize(BACKUP);
+        assertThat(Backup.read(new ByteArrayInputStream(intactBytes))).isEqualTo(BACKUP);
+        for (int length = 0; length < intactBytes.length; length++) {
+            assertRefused(Arrays.copyOf(intactBytes, length));
         }
     }
 
     @Test
     void bitFlipIsRefusedOrLeavesTheStateUnchanged() throws IOException {
-        byte[] intact = bytes(BACKUP);
+        byte[] intactBytes = serialize(BACKUP);
         int refusedCount = 0;
-        for (int bit = 0; bit < intact.length * 8; bit++) {
-            byte[] damaged = intact.clone();
-            damaged[bit / 8] ^= (byte) (1 << (bit % 8));
+        for (int bit = 0; bit < intactBytes.length * 8; bit++) {
+            byte[] damagedBytes = intactBytes.clone();
+            damagedBytes[bit / 8] ^= (byte) (1 << (bit % 8));
             try {
-                assertThat(Backup.read(new ByteArrayInputStream(damaged))).isEqualTo(BACKUP);
-            } catch (Backup.Unreadable e) {
+                assertThat(Backup.read(new ByteArrayInputStream(damagedBytes))).isEqualTo(BACKUP);
+            } catch (Backup.UnreadableException e) {
                 refusedCount++;
             }
         }
         assertThat(refusedCount)
                 .as("every bit flip is refused, except in bits that gzip does not check")
-                .isGreaterThan(intact.length * 7);
+                .isGreaterThan(intactBytes.length * 7);
     }
 
     @Test
     void refusesOtherFilesAndNewerFormats() throws IOException {
-        byte[] uncompressed = new GZIPInputStream(new ByteArrayInputStream(bytes(BACKUP))).readAllBytes();
+        byte[] uncompressed = new GZIPInputStream(new ByteArrayInputStream(serialize(BACKUP))).readAllBytes();
         assertRefused(uncompressed);
         assertRefused(gzip(new byte[100]));
         uncompressed[19] = 99;
         assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(gzip(uncompressed))))
-                .isInstanceOf(Backup.Unreadable.class)
+                .isInstanceOf(Backup.UnreadableException.class)
                 .hasMessageContaining("99");
     }
 
@@ -84,13 +86,13 @@ class BackupTest {
 
     @Test
     void refusesAStateBeyondTheMemoryLimit() throws IOException {
-        byte[] compressedBackup = bytes(Backup.of(
+        byte[] compressedBackup = serialize(Backup.of(
                 new MetadataChange.PutTag(key("db1"), "t", "x".repeat(500_000))
                         .applyTo(ReplicatedState.EMPTY)
                         .state(),
                 NOW));
         assertThatThrownBy(() -> Backup.read(new ByteArrayInputStream(compressedBackup), 100_000))
-                .isInstanceOf(Backup.Unreadable.class)
+                .isInstanceOf(Backup.UnreadableException.class)
                 .hasMessageContaining("-Xmx");
     }
 
@@ -100,7 +102,7 @@ class BackupTest {
             Backup backup = Backup.read(in);
             assertThat(backup.takenAt()).isEqualTo("2026-12-25T10:54:04.532Z");
             assertThat(backup.state().fleet().known()).hasSize(2);
-            assertThat(backup.state().notes().aliasOverrides()).containsValue("shop");
+            assertThat(backup.state().metadata().aliasOverrides()).containsValue("shop");
         }
     }
 

@@ -58,7 +58,7 @@ class RestoreTest {
 
     private final FakeLog originalLog = new FakeLog();
     private final FakeLog restoredLog = new FakeLog();
-    private Topology live = Topologies.parse("db1 primary\n+ db2\n+ db3");
+    private Topology currentTopology = Topologies.parse("db1 primary\n+ db2\n+ db3");
 
     private RestoreDocument restore(boolean replaceExisting) {
         return restoreInto(restoredLog).run(Backup.of(originalLog.state(), NOW), replaceExisting);
@@ -67,7 +67,8 @@ class RestoreTest {
     private Restore restoreInto(FakeLog target) {
         return new Restore(
                 target,
-                key -> CompletableFuture.completedFuture(live.member(key).flatMap(Member::instance)),
+                key -> CompletableFuture.completedFuture(
+                        currentTopology.member(key).flatMap(Member::instance)),
                 "mysql/master/",
                 InstantSource.fixed(NOW));
     }
@@ -76,7 +77,7 @@ class RestoreTest {
         return Stream.of(names).map(Topologies::key).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static Change put(String key, String value) {
+    private static Change putKeyValue(String key, String value) {
         return new KeyValueChange.PutKeyValues(new TreeMap<>(Map.of(key, value)));
     }
 
@@ -93,7 +94,7 @@ class RestoreTest {
                 originalLog,
                 new RecoveryChange.MigrateServerStatuses(NOW),
                 new FleetChange.Discover(keys("db1", "db2", "db3")),
-                new ClusterChange.Identify("db1:3306", "c-1", "shop", keys("db1", "db2", "db3")),
+                new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", keys("db1", "db2", "db3")),
                 new MetadataChange.SetAliasOverride("db1:3306", "shop"),
                 new ClusterChange.SetPolicy("c-1", false, new TreeMap<>(Map.of("recoverPrimary", "false"))),
                 new ClusterChange.SetDowntime("c-1", Optional.of(new ClusterDowntime("me", "move", NOW, LATER))),
@@ -101,7 +102,7 @@ class RestoreTest {
                 new MetadataChange.BeginMaintenance(key("db3"), "me", "disk", NOW, Optional.empty()),
                 new MetadataChange.RegisterCandidate(key("db3"), PromotionRule.MUST_NOT, NOW),
                 new MetadataChange.PutTag(key("db3"), "role", "backup"),
-                new MetadataChange.SetUnresolvedName(key("db1"), "vip"),
+                new MetadataChange.SetHostnameOverride(key("db1"), "vip"),
                 new RegistrationChange.SubmitPool("readers", keys("db2"), NOW, LATER),
                 new RegistrationChange.PutHostAttribute("db2", "rack", "7", NOW),
                 new AuditChange.RecordAudits(
@@ -109,7 +110,7 @@ class RestoreTest {
                 new TopologyChange.RecordTopologies(new TopologySnapshot(
                         NOW, List.of(new TopologySnapshot.Placement(key("db1"), Optional.empty(), "db1:3306")))),
                 new RecoveryChange.SetRecoveriesDisabled(true),
-                put("k", "old"));
+                putKeyValue("k", "old"));
         apply(restoredLog, new RecoveryChange.MigrateServerStatuses(NOW));
     }
 
@@ -118,7 +119,7 @@ class RestoreTest {
         apply(
                 originalLog,
                 new RecoveryChange.RecordSteps(uid, List.of(new RecoveryChange.RecordSteps.Step(NOW, "promoted"))),
-                new ClusterChange.Follow("db1:3306", "db2:3306", ""),
+                new ClusterChange.RenameCluster("db1:3306", "db2:3306", ""),
                 new MetadataChange.BeginDowntime(
                         new Downtime(key("db1"), "quorate", Downtime.LOST_IN_RECOVERY, NOW, LATER)));
     }
@@ -129,29 +130,29 @@ class RestoreTest {
         assertThat(restoreInto(restoredLog).isStoreEmpty()).isTrue();
         assertThat(restore(false)).isEqualTo(preview);
         assertThat(restoredLog.state()).isEqualTo(originalLog.state());
-        List<Change> proposed = restoredLog.proposed();
+        List<Change> proposedChanges = restoredLog.proposedChanges();
         assertThat(restore(true).restored()).isEmpty();
-        assertThat(restoredLog.proposed()).isEqualTo(proposed);
+        assertThat(restoredLog.proposedChanges()).isEqualTo(proposedChanges);
     }
 
     @Test
     void aRestoreInterruptedAnywhereIsSafeAndCanBeCompleted() {
         failOver();
-        live = Topologies.parse("db2 primary\n+ db3");
+        currentTopology = Topologies.parse("db2 primary\n+ db3");
         restore(false);
-        for (int count = 1; count < restoredLog.proposed().size(); count++) {
-            FakeLog partial = new FakeLog();
-            apply(partial, restoredLog.proposed().subList(0, count).toArray(Change[]::new));
-            if (!partial.state().fleet().known().isEmpty()) {
-                assertThat(partial.state().notes())
-                        .isEqualTo(restoredLog.state().notes());
-                assertThat(partial.state().recoveries())
+        for (int count = 1; count < restoredLog.proposedChanges().size(); count++) {
+            FakeLog partialLog = new FakeLog();
+            apply(partialLog, restoredLog.proposedChanges().subList(0, count).toArray(Change[]::new));
+            if (!partialLog.state().fleet().known().isEmpty()) {
+                assertThat(partialLog.state().metadata())
+                        .isEqualTo(restoredLog.state().metadata());
+                assertThat(partialLog.state().recoveries())
                         .isEqualTo(restoredLog.state().recoveries());
-                assertThat(partial.state().clusters())
+                assertThat(partialLog.state().clusters())
                         .isEqualTo(restoredLog.state().clusters());
             }
-            restoreInto(partial).run(Backup.of(originalLog.state(), NOW), false);
-            assertThat(partial.state()).isEqualTo(restoredLog.state());
+            restoreInto(partialLog).run(Backup.of(originalLog.state(), NOW), false);
+            assertThat(partialLog.state()).isEqualTo(restoredLog.state());
         }
     }
 
@@ -167,22 +168,22 @@ class RestoreTest {
         apply(originalLog, new RecoveryChange.SetRecoveriesDisabled(false));
         apply(
                 restoredLog,
-                put("k", "new"),
-                put("extra", "1"),
-                put("mysql/master/shop", "db9:3306"),
+                putKeyValue("k", "new"),
+                putKeyValue("extra", "1"),
+                putKeyValue("mysql/master/shop", "db9:3306"),
                 new FleetChange.Discover(keys("db9")),
                 new RecoveryChange.SetRecoveriesDisabled(true),
                 new MetadataChange.PutTag(key("db9"), IncompleteData.TAG, "filtered"),
                 new MetadataChange.PutTag(key("db9"), "t", ""));
         assertThat(restore(false).kept()).isEqualTo(Map.of("keys", 2, "tags", 1, "recoveriesDisabled", 1));
         assertThat(restoredLog.state().keyValues().get("k")).contains("new");
-        assertThat(restoredLog.state().recoveries().areDisabled()).isTrue();
+        assertThat(restoredLog.state().recoveries().areRecoveriesDisabled()).isTrue();
 
         restore(true);
         assertThat(restoredLog.state().keyValues().pairs())
                 .isEqualTo(Map.of("k", "old", "mysql/master/shop", "db9:3306"));
-        assertThat(restoredLog.state().notes().tags().get(key("db9"))).containsOnlyKeys(IncompleteData.TAG);
-        assertThat(restoredLog.state().recoveries().areDisabled()).isFalse();
+        assertThat(restoredLog.state().metadata().tags().get(key("db9"))).containsOnlyKeys(IncompleteData.TAG);
+        assertThat(restoredLog.state().recoveries().areRecoveriesDisabled()).isFalse();
         assertThat(restoredLog.state().fleet().known()).contains(key("db9"));
     }
 
@@ -199,13 +200,13 @@ class RestoreTest {
     void liveTopologyDeterminesFenceDowntimeAndAlias(
             String liveTopology, boolean isFenced, boolean isDowntimed, String primary) {
         failOver();
-        live = Topologies.parse(liveTopology.replace(';', '\n'));
+        currentTopology = Topologies.parse(liveTopology.replace(';', '\n'));
         restore(false);
-        assertThat(restoredLog.state().recoveries().servers().isFenced(key("db1")))
+        assertThat(restoredLog.state().recoveries().serverStatuses().isFenced(key("db1")))
                 .isEqualTo(isFenced);
-        assertThat(restoredLog.state().notes().downtimes().containsKey(key("db1")))
+        assertThat(restoredLog.state().metadata().downtimes().containsKey(key("db1")))
                 .isEqualTo(isDowntimed);
-        assertThat(restoredLog.state().notes().aliasOverrides()).isEqualTo(Map.of(primary + ":3306", "shop"));
+        assertThat(restoredLog.state().metadata().aliasOverrides()).isEqualTo(Map.of(primary + ":3306", "shop"));
         assertThat(restoredLog.state().recoveries().recoveries())
                 .isEqualTo(originalLog.state().recoveries().recoveries());
         assertThat(restoredLog.state().recoveries().steps())
@@ -217,15 +218,15 @@ class RestoreTest {
         failOver();
         PastRecoveries currentRecoveries = new PastRecoveries(restoredLog);
         currentRecoveries.addCompleted("db2", "db1");
-        apply(restoredLog, new ClusterChange.Identify("db1:3306", "c-2", "db1:3306", keys("db1", "db3")));
-        ServerStatuses before = restoredLog.state().recoveries().servers();
+        apply(restoredLog, new ClusterChange.RegisterCluster("db1:3306", "c-2", "db1:3306", keys("db1", "db3")));
+        ServerStatuses statusesBeforeRestore = restoredLog.state().recoveries().serverStatuses();
         restore(true);
-        assertThat(restoredLog.state().recoveries().servers()).isEqualTo(before);
+        assertThat(restoredLog.state().recoveries().serverStatuses()).isEqualTo(statusesBeforeRestore);
         assertThat(restoredLog.state().clusters().byName()).containsOnlyKeys("db1:3306");
         assertThat(restoredLog
                         .state()
                         .clusters()
-                        .named("db1:3306")
+                        .findByName("db1:3306")
                         .orElseThrow()
                         .settings())
                 .containsKey("recoverPrimary");
@@ -242,25 +243,25 @@ class RestoreTest {
                 new RecoveryChange.RecordIntent(
                         uid, 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(key("db2")))),
                 new RecoveryChange.MarkHooksPending(uid),
-                put("mysql/master/shop", "db2:3306"),
-                put("quorate/series", "1"),
+                putKeyValue("mysql/master/shop", "db2:3306"),
+                putKeyValue("quorate/series", "1"),
                 new MetadataChange.PutTag(key("db1"), "isolation-fence", "n1"),
                 new MetadataChange.PutTag(key("db2"), "forced-reconnect", "db1:3306 60"),
-                new MetadataChange.PutTag(key("db2"), ForgetErrant.KEPT_GTIDS_TAG, ""));
+                new MetadataChange.PutTag(key("db2"), ForgetErrant.RETAINED_GTIDS_TAG, ""));
         List<RecoveryRecord> appliedRecoveries = new ArrayList<>();
         restoredLog.onApplied(
                 state -> appliedRecoveries.addAll(state.recoveries().recoveries()));
         assertThat(restore(true).warnings()).anyMatch(warning -> warning.contains(uid));
         assertThat(appliedRecoveries)
                 .isNotEmpty()
-                .noneMatch(recovery -> recovery.mayBlockAt(NOW) || recovery.owesHooks());
-        assertThat(restoredLog.state().recoveries().servers().all()).isEmpty();
-        assertThat(restoredLog.state().notes().tags()).containsOnlyKeys(key("db3"));
+                .noneMatch(recovery -> recovery.mayBlockAt(NOW) || recovery.hasPendingHooks());
+        assertThat(restoredLog.state().recoveries().serverStatuses().all()).isEmpty();
+        assertThat(restoredLog.state().metadata().tags()).containsOnlyKeys(key("db3"));
         assertThat(restoredLog.state().keyValues().pairs()).containsOnlyKeys("k");
     }
 
     @Test
-    void defersOnlyRecoveriesDuringAnUpgrade() {
+    void restoresRecoveriesOnlyAfterTheFormatUpgradeIsComplete() {
         failOver();
         restoredLog.limitFormat(Formats.V2);
         assertThat(restore(false).restored()).containsKey("servers").doesNotContainKey("recoveries");
@@ -273,12 +274,12 @@ class RestoreTest {
         for (int i = 0; i < 8; i++) {
             apply(
                     originalLog,
-                    put("big" + i, "x".repeat(i % 2 == 0 ? 250_000 : KeyValues.MAX_VALUE_BYTES)),
+                    putKeyValue("big" + i, "x".repeat(i % 2 == 0 ? 250_000 : KeyValues.MAX_VALUE_BYTES)),
                     new RecoveryChange.RecordSteps(
                             "u", List.of(new RecoveryChange.RecordSteps.Step(NOW, i + "x".repeat(200_000)))));
         }
         restore(false);
-        assertThat(restoredLog.proposed())
+        assertThat(restoredLog.proposedChanges())
                 .allMatch(change -> StateCodec.encode(change).length <= RaftNode.MAX_COMMAND_BYTES);
         assertThat(restoredLog.state().keyValues().pairs())
                 .isEqualTo(originalLog.state().keyValues().pairs());

@@ -46,11 +46,11 @@ class IdempotentRequestsTest {
     }
 
     private final FakeLog log = new FakeLog();
-    private final IdempotentRequests firstNode = onNode("n1");
-    private final IdempotentRequests secondNode = onNode("n2");
+    private final IdempotentRequests firstNode = createForNode("n1");
+    private final IdempotentRequests secondNode = createForNode("n2");
     private final AtomicInteger startCount = new AtomicInteger();
 
-    private IdempotentRequests onNode(String name) {
+    private IdempotentRequests createForNode(String name) {
         return new IdempotentRequests(
                 new RequestRegistry(log, InstantSource.fixed(NOW), name),
                 new ThreadTasks(THREADS, InstantSource.fixed(NOW)));
@@ -76,7 +76,9 @@ class IdempotentRequestsTest {
             return "remembered " + completed.uid() + " "
                     + completed.result().successor().orElseThrow();
         }
-        return outcome instanceof RecoveryOutcome.NotAttempted refused ? "refused: " + refused.reason() : outcome.uid();
+        return outcome instanceof RecoveryOutcome.NotAttempted notAttempted
+                ? "refused: " + notAttempted.reason()
+                : outcome.uid();
     }
 
     private static <T> T awaitResult(CompletionStage<T> stage) {
@@ -147,7 +149,7 @@ class IdempotentRequestsTest {
     }
 
     @Test
-    void anInterruptedRequestNamesItsRecovery() {
+    void repeatingAnInterruptedRequestFailsWithTheUidOfItsRecovery() {
         recordRecoveryStart("u1");
         awaitResult(submit(firstNode, REQUEST, CompletableFuture.completedFuture("u1")));
         assertThatThrownBy(() -> submit(secondNode, REQUEST, CompletableFuture.completedFuture("u2"))

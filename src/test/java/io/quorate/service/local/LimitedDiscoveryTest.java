@@ -29,19 +29,19 @@ class LimitedDiscoveryTest {
                 return false;
             }
         };
-        LimitedDiscovery limited = new LimitedDiscovery(hangingDiscovery, Runnable::run);
+        LimitedDiscovery limitedDiscovery = new LimitedDiscovery(hangingDiscovery, Runnable::run);
         InstanceKey key = new InstanceKey("db1", 3306);
         int capacity = LimitedDiscovery.MAX_RUNNING + LimitedDiscovery.MAX_WAITING;
         for (int i = 0; i < capacity; i++) {
-            limited.probe(key);
+            limitedDiscovery.probe(key);
         }
         assertThat(startedProbes).hasSize(LimitedDiscovery.MAX_RUNNING);
-        assertThat(limited.probe(key)).isCompletedExceptionally();
+        assertThat(limitedDiscovery.probe(key)).isCompletedExceptionally();
 
         for (int i = 0; i < capacity; i++) {
             startedProbes.get(i).completeExceptionally(new TimeoutException());
         }
-        limited.probe(key);
+        limitedDiscovery.probe(key);
         assertThat(startedProbes).hasSize(capacity + 1);
     }
 }

@@ -48,33 +48,34 @@ class ReadinessQueriesTest {
         return response.json();
     }
 
-    private static JsonNode checkOfGate(JsonNode forecast, String gate) {
+    private static JsonNode findCheck(JsonNode forecast, String checkName) {
         for (JsonNode check : forecast.path("checks")) {
-            if (check.path("gate").asText().equals(gate)) {
+            if (check.path("gate").asText().equals(checkName)) {
                 return check;
             }
         }
-        throw new AssertionError(gate + " is not among " + forecast.path("checks"));
+        throw new AssertionError(checkName + " is not among " + forecast.path("checks"));
     }
 
     @Test
     void reportsTheObstacleToARecovery() {
-        JsonNode shop = get("clusters/shop/readiness");
-        JsonNode summary = shop.path("summary");
+        JsonNode shopReadiness = get("clusters/shop/readiness");
+        JsonNode summary = shopReadiness.path("summary");
         assertThat(summary.path("state").asText()).isEqualTo("not_ready");
         assertThat(summary.path("obstacle").asText()).isEqualTo("cluster_filter");
         assertThat(summary.path("remedy").asText())
                 .startsWith("quorate-client policy shop set recoverPrimary=true; or ");
         assertThat(summary.path("successor").asText()).isEqualTo("db2:3306");
-        JsonNode filter = checkOfGate(shop.path("primary"), "cluster_filter");
-        assertThat(filter.path("result").asText()).isEqualTo("fail");
-        assertThat(filter.path("setBy").asText()).isEqualTo("RecoverMasterClusterFilters");
-        assertThat(checkOfGate(shop.path("primary"), "global_switch")
+        JsonNode filterCheck = findCheck(shopReadiness.path("primary"), "cluster_filter");
+        assertThat(filterCheck.path("result").asText()).isEqualTo("fail");
+        assertThat(filterCheck.path("setBy").asText()).isEqualTo("RecoverMasterClusterFilters");
+        assertThat(findCheck(shopReadiness.path("primary"), "global_switch")
                         .path("result")
                         .asText())
                 .isEqualTo("pass");
         List<String> statements = new ArrayList<>();
-        shop.path("primary")
+        shopReadiness
+                .path("primary")
                 .path("steps")
                 .forEach(step -> step.path("statements")
                         .forEach(statement ->
@@ -84,9 +85,9 @@ class ReadinessQueriesTest {
 
     /** The response must reflect the last acknowledged change. */
     @Test
-    void reflectsTheGlobalSwitchImmediately() {
+    void reportsDisabledGlobalRecoveriesImmediately() {
         node.get("/api/disable-global-recoveries");
-        assertThat(checkOfGate(get("clusters/shop/readiness").path("primary"), "global_switch")
+        assertThat(findCheck(get("clusters/shop/readiness").path("primary"), "global_switch")
                         .path("remedy")
                         .asText())
                 .isEqualTo("quorate-client enable-global-recoveries");
@@ -95,7 +96,7 @@ class ReadinessQueriesTest {
     @Test
     void leaderCheckFailsWithoutQuorum() {
         node.log.loseQuorum();
-        assertThat(checkOfGate(get("clusters/shop/readiness").path("primary"), "leader")
+        assertThat(findCheck(get("clusters/shop/readiness").path("primary"), "leader")
                         .path("result")
                         .asText())
                 .isEqualTo("fail");
@@ -103,17 +104,17 @@ class ReadinessQueriesTest {
 
     @Test
     void listsAllClustersAndUnmatchedFilterEntries() {
-        JsonNode fleet = get("readiness");
-        assertThat(fleet.path("isReady").asBoolean()).isFalse();
-        assertThat(fleet.path("clusters").findValuesAsText("cluster"))
+        JsonNode fleetReadiness = get("readiness");
+        assertThat(fleetReadiness.path("isReady").asBoolean()).isFalse();
+        assertThat(fleetReadiness.path("clusters").findValuesAsText("cluster"))
                 .containsExactlyInAnyOrder("db1:3306", "pay1:3306");
-        assertThat(fleet.path("idleEntries").findValuesAsText("sentence"))
+        assertThat(fleetReadiness.path("idleEntries").findValuesAsText("sentence"))
                 .containsExactly("RecoverMasterClusterFilters: \"alias=shpo\" matches no known cluster");
     }
 
     @Test
     void listsPolicyPatternsThatMatchNoHost() {
-        node.log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>()));
+        node.log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
         setNeverPromote("db2");
         assertThat(unmatchedEntries()).hasSize(1);
         setNeverPromote("old-db");
@@ -129,28 +130,28 @@ class ReadinessQueriesTest {
     }
 
     @Test
-    void whyListsCurrentFailures() {
+    void whyEndpointListsCurrentFailures() {
         Topology orders = Topologies.parse("db7 primary refused\n+ db8 io-error\n+ db9 io-stopped", TestNode.NOW);
         node.readModel.publish(
                 orders,
                 Analyzer.analyze(orders, AnalysisSettings.DEFAULT, TestNode.NOW),
                 AnalysisChangelog.EMPTY,
                 Map.of());
-        JsonNode why = get("clusters/db9:3306/why");
-        JsonNode deadPrimaryForecast = why.path("failures").path(0);
+        JsonNode whyResponse = get("clusters/db9:3306/why");
+        JsonNode deadPrimaryForecast = whyResponse.path("failures").path(0);
         assertThat(deadPrimaryForecast.path("instance").asText()).isEqualTo("db7:3306");
         assertThat(deadPrimaryForecast.path("code").asText()).isEqualTo("dead_primary");
         assertThat(deadPrimaryForecast.path("obstacle").asText()).isEqualTo("cluster_filter");
-        assertThat(why.path("primary").isNull())
+        assertThat(whyResponse.path("primary").isNull())
                 .as("a failed primary is listed under failures instead")
                 .isTrue();
-        assertThat(why.path("lastRecovery").isNull()).isTrue();
+        assertThat(whyResponse.path("lastRecovery").isNull()).isTrue();
     }
 
     /** A read-only primary is not a failure without RecoverNonWriteableMaster, or while it is in maintenance. */
     @ParameterizedTest
     @ValueSource(strings = {"", " maintenance"})
-    void whyReportsAReadOnlyPrimary(String extraKeywords) {
+    void whyEndpointReportsAReadOnlyPrimary(String extraKeywords) {
         node.readModel.publish(Topologies.parse("db7 primary read-only" + extraKeywords + "\n+ db8", TestNode.NOW));
         assertThat(remarks("db7:3306"))
                 .containsExactly("writes are unavailable: the primary db7:3306 is read-only; run: quorate-client"
@@ -160,7 +161,7 @@ class ReadinessQueriesTest {
     }
 
     @Test
-    void whyNamesTheSuccessorOfAReplacedPrimary() {
+    void whyEndpointNamesTheSuccessorOfAReplacedPrimary() {
         new PastRecoveries(node.log).addCompleted("db7:3306", "db8:3306", "db7:3306");
         node.readModel.publish(Topologies.parse("db8 primary writable gtid=1-900\n+ db9", TestNode.NOW));
         node.readModel.publish(Topologies.parse("db7 primary refused", TestNode.NOW));
@@ -177,7 +178,7 @@ class ReadinessQueriesTest {
     }
 
     @Test
-    void whyReportsThatAReplacedCoPrimaryRejoinsAutomatically() {
+    void whyEndpointReportsThatAReplacedCoPrimaryRejoinsAutomatically() {
         new PastRecoveries(node.log).addCompleted(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
         node.readModel.publish(
                 Topologies.parse("db8 writable co-primary=db7\n+ db7 refused writable\n+ db9", TestNode.NOW));
@@ -188,7 +189,7 @@ class ReadinessQueriesTest {
 
     /** A dead server without replicas is not a failure, but an operator will still ask about it. */
     @Test
-    void whyExplainsADeadServerThatNeedsNoRecovery() {
+    void whyEndpointExplainsADeadServerThatNeedsNoRecovery() {
         node.readModel.publish(Topologies.parse(
                 "db7 refused writable group=g group-role=PRIMARY\n+ db8 group=g\n+ db9 group=g", TestNode.NOW));
         assertThat(remarks("db7:3306"))
@@ -207,10 +208,10 @@ class ReadinessQueriesTest {
 
     /** {@code rejoin} refuses servers that are replicating, so the remedy is {@code relocate}. */
     @Test
-    void whySuggestsRelocateForTwoReplacedCoPrimaries() {
-        PastRecoveries past = new PastRecoveries(node.log);
-        past.addCompleted(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
-        past.addCompleted(RecoveryKind.CO_PRIMARY, "db8:3306", "db9:3306");
+    void whyEndpointSuggestsRelocateForTwoReplacedCoPrimaries() {
+        PastRecoveries pastRecoveries = new PastRecoveries(node.log);
+        pastRecoveries.addCompleted(RecoveryKind.CO_PRIMARY, "db7:3306", "db8:3306");
+        pastRecoveries.addCompleted(RecoveryKind.CO_PRIMARY, "db8:3306", "db9:3306");
         node.readModel.publish(Topologies.parse("db9 primary writable", TestNode.NOW));
         node.readModel.publish(Topologies.parse("db8 read-only co-primary=db7\n+ db7 read-only", TestNode.NOW));
         assertThat(remarks("db8:3306"))

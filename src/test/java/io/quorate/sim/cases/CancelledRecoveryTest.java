@@ -31,14 +31,16 @@ class CancelledRecoveryTest {
 
             sim.faults().kill("primary");
 
-            RecoveryRecord.Result first = cluster.awaitRecovery().result().orElseThrow();
-            assertThat(first.isSuccessful()).isFalse();
-            assertThat(first.errors()).anySatisfy(error -> assertThat(error).contains("cancelled", "takes priority"));
-            RecoveryRecord second = cluster.awaitRecovery();
-            assertThat(second.kind()).isEqualTo(RecoveryKind.PRIMARY);
-            assertThat(Duration.between(second.startedAt(), second.ended().orElseThrow()))
+            RecoveryRecord.Result cancelledResult =
+                    cluster.awaitRecovery().result().orElseThrow();
+            assertThat(cancelledResult.isSuccessful()).isFalse();
+            assertThat(cancelledResult.errors())
+                    .anySatisfy(error -> assertThat(error).contains("cancelled", "takes priority"));
+            RecoveryRecord failover = cluster.awaitRecovery();
+            assertThat(failover.kind()).isEqualTo(RecoveryKind.PRIMARY);
+            assertThat(Duration.between(failover.startedAt(), failover.ended().orElseThrow()))
                     .isLessThan(Duration.ofSeconds(40));
-            cluster.assertReplicasFollowSuccessor(second, "sibling", "low1", "low2", "low3");
+            cluster.assertReplicasFollowSuccessor(failover, "sibling", "low1", "low2", "low3");
         });
     }
 }

@@ -17,7 +17,7 @@ class CandidateTest {
 
     /** The replica ranks last only if it lacks rows that a probe has seen on the primary. */
     private static void killPrimaryFarAheadOf(Simulation sim, SimCluster cluster, String replica) {
-        cluster.writeRowsWithout(replica);
+        cluster.writeRowsNotReplicatedTo(replica);
         cluster.await(
                 "a probe of the primary's last row",
                 () -> cluster.member("primary")
@@ -42,7 +42,7 @@ class CandidateTest {
                 cluster.awaitRows(1);
                 cluster.stopLoad();
             }
-            sim.faults().writeErrant("replica1");
+            sim.faults().writeErrantTransaction("replica1");
             cluster.await(
                     "a probe that finds the errant transaction",
                     () -> cluster.member("replica1")
@@ -103,7 +103,7 @@ class CandidateTest {
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.successor()).contains(sim.key("replica3"));
-            assertThat(cluster.acknowledgedWrites()).allMatch(sim.server("replica3")::has);
+            assertThat(cluster.acknowledgedWrites()).allMatch(sim.server("replica3")::hasRowOf);
             cluster.assertReplicasFollowSuccessor(recovery, REPLICAS);
         });
     }
@@ -115,15 +115,15 @@ class CandidateTest {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, flavor, REPLICAS);
             sim.start();
-            cluster.writeRowsWithout("replica2", "replica3");
+            cluster.writeRowsNotReplicatedTo("replica2", "replica3");
 
-            sim.faults().begin("replica1", Outage.ISOLATE);
+            sim.faults().beginOutage("replica1", Outage.ISOLATE);
             sim.faults().kill("primary");
             cluster.startReplication("replica2", "replica3");
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.result().orElseThrow().lostReplicas()).contains(sim.key("replica1"));
-            cluster.assertRecordedAs(recovery, "primary", "DeadMaster", "DeadMasterAndSomeReplicas");
+            cluster.assertRecordedFailure(recovery, "primary", "DeadMaster", "DeadMasterAndSomeReplicas");
             cluster.assertReplicasFollowSuccessor(recovery, "replica2", "replica3");
             cluster.assertDowntimedAsLost("primary", "replica1");
         });

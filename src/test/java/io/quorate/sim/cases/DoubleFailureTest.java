@@ -24,7 +24,7 @@ class DoubleFailureTest {
             SimCluster cluster = startAndKill(sim, "replica1", "primary");
 
             RecoveryRecord recovery = cluster.awaitRecovery();
-            cluster.assertRecordedAs(recovery, "primary", "DeadMasterAndSomeReplicas");
+            cluster.assertRecordedFailure(recovery, "primary", "DeadMasterAndSomeReplicas");
             cluster.assertReplicasFollowSuccessor(recovery, "replica2", "replica3");
             cluster.assertDowntimedAsLost("primary", "replica1");
         });
@@ -48,7 +48,7 @@ class DoubleFailureTest {
             cluster.awaitDiagnosis("primary", "DeadMasterAndReplicas", "");
             assertThat(sim.recoveries()).isEmpty();
 
-            sim.faults().end("replica2");
+            sim.faults().endOutage("replica2");
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.successor()).contains(sim.key("replica2"));

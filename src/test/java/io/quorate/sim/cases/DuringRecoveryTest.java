@@ -55,7 +55,7 @@ class DuringRecoveryTest {
             cluster.killPrimaryWithLaggingReplicas("replica2", "replica3");
             cluster.awaitHook(HookPoint.PRE_FAILOVER);
 
-            sim.faults().begin("best", Outage.ISOLATE);
+            sim.faults().beginOutage("best", Outage.ISOLATE);
 
             RecoveryRecord recovery = cluster.awaitRecovery();
             assertThat(recovery.result().orElseThrow().lostReplicas()).contains(sim.key("best"));

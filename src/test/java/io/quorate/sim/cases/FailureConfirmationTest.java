@@ -48,7 +48,7 @@ class FailureConfirmationTest {
             sim.start();
             cluster.stopReplication(REPLICAS);
 
-            sim.faults().begin("primary", Outage.ISOLATE);
+            sim.faults().beginOutage("primary", Outage.ISOLATE);
 
             assertNotConfirmed(sim, cluster);
         });
@@ -65,14 +65,14 @@ class FailureConfirmationTest {
             sim.faults().kill("primary");
 
             RecoveryRecord recovery = cluster.awaitRecovery();
-            cluster.assertRecordedAs(recovery, "primary", "DeadMaster");
+            cluster.assertRecordedFailure(recovery, "primary", "DeadMaster");
             cluster.assertReplicasFollowSuccessor(recovery, "replica1", "replica3");
-            SimServer stopped = sim.server("replica2");
-            assertThat(cluster.successorOf(recovery)).isNotEqualTo(stopped);
+            SimServer stoppedReplica = sim.server("replica2");
+            assertThat(cluster.successorOf(recovery)).isNotEqualTo(stoppedReplica);
             cluster.await(
                     "the stopped replica to be repointed",
-                    () -> stopped.source().equals(recovery.successor()));
-            assertThat(stopped.isReplicating()).isFalse();
+                    () -> stoppedReplica.source().equals(recovery.successor()));
+            assertThat(stoppedReplica.isReplicating()).isFalse();
             cluster.startReplication("replica2");
             cluster.assertReplicasFollowSuccessor(recovery, "replica1", "replica2", "replica3");
         });

@@ -59,7 +59,7 @@ class FencingTest {
 
     private static List<String> fencedServers(Simulation sim) {
         return sim.servers().stream()
-                .filter(server -> sim.state().recoveries().servers().isFenced(server.key()))
+                .filter(server -> sim.state().recoveries().serverStatuses().isFenced(server.key()))
                 .map(SimServer::name)
                 .toList();
     }
@@ -77,7 +77,7 @@ class FencingTest {
             cluster.acknowledgeAll();
 
             sim.faults().restart("primary", true, 0);
-            sim.faults().end("replica2");
+            sim.faults().endOutage("replica2");
             cluster.awaitHealthy("primary", 1);
             cluster.await("the old primary to be fenced", oldPrimary::isReadOnly);
             assertThat(sim.waitUntil(() -> !isPrimary(sim, cluster, "replica1"), Duration.ofSeconds(6)))
@@ -124,20 +124,20 @@ class FencingTest {
             sim.setPromotionRule("replica1", PromotionRule.NEUTRAL);
             sim.setPromotionRule("replica2", PromotionRule.PREFER);
 
-            for (ObservedChanges observed : ObservedChanges.values()) {
+            for (ObservedChanges observedChanges : ObservedChanges.values()) {
                 restartOldPrimary(sim, cluster, recovery);
-                rebuild(sim, cluster, observed);
+                restoreOriginalTopology(sim, cluster, observedChanges);
 
                 sim.faults().kill("primary");
 
                 recovery = cluster.awaitRecovery();
                 assertThat(recovery.successor())
-                        .as("successor after seeing %s", observed)
+                        .as("successor after seeing %s", observedChanges)
                         .contains(sim.key("replica2"));
                 assertThat(recovery.kind()).isEqualTo(RecoveryKind.PRIMARY);
                 awaitPrimary(sim, cluster, "replica2");
                 assertThat(sim.server("replica1").source())
-                        .as("source after seeing %s", observed)
+                        .as("source after seeing %s", observedChanges)
                         .contains(sim.key("replica2"));
             }
         });
@@ -145,13 +145,15 @@ class FencingTest {
 
     private static void restartOldPrimary(Simulation sim, SimCluster cluster, RecoveryRecord recovery) {
         sim.faults().restart("primary", true, 0);
-        cluster.await("the old primary to be fenced", () -> sim.timeline(recovery).contains(sim.key("primary") + ": disconnect"));
+        cluster.await(
+                "the old primary to be fenced",
+                () -> sim.timeline(recovery).contains(sim.key("primary") + ": disconnect"));
         refresh(sim, "primary");
     }
 
-    private static void rebuild(Simulation sim, SimCluster cluster, ObservedChanges observed) {
+    private static void restoreOriginalTopology(Simulation sim, SimCluster cluster, ObservedChanges observedChanges) {
         SimServer primary = sim.server("primary");
-        if (observed == ObservedChanges.ONLY_THE_PRIMARY_AS_REPLICA) {
+        if (observedChanges == ObservedChanges.ONLY_THE_PRIMARY_AS_REPLICA) {
             primary.replicateFrom(sim.server("replica2"));
             refresh(sim, "primary");
             cluster.awaitHealthy("replica2", 2);
@@ -165,11 +167,11 @@ class FencingTest {
         replicas.forEach(replica -> replica.replicateFrom(primary));
         cluster.acknowledgeAll();
 
-        if (observed == ObservedChanges.ONLY_THE_SUCCESSOR) {
+        if (observedChanges == ObservedChanges.ONLY_THE_SUCCESSOR) {
             refresh(sim, "replica2");
-        } else if (observed == ObservedChanges.ONLY_THE_OTHER_REPLICA) {
+        } else if (observedChanges == ObservedChanges.ONLY_THE_OTHER_REPLICA) {
             refresh(sim, "replica1");
-        } else if (observed == ObservedChanges.EVERYTHING) {
+        } else if (observedChanges == ObservedChanges.EVERYTHING) {
             awaitPrimary(sim, cluster, "primary");
             assertThat(cluster.writableServers()).containsExactly("primary");
         }

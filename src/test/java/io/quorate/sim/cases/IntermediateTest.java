@@ -33,11 +33,11 @@ class IntermediateTest {
         return cluster;
     }
 
-    private static RecoveryRecord awaitSuccess(SimCluster cluster, String code) {
+    private static RecoveryRecord awaitSuccess(SimCluster cluster, String diagnosisCode) {
         RecoveryRecord recovery = cluster.awaitRecovery();
         assertThat(recovery.result().orElseThrow().isSuccessful()).as("success").isTrue();
         assertThat(recovery.kind()).isEqualTo(RecoveryKind.INTERMEDIATE_SOURCE);
-        assertThat(recovery.failure().analysis()).isEqualTo(code);
+        assertThat(recovery.failure().analysis()).isEqualTo(diagnosisCode);
         return recovery;
     }
 
@@ -46,11 +46,11 @@ class IntermediateTest {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, true, LEAVES);
 
-            sim.faults().begin("middle", Outage.HANG);
+            sim.faults().beginOutage("middle", Outage.HANG);
 
             awaitSuccess(cluster, "DeadIntermediateMaster");
             cluster.assertReplicateFrom("sibling", LEAVES);
-            sim.faults().end("middle");
+            sim.faults().endOutage("middle");
             cluster.assertReplicateFrom("sibling", LEAVES);
         });
     }
@@ -64,19 +64,19 @@ class IntermediateTest {
             sim.configure(RecoveryKeys.POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES, 5);
             sim.start();
             cluster.awaitRows(20);
-            List<String> movedEarlier = new ArrayList<>();
+            List<String> replicasMovedEarlier = new ArrayList<>();
             sim.faults()
                     .beforeStatement(
                             statement -> statement.server().name().equals("late"),
                             () -> Stream.of(LEAVES)
                                     .filter(leaf -> sim.server(leaf).source().equals(Optional.of(sim.key("sibling"))))
-                                    .forEach(movedEarlier::add));
+                                    .forEach(replicasMovedEarlier::add));
 
             sim.faults().kill("middle");
 
             awaitSuccess(cluster, "DeadIntermediateMaster");
             cluster.assertReplicateFrom("sibling", LEAVES);
-            assertThat(movedEarlier).containsExactly(LEAVES);
+            assertThat(replicasMovedEarlier).containsExactly(LEAVES);
             assertThat(sim.server("late").source()).contains(sim.key("sibling"));
         });
     }
@@ -124,9 +124,9 @@ class IntermediateTest {
 
             sim.faults().kill("primary");
 
-            RecoveryRecord second = cluster.awaitRecovery();
-            cluster.assertRecordedAs(second, "primary", "DeadMasterAndSomeReplicas");
-            cluster.assertReplicasFollowSuccessor(second, "sibling", "low1", "low2", "low3");
+            RecoveryRecord failover = cluster.awaitRecovery();
+            cluster.assertRecordedFailure(failover, "primary", "DeadMasterAndSomeReplicas");
+            cluster.assertReplicasFollowSuccessor(failover, "sibling", "low1", "low2", "low3");
             cluster.assertDowntimedAsLost("primary");
         });
     }

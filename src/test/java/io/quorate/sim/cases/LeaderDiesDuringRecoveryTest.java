@@ -42,20 +42,22 @@ class LeaderDiesDuringRecoveryTest {
     private static void assertFinished(Simulation sim, SimCluster cluster, int step) {
         cluster.await(
                 "a successful recovery after a crash at step " + step,
-                () -> successful(sim).stream().anyMatch(recovery -> !recovery.owesHooks()));
+                () -> successfulRecoveries(sim).stream().anyMatch(recovery -> !recovery.hasPendingHooks()));
 
-        cluster.assertReplicasFollowSuccessor(successful(sim).get(0), REPLICAS);
-        assertThat(successful(sim))
+        cluster.assertReplicasFollowSuccessor(successfulRecoveries(sim).get(0), REPLICAS);
+        assertThat(successfulRecoveries(sim))
                 .as("successes after a crash at step %d", step)
                 .hasSize(1);
         assertThat(sim.recoveries())
                 .filteredOn(recovery -> !isSuccessful(recovery))
-                .allSatisfy(interrupted -> assertThat(
-                                interrupted.acknowledgement().orElseThrow().comment())
+                .allSatisfy(interruptedRecovery -> assertThat(interruptedRecovery
+                                .acknowledgement()
+                                .orElseThrow()
+                                .comment())
                         .contains("did not finish the recovery"));
     }
 
-    private static List<RecoveryRecord> successful(Simulation sim) {
+    private static List<RecoveryRecord> successfulRecoveries(Simulation sim) {
         return sim.recoveries().stream()
                 .filter(LeaderDiesDuringRecoveryTest::isSuccessful)
                 .toList();

@@ -29,13 +29,13 @@ class LostCandidateTest {
         return cluster;
     }
 
-    private static Predicate<Statement> on(String host, Kind kind) {
+    private static Predicate<Statement> statementOn(String host, Kind kind) {
         return statement ->
                 statement.kind() == kind && statement.server().name().equals(host);
     }
 
     /** Afterwards only the candidate's replica, named {@code below}, has the last three transactions. */
-    private static void restartBestWithoutItsLastTransactions(Simulation sim) {
+    private static void restartCandidateWithoutItsLastTransactions(Simulation sim) {
         sim.faults().kill("best");
         sim.faults().restart("best", false, 3);
     }
@@ -50,14 +50,14 @@ class LostCandidateTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void aResumedFailoverIsUnsuccessfulIfASecondLevelReplicaHasMore(Flavor flavor) {
+    void aResumedFailoverIsUnsuccessfulIfASecondLevelReplicaIsAheadOfTheSuccessor(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
-            AtomicBoolean isFirst = new AtomicBoolean(true);
+            AtomicBoolean isFirstAttempt = new AtomicBoolean(true);
             sim.hooks().set(HookPoint.FENCING, SECOND, values -> {
-                if (isFirst.getAndSet(false)) {
-                    restartBestWithoutItsLastTransactions(sim);
-                    sim.faults().after(Duration.ZERO, () -> sim.faults().crashLeader(SECOND));
+                if (isFirstAttempt.getAndSet(false)) {
+                    restartCandidateWithoutItsLastTransactions(sim);
+                    sim.faults().runAfter(Duration.ZERO, () -> sim.faults().crashLeader(SECOND));
                 }
                 return true;
             });
@@ -71,16 +71,17 @@ class LostCandidateTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void aFailoverThatIsResumedAfterThePromotionIsUnsuccessfulToo(Flavor flavor) {
+    void aFailoverResumedAfterThePromotionReportsLostTransactions(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
             sim.hooks().set(HookPoint.FENCING, SECOND, values -> {
-                restartBestWithoutItsLastTransactions(sim);
+                restartCandidateWithoutItsLastTransactions(sim);
                 return true;
             });
             sim.faults()
                     .beforeStatement(
-                            on("other", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
+                            statementOn("other", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().crashLeader(SECOND));
             cluster.killPrimaryWithLaggingReplicas("other");
 
             RecoveryRecord recovery = sim.awaitRecovery();
@@ -92,13 +93,14 @@ class LostCandidateTest {
     /** The reset candidate and its replica are no longer in the failed primary's cluster. */
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void aResumedFailoverChecksTheCandidateThatItsPredecessorHadReset(Flavor flavor) {
+    void aResumedFailoverChecksTheCandidateThatThePreviousLeaderReset(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
-            sim.faults().onStatement(on("best", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
+            sim.faults().onStatement(statementOn("best", Kind.RESET_REPLICATION), StatementOutcome.LOSE_REPLY);
             sim.faults()
                     .beforeStatement(
-                            on("other", Kind.MAKE_WRITABLE), () -> sim.faults().crashLeader(SECOND));
+                            statementOn("other", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().crashLeader(SECOND));
             cluster.killPrimaryWithLaggingReplicas("other");
 
             assertLossIsReported(sim, sim.awaitRecovery());
@@ -116,11 +118,11 @@ class LostCandidateTest {
             SimCluster cluster = start(sim, flavor, "best", "other");
             sim.hooks().set(HookPoint.PRE_FAILOVER, SECOND, values -> {
                 if (sim.recoveries().size() == 1) {
-                    restartBestWithoutItsLastTransactions(sim);
+                    restartCandidateWithoutItsLastTransactions(sim);
                 }
                 return true;
             });
-            sim.faults().beforeStatement(on("best", Kind.MAKE_WRITABLE), () -> {
+            sim.faults().beforeStatement(statementOn("best", Kind.MAKE_WRITABLE), () -> {
                 sim.faults().crashLeader(SECOND);
                 sim.faults().suspendLease(Duration.ofSeconds(8));
             });
@@ -134,14 +136,14 @@ class LostCandidateTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void aRepeatedFailoverIsUnsuccessfulIfASecondLevelReplicaHasMore(Flavor flavor) {
+    void aRetriedFailoverIsUnsuccessfulIfASecondLevelReplicaIsAheadOfTheSuccessor(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
-            AtomicBoolean isFirst = new AtomicBoolean(true);
-            sim.hooks().set(HookPoint.FENCING, SECOND, values -> !isFirst.getAndSet(false));
+            AtomicBoolean isFirstAttempt = new AtomicBoolean(true);
+            sim.hooks().set(HookPoint.FENCING, SECOND, values -> !isFirstAttempt.getAndSet(false));
             cluster.killPrimaryWithLaggingReplicas("other");
             assertThat(sim.awaitRecovery().successor()).isEmpty();
-            restartBestWithoutItsLastTransactions(sim);
+            restartCandidateWithoutItsLastTransactions(sim);
             cluster.acknowledgeAll();
 
             assertLossIsReported(sim, sim.awaitRecovery());
@@ -150,11 +152,11 @@ class LostCandidateTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void anErrantTransactionOnASecondLevelReplicaIsNoLoss(Flavor flavor) {
+    void anErrantTransactionOnASecondLevelReplicaDoesNotCountAsDataLoss(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
-            cluster.writeRowsWithout("other");
-            sim.faults().writeErrant("below");
+            cluster.writeRowsNotReplicatedTo("other");
+            sim.faults().writeErrantTransaction("below");
             sim.faults().kill("primary");
             cluster.startReplication("other");
 
@@ -169,8 +171,9 @@ class LostCandidateTest {
             start(sim, flavor, "best");
             sim.faults()
                     .beforeStatement(
-                            on("best", Kind.MAKE_WRITABLE), () -> sim.faults().kill("best"));
-            sim.faults().onStatement(on("best", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REPLY);
+                            statementOn("best", Kind.MAKE_WRITABLE),
+                            () -> sim.faults().kill("best"));
+            sim.faults().onStatement(statementOn("best", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REPLY);
             sim.faults().kill("primary");
 
             RecoveryRecord recovery = sim.awaitRecovery();
@@ -181,10 +184,10 @@ class LostCandidateTest {
 
     @ParameterizedTest
     @EnumSource(Flavor.class)
-    void aReturningPrimaryIsSetReadOnlyWhileTheCandidatesReplyIsMissing(Flavor flavor) {
+    void aReturningPrimaryIsSetReadOnlyWhileTheFailoverWaitsForTheCandidateToReply(Flavor flavor) {
         Simulation.run(sim -> {
             SimCluster cluster = start(sim, flavor, "best", "other");
-            sim.faults().onStatement(on("best", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REPLY);
+            sim.faults().onStatement(statementOn("best", Kind.MAKE_WRITABLE), StatementOutcome.LOSE_REPLY);
             sim.faults().kill("primary");
             cluster.await("the promotion", sim.server("best")::isWritable);
             sim.sleep(Duration.ofSeconds(3));

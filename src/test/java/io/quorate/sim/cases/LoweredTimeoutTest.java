@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 /** The next leader restores a {@code replica_net_timeout} that a crashed leader had lowered. */
 class LoweredTimeoutTest {
 
-    private static final long DEFAULT_SECONDS = 60;
+    private static final long DEFAULT_TIMEOUT_SECONDS = 60;
 
     @Test
-    void isRestoredWhenTheLeaderCrashesWhileAFailoverRechecksAConnectionError() {
+    void netTimeoutIsRestoredIfTheLeaderCrashesWhileRecheckingAConnectionError() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, Flavor.MYSQL, "replica1", "replica2");
             sim.start();
@@ -44,13 +44,13 @@ class LoweredTimeoutTest {
                     () -> sim.recoveries().stream()
                             .anyMatch(recovery -> recovery.successor().isPresent()));
             sim.sleep(SimCluster.OBSERVATION_PERIOD);
-            assertThat(sim.server("replica1").netTimeoutSeconds()).isEqualTo(DEFAULT_SECONDS);
-            assertThat(sim.server("replica2").netTimeoutSeconds()).isEqualTo(DEFAULT_SECONDS);
+            assertThat(sim.server("replica1").netTimeoutSeconds()).isEqualTo(DEFAULT_TIMEOUT_SECONDS);
+            assertThat(sim.server("replica2").netTimeoutSeconds()).isEqualTo(DEFAULT_TIMEOUT_SECONDS);
         });
     }
 
     @Test
-    void isRestoredWhenTheLeaderCrashesDuringTheTrialLoginOfATakeover() {
+    void netTimeoutIsRestoredIfTheLeaderCrashesDuringATakeoverLoginCheck() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, Flavor.MYSQL, "replica1", "replica2");
             sim.start();
@@ -59,15 +59,15 @@ class LoweredTimeoutTest {
                     .beforeStatement(
                             statement -> statement.kind() == Statement.Kind.SET_NET_TIMEOUT,
                             () -> sim.faults()
-                                    .after(
+                                    .runAfter(
                                             Duration.ofNanos(1),
                                             () -> sim.faults().crashLeader(Duration.ofSeconds(5))));
 
             var unused = sim.takeOver("primary", Optional.of("replica1"));
 
-            cluster.await("a lowered timeout", () -> primary.netTimeoutSeconds() < DEFAULT_SECONDS);
+            cluster.await("a lowered timeout", () -> primary.netTimeoutSeconds() < DEFAULT_TIMEOUT_SECONDS);
             sim.sleep(SimCluster.OBSERVATION_PERIOD);
-            assertThat(primary.netTimeoutSeconds()).isEqualTo(DEFAULT_SECONDS);
+            assertThat(primary.netTimeoutSeconds()).isEqualTo(DEFAULT_TIMEOUT_SECONDS);
             cluster.assertNothingWasDone();
         });
     }

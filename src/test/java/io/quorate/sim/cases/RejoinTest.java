@@ -23,14 +23,14 @@ class RejoinTest {
             sim.faults().kill("replica3");
             sim.faults().kill("primary");
             RecoveryRecord recovery = cluster.awaitRecovery();
-            SimServer promoted = cluster.successorOf(recovery);
+            SimServer newPrimary = cluster.successorOf(recovery);
 
-            sim.faults().end("replica3");
+            sim.faults().endOutage("replica3");
             sim.faults().restart("primary", true, 0);
 
-            cluster.awaitHealthy(promoted.name(), 3);
+            cluster.awaitHealthy(newPrimary.name(), 3);
             for (String name : List.of("primary", "replica3")) {
-                String step = sim.key(name) + " rejoined: it replicates from " + promoted.key();
+                String step = sim.key(name) + " rejoined: it replicates from " + newPrimary.key();
                 cluster.await(step, () -> sim.timeline(recovery).contains(step));
                 assertThat(cluster.isDowntimed(name))
                         .as("whether %s is downtimed", name)

@@ -28,9 +28,9 @@ class RepeatedFailureTest {
 
     private static void assertReplica1IsReplacedAfterAcknowledgement(SimCluster cluster) {
         cluster.acknowledgeAll();
-        RecoveryRecord next = cluster.awaitRecovery();
-        cluster.assertRecordedAs(next, "replica1", "DeadMaster");
-        cluster.assertReplicasFollowSuccessor(next, "replica2", "replica3");
+        RecoveryRecord secondFailover = cluster.awaitRecovery();
+        cluster.assertRecordedFailure(secondFailover, "replica1", "DeadMaster");
+        cluster.assertReplicasFollowSuccessor(secondFailover, "replica2", "replica3");
     }
 
     @Test
@@ -38,8 +38,8 @@ class RepeatedFailureTest {
         Simulation.run(sim -> {
             SimCluster cluster = startWithPreferredReplica1(sim);
             sim.faults().kill("primary");
-            RecoveryRecord first = cluster.awaitRecovery();
-            cluster.assertReplicasFollowSuccessor(first, REPLICAS);
+            RecoveryRecord firstFailover = cluster.awaitRecovery();
+            cluster.assertReplicasFollowSuccessor(firstFailover, REPLICAS);
             cluster.awaitHealthy("replica1", 2);
 
             sim.faults().kill("replica1");
@@ -51,10 +51,10 @@ class RepeatedFailureTest {
                     "DeadMaster of " + sim.key("replica1") + " is not recovered", "promoted by recovery");
             assertThat(cluster.view().blockedRecoveries(sim.clock().instant()))
                     .singleElement()
-                    .satisfies(blocked -> {
-                        assertThat(blocked.failed()).isEqualTo(sim.key("replica1"));
-                        assertThat(blocked.blockingRecoveryId()).isEqualTo(first.id());
-                        assertThat(blocked.reason()).contains("promoted by recovery");
+                    .satisfies(blockedRecovery -> {
+                        assertThat(blockedRecovery.failedServer()).isEqualTo(sim.key("replica1"));
+                        assertThat(blockedRecovery.blockingRecoveryId()).isEqualTo(firstFailover.id());
+                        assertThat(blockedRecovery.reason()).contains("promoted by recovery");
                     });
             assertReplica1IsReplacedAfterAcknowledgement(cluster);
         });
@@ -76,14 +76,14 @@ class RepeatedFailureTest {
 
     /** Checks more often than {@link SimCluster#await}, so that the hang precedes the next probe. */
     private static void hangReplica1OnceItHasReplicas(Simulation sim) {
-        boolean isFollowed = Stream.of("replica2", "replica3")
+        boolean areReplicasAttached = Stream.of("replica2", "replica3")
                 .map(sim::server)
                 .allMatch(replica ->
                         replica.isReplicating() && replica.source().equals(Optional.of(sim.key("replica1"))));
-        if (isFollowed) {
-            sim.faults().begin("replica1", Outage.HANG);
+        if (areReplicasAttached) {
+            sim.faults().beginOutage("replica1", Outage.HANG);
         } else {
-            sim.faults().after(Duration.ofNanos(100_000), () -> hangReplica1OnceItHasReplicas(sim));
+            sim.faults().runAfter(Duration.ofNanos(100_000), () -> hangReplica1OnceItHasReplicas(sim));
         }
     }
 
@@ -96,7 +96,7 @@ class RepeatedFailureTest {
                     .beforeStatement(
                             statement -> statement.kind() == Statement.Kind.MAKE_WRITABLE,
                             () -> sim.faults()
-                                    .after(Duration.ZERO, () -> sim.faults().begin("replica1", Outage.HANG)));
+                                    .runAfter(Duration.ZERO, () -> sim.faults().beginOutage("replica1", Outage.HANG)));
 
             sim.faults().kill("primary");
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ReplacedPrimaryTest {
 
     @Test
-    void aDemotedPrimaryThatDiesIsNotFailedOverToAFencedServer() {
+    void aFencedReplicaOfADeadFormerPrimaryIsNotPromoted() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, Flavor.MYSQL, "target", "replica1", "replica2");
             sim.configure(RecoveryKeys.RECOVERY_PERIOD_BLOCK_SECONDS, 1);
@@ -54,17 +54,17 @@ class ReplacedPrimaryTest {
                     .beforeStatement(
                             statement -> statement.kind() == Statement.Kind.SET_NET_TIMEOUT
                                     && statement.server().isNetTimeoutLowered(),
-                            () -> sim.faults().begin("primary", Outage.ISOLATE));
+                            () -> sim.faults().beginOutage("primary", Outage.ISOLATE));
             CompletableFuture<RecoveryOutcome> takeover = sim.takeOver("primary", Optional.of("replica3"));
             RecoveryRecord failover = cluster.awaitRecovery();
             assertThat(failover.kind()).isEqualTo(RecoveryKind.PRIMARY);
 
-            sim.faults().end("primary");
+            sim.faults().endOutage("primary");
 
             sim.await(takeover);
-            RecoveryRecord refused = cluster.awaitRecovery();
-            assertThat(refused.successor()).isEmpty();
-            assertThat(refused.undertaking()).isEmpty();
+            RecoveryRecord refusedTakeover = cluster.awaitRecovery();
+            assertThat(refusedTakeover.successor()).isEmpty();
+            assertThat(refusedTakeover.intent()).isEmpty();
             assertThat(cluster.successorOf(failover).source()).isEmpty();
         });
     }

@@ -33,13 +33,13 @@ final class SimCluster {
      * Shorter than a replica's connect retry interval and {@code replica_net_timeout}, so that a test cannot pass
      * merely because one of them expired.
      */
-    private static final Duration WAIT_LIMIT = Duration.ofSeconds(30);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(100);
 
     private final Simulation sim;
     private final SimClient load;
-    private int awaitedRecoveries;
+    private int awaitedRecoveryCount;
 
     /** Adds the primary and these direct replicas. */
     SimCluster(Simulation sim, Flavor flavor, String... replicas) {
@@ -55,20 +55,20 @@ final class SimCluster {
     }
 
     void await(String description, BooleanSupplier condition) {
-        assertThat(sim.waitUntil(condition, WAIT_LIMIT))
+        assertThat(sim.waitUntil(condition, WAIT_TIMEOUT))
                 .as("timed out waiting for %s", description)
                 .isTrue();
     }
 
     /** Returns the next recovery, once it has ended and run its hooks. */
     RecoveryRecord awaitRecovery() {
-        int index = awaitedRecoveries++;
+        int index = awaitedRecoveryCount++;
         await(
-                "recovery " + awaitedRecoveries,
+                "recovery " + awaitedRecoveryCount,
                 () -> sim.recoveries().stream()
                         .skip(index)
                         .limit(1)
-                        .anyMatch(recovery -> !recovery.isRunning() && !recovery.owesHooks()));
+                        .anyMatch(recovery -> !recovery.isRunning() && !recovery.hasPendingHooks()));
         return sim.recoveries().get(index);
     }
 
@@ -77,9 +77,9 @@ final class SimCluster {
     }
 
     /** Waits until the leader sees the server as reachable, with this many reachable and replicating replicas. */
-    void awaitHealthy(String name, int replicas) {
+    void awaitHealthy(String name, int replicaCount) {
         await(
-                name + " with " + replicas + " replicas",
+                name + " with " + replicaCount + " replicas",
                 () -> sim.leader()
                         .flatMap(leader -> leader.view().clusterOf(sim.key(name)))
                         .filter(cluster -> cluster.member(sim.key(name))
@@ -88,7 +88,7 @@ final class SimCluster {
                         .filter(cluster -> cluster.topology().replicasOf(sim.key(name)).stream()
                                         .filter(replica -> replica.isLastCheckValid() && replica.isReplicating())
                                         .count()
-                                == replicas)
+                                == replicaCount)
                         .isPresent());
     }
 
@@ -96,19 +96,21 @@ final class SimCluster {
      * Waits until probes of the server have failed for the given time. The first failed probe may begin one poll
      * interval after the fault.
      */
-    void awaitFailingFor(String name, Duration length) {
-        await("failed probes of " + name + " for " + length, () -> {
+    void awaitFailingFor(String name, Duration duration) {
+        await("failed probes of " + name + " for " + duration, () -> {
             var observation = member(name).observation();
             return observation
                     .failingSince()
-                    .flatMap(since -> observation.lastChecked().filter(last -> !last.isBefore(since.plus(length))))
+                    .flatMap(since -> observation
+                            .lastChecked()
+                            .filter(lastChecked -> !lastChecked.isBefore(since.plus(duration))))
                     .isPresent();
         });
     }
 
     void awaitRows(int count) {
-        int target = acknowledgedWrites().size() + count;
-        await(count + " more rows", () -> acknowledgedWrites().size() >= target);
+        int targetCount = acknowledgedWrites().size() + count;
+        await(count + " more rows", () -> acknowledgedWrites().size() >= targetCount);
     }
 
     /** Stops the write load, and waits for the rows that are still on their way to the replicas. */
@@ -119,13 +121,13 @@ final class SimCluster {
 
     /** Writes rows that the given replicas do not receive, kills the primary, and restarts those replicas' threads. */
     void killPrimaryWithLaggingReplicas(String... laggingReplicas) {
-        writeRowsWithout(laggingReplicas);
+        writeRowsNotReplicatedTo(laggingReplicas);
         sim.faults().kill("primary");
         startReplication(laggingReplicas);
     }
 
     /** Stops the I/O threads of these replicas, writes some rows and ends the load. */
-    void writeRowsWithout(String... laggingReplicas) {
+    void writeRowsNotReplicatedTo(String... laggingReplicas) {
         Stream.of(laggingReplicas).forEach(name -> sim.server(name).stopReplication(ReplicationThreads.IO));
         awaitRows(20);
         stopLoad();
@@ -167,7 +169,7 @@ final class SimCluster {
     }
 
     boolean isDowntimed(String name) {
-        return sim.state().notes().downtimes().containsKey(sim.key(name));
+        return sim.state().metadata().downtimes().containsKey(sim.key(name));
     }
 
     void acknowledgeAll() {
@@ -224,35 +226,37 @@ final class SimCluster {
 
     /** Asserts that the successor is the only writable server and has no source, and that the others follow it. */
     void assertReplicasFollowSuccessor(RecoveryRecord recovery, String... replicas) {
-        SimServer promoted = successorOf(recovery);
-        assertThat(promoted.isWritable()).as("whether %s is writable", promoted).isTrue();
-        assertThat(promoted.source()).as("source of %s", promoted).isEmpty();
-        Write testWrite = load.write(promoted);
-        await("a commit on " + promoted, testWrite::isAcknowledged);
+        SimServer newPrimary = successorOf(recovery);
+        assertThat(newPrimary.isWritable())
+                .as("whether %s is writable", newPrimary)
+                .isTrue();
+        assertThat(newPrimary.source()).as("source of %s", newPrimary).isEmpty();
+        Write testWrite = load.write(newPrimary);
+        await("a commit on " + newPrimary, testWrite::isAcknowledged);
         for (String name : replicas) {
             SimServer replica = sim.server(name);
-            if (replica != promoted) {
-                await("the new row on " + name, () -> replica.has(testWrite));
+            if (replica != newPrimary) {
+                await("the new row on " + name, () -> replica.hasRowOf(testWrite));
                 assertRunningAndReadOnly(replica);
-                assertThat(replica.rows()).as("rows of %s", name).isEqualTo(promoted.rows());
-                assertThat(promoted.executed().contains(replica.executed()))
-                        .as("whether %s has only GTIDs of %s", name, promoted)
+                assertThat(replica.rows()).as("rows of %s", name).isEqualTo(newPrimary.rows());
+                assertThat(newPrimary.executed().contains(replica.executed()))
+                        .as("whether %s has only GTIDs of %s", name, newPrimary)
                         .isTrue();
             }
         }
         assertThat(sim.servers())
                 .filteredOn(server -> server.isUp() && server.isWritable())
-                .containsExactly(promoted);
+                .containsExactly(newPrimary);
     }
 
     /** Asserts that the replicas have this source, and receive all rows of the running load. */
     void assertReplicateFrom(String source, String... replicas) {
         awaitRows(20);
-        List<Write> written = acknowledgedWrites();
+        List<Write> writes = acknowledgedWrites();
         for (String name : replicas) {
             SimServer replica = sim.server(name);
             assertThat(replica.source()).as("source of %s", name).contains(sim.key(source));
-            await("all rows on " + name, () -> written.stream().allMatch(replica::has));
+            await("all rows on " + name, () -> writes.stream().allMatch(replica::hasRowOf));
             assertRunningAndReadOnly(replica);
         }
     }
@@ -262,8 +266,8 @@ final class SimCluster {
         assertThat(replica.isReadOnly()).as("read_only of %s", replica).isTrue();
     }
 
-    void assertRecordedAs(RecoveryRecord recovery, String failed, String... codes) {
-        assertThat(recovery.failure().key()).isEqualTo(sim.key(failed));
+    void assertRecordedFailure(RecoveryRecord recovery, String failedHost, String... codes) {
+        assertThat(recovery.failure().key()).isEqualTo(sim.key(failedHost));
         assertThat(recovery.failure().analysis()).isIn(List.of(codes));
         assertThat(recovery.failure().evidence()).isNotEmpty();
         assertThat(sim.timeline(recovery)).isNotEmpty();
@@ -271,7 +275,7 @@ final class SimCluster {
 
     void assertDowntimedAsLost(String... servers) {
         for (String name : servers) {
-            assertThat(sim.state().notes().downtimes())
+            assertThat(sim.state().metadata().downtimes())
                     .hasEntrySatisfying(
                             sim.key(name),
                             downtime -> assertThat(downtime.reason()).isEqualTo(Downtime.LOST_IN_RECOVERY));

@@ -17,9 +17,9 @@ class StallTest {
     private static void assertPrimaryKeepsItsRoleAfterAStall(Simulation sim, SimCluster cluster) {
         cluster.awaitRows(10);
 
-        sim.faults().begin("primary", Outage.HANG);
+        sim.faults().beginOutage("primary", Outage.HANG);
         cluster.awaitFailingFor("primary", Duration.ofSeconds(4));
-        sim.faults().end("primary");
+        sim.faults().endOutage("primary");
 
         cluster.assertNothingWasDone();
         cluster.assertReplicateFrom("primary", REPLICAS);

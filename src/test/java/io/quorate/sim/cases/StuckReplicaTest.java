@@ -13,14 +13,14 @@ class StuckReplicaTest {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, "replica1", "replica2");
             sim.start();
-            sim.faults().begin("replica1", Outage.HANG);
+            sim.faults().beginOutage("replica1", Outage.HANG);
             cluster.awaitRows(20);
             cluster.stopLoad();
             sim.faults().kill("primary");
             RecoveryRecord recovery = cluster.awaitRecovery();
             cluster.assertDowntimedAsLost("replica1");
 
-            sim.faults().end("replica1");
+            sim.faults().endOutage("replica1");
 
             cluster.assertReplicasFollowSuccessor(recovery, "replica1", "replica2");
             cluster.await("the end of the replica's downtime", () -> !cluster.isDowntimed("replica1"));

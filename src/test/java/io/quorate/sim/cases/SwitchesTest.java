@@ -31,7 +31,7 @@ class SwitchesTest {
     }
 
     @Test
-    void aClusterThatNoFilterCoversIsOnlyDiagnosed() {
+    void aFailureIsReportedButNotRecoveredWhenNoFilterMatchesTheCluster() {
         Simulation.run(sim -> {
             SimCluster cluster = new SimCluster(sim, REPLICAS);
             sim.configure(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of("alias=another"));
@@ -45,7 +45,9 @@ class SwitchesTest {
             cluster.assertWarningLogged(
                     "DeadMaster of " + sim.key("primary") + " is not recovered", "RecoverMasterClusterFilters");
             assertThat(sim.state().recoveries().detections()).isNotEmpty();
-            assertThat(sim.cluster("primary").refusal(sim.key("primary")).orElseThrow())
+            assertThat(sim.cluster("primary")
+                            .recoveryRefusalReason(sim.key("primary"))
+                            .orElseThrow())
                     .contains("no filter for automatic recovery covers the cluster", "RecoverMasterClusterFilters");
         });
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.quorate.mutation.MutatedCode;
-import io.quorate.sim.SeedTrial;
+import io.quorate.sim.SeedRunner;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,32 +30,32 @@ class SimulationMutationIT {
     private static final int MAX_SEEDS = Integer.getInteger("mutation.seeds", 2_000);
 
     static List<Mutant> mutants() {
-        Pattern selection = Pattern.compile(System.getProperty("mutation.bugs", ""));
+        Pattern bugFilter = Pattern.compile(System.getProperty("mutation.bugs", ""));
         return Mutants.ALL.stream()
-                .filter(mutant -> selection.matcher(mutant.bug()).find())
+                .filter(mutant -> bugFilter.matcher(mutant.bug()).find())
                 .toList();
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutants")
     void aSeedCatchesTheBug(Mutant mutant) {
-        LongFunction<String> mutated = MutatedCode.load(mutant.patches(), "io.quorate.", SeedTrial.class);
+        LongFunction<String> mutatedRunner = MutatedCode.load(mutant.patches(), "io.quorate.", SeedRunner.class);
         try {
-            search(mutant, mutated);
+            findCatchingSeed(mutant, mutatedRunner);
         } finally {
-            removeLogFilter(mutated.getClass().getClassLoader());
+            removeLogFilter(mutatedRunner.getClass().getClassLoader());
         }
     }
 
-    private static void search(Mutant mutant, LongFunction<String> mutated) {
+    private static void findCatchingSeed(Mutant mutant, LongFunction<String> mutatedRunner) {
         Map<Long, String> otherFailures = new TreeMap<>();
         long[] seeds = LongStream.concat(LongStream.of(mutant.seed()), LongStream.rangeClosed(1, MAX_SEEDS))
                 .distinct()
                 .toArray();
         for (long seed : seeds) {
-            String failure = mutated.apply(seed);
+            String failure = mutatedRunner.apply(seed);
             if (failure.startsWith(mutant.invariant() + ":")
-                    && new SeedTrial().apply(seed).isEmpty()) {
+                    && new SeedRunner().apply(seed).isEmpty()) {
                 System.out.printf("%s: seed %d (recorded: %d): %s%n", mutant, seed, mutant.seed(), failure);
                 return;
             }

@@ -27,7 +27,7 @@ final class Applier {
     Duration applyTime = SimServer.APPLY_TIME;
     Duration delay = Duration.ZERO;
     /** {@code sql_slave_skip_counter}. */
-    boolean skipsNext;
+    boolean skipsNextTransaction;
 
     Applier(SimServer server, Channel channel) {
         this.server = server;
@@ -38,7 +38,7 @@ final class Applier {
         return isRunning;
     }
 
-    boolean waitsForSemiSync() {
+    boolean isWaitingForSemiSync() {
         return isCommitting;
     }
 
@@ -83,21 +83,21 @@ final class Applier {
         if (!isRunning || isApplying) {
             return;
         }
-        Binlog.Entry next = channel.relayLog.peek();
-        if (next == null) {
+        Binlog.Entry nextEntry = channel.relayLog.peek();
+        if (nextEntry == null) {
             channel.executedCoordinates = channel.readCoordinates;
         }
         if (stopCoordinates != null
                 && !channel.executedCoordinates.isEmpty()
                 && channel.executedCoordinates.compareTo(stopCoordinates) >= 0) {
             halt();
-        } else if (next != null) {
+        } else if (nextEntry != null) {
             isApplying = true;
             int expectedGeneration = generation;
-            long delayNanos = next.transaction().loggedAt() + delay.toNanos() - server.now();
-            server.after(Math.max(0, delayNanos) + applyTime.toNanos(), () -> {
+            long delayNanos = nextEntry.transaction().loggedAt() + delay.toNanos() - server.now();
+            server.schedule(Math.max(0, delayNanos) + applyTime.toNanos(), () -> {
                 if (generation == expectedGeneration) {
-                    apply(next.transaction());
+                    apply(nextEntry.transaction());
                 }
             });
         }
@@ -105,14 +105,16 @@ final class Applier {
 
     private void apply(Transaction transaction) {
         TransactionId id = transaction.id();
-        Gtids logged = server.storage.binlog.loggedGtids;
+        Gtids loggedGtids = server.storage.binlog.loggedGtids;
         Write write = transaction.write();
-        if (id.serverId() == server.serverId || skipsNext || (!server.isMariaDb() && logged.contains(id))) {
-            skipsNext = false;
+        if (id.serverId() == server.serverId
+                || skipsNextTransaction
+                || (!server.isMariaDb() && loggedGtids.contains(id))) {
+            skipsNextTransaction = false;
             server.storage.setSlavePos(id);
             onApplied();
 
-        } else if (server.isMariaDb() && server.isGtidStrict && id.sequence() <= logged.highest()) {
+        } else if (server.isMariaDb() && server.isGtidStrict && id.sequence() <= loggedGtids.highestSequence()) {
             fail(
                     1950,
                     "An attempt was made to binlog GTID " + id.toMariaDb()
@@ -138,23 +140,23 @@ final class Applier {
         }
     }
 
-    private void fail(int number, String message) {
+    private void fail(int errorNumber, String message) {
         halt();
         hasEverFailed = true;
-        error = new ReplicationError(number, message);
+        error = new ReplicationError(errorNumber, message);
         server.trace("SQL error " + error);
     }
 
     ReplicationLag lag() {
-        Binlog.Entry next = channel.relayLog.peek();
+        Binlog.Entry nextEntry = channel.relayLog.peek();
         boolean isConnected = channel.receiver.state().isRunning();
-        if (!isRunning || (!isConnected && (next == null || server.isMariaDb()))) {
+        if (!isRunning || (!isConnected && (nextEntry == null || server.isMariaDb()))) {
             return ReplicationLag.UNKNOWN;
         }
         return ReplicationLag.ofSeconds(
-                next == null
+                nextEntry == null
                         ? 0
                         : TimeUnit.NANOSECONDS.toSeconds(
-                                server.now() - next.transaction().loggedAt()));
+                                server.now() - nextEntry.transaction().loggedAt()));
     }
 }

@@ -19,7 +19,7 @@ final class Binlog {
     record File(String name, int firstIndex, Gtids previousGtids) {}
 
     /** @param isReplicated whether the SQL thread wrote the entry */
-    record Entry(Transaction transaction, BinlogCoordinates end, boolean isReplicated) {}
+    record Entry(Transaction transaction, BinlogCoordinates endCoordinates, boolean isReplicated) {}
 
     private final Flavor flavor;
     private final List<File> files = new ArrayList<>();
@@ -36,7 +36,7 @@ final class Binlog {
     }
 
     void append(Transaction transaction, boolean isReplicated) {
-        entries.add(new Entry(transaction, coordinates(current(), entries.size() + 1), isReplicated));
+        entries.add(new Entry(transaction, coordinates(currentFile(), entries.size() + 1), isReplicated));
         loggedGtids.add(transaction.id());
     }
 
@@ -47,7 +47,7 @@ final class Binlog {
 
     /** Removes the last entry of the current file, if any. Earlier files were synced and cannot lose entries. */
     Optional<Entry> removeLast() {
-        if (entries.size() == current().firstIndex()) {
+        if (entries.size() == currentFile().firstIndex()) {
             return Optional.empty();
         }
         Entry last = entries.remove(entries.size() - 1);
@@ -56,8 +56,8 @@ final class Binlog {
     }
 
     /** Deletes the files before the given file, but keeps any that hold the first needed entry or later ones. */
-    void purgeTo(File file, int firstNeeded) {
-        while (!files.get(0).name().equals(file.name()) && files.get(1).firstIndex() <= firstNeeded) {
+    void purgeTo(File file, int firstNeededIndex) {
+        while (!files.get(0).name().equals(file.name()) && files.get(1).firstIndex() <= firstNeededIndex) {
             files.remove(0);
         }
     }
@@ -71,12 +71,12 @@ final class Binlog {
     }
 
     /** Records transactions that are in no file, as {@code SET gtid_purged} does. */
-    void addPurged(Gtids purged) {
-        loggedGtids.addAll(purged);
-        files.forEach(file -> file.previousGtids().addAll(purged));
+    void addPurged(Gtids purgedGtids) {
+        loggedGtids.addAll(purgedGtids);
+        files.forEach(file -> file.previousGtids().addAll(purgedGtids));
     }
 
-    Gtids purged() {
+    Gtids purgedGtids() {
         return files.get(0).previousGtids();
     }
 
@@ -99,7 +99,7 @@ final class Binlog {
         return index == 0 ? null : entries.get(index - 1).transaction().id();
     }
 
-    File current() {
+    File currentFile() {
         return files.get(files.size() - 1);
     }
 
@@ -107,11 +107,11 @@ final class Binlog {
         return files.stream().filter(file -> file.name().equals(name)).findFirst();
     }
 
-    BinlogCoordinates end() {
-        return coordinates(current(), entries.size());
+    BinlogCoordinates endCoordinates() {
+        return coordinates(currentFile(), entries.size());
     }
 
-    List<BinaryLogFile> list() {
+    List<BinaryLogFile> listFiles() {
         return files.stream()
                 .map(file -> new BinaryLogFile(
                         file.name(), coordinates(file, endIndex(file)).position()))
@@ -146,12 +146,18 @@ final class Binlog {
                 ? "SET @@SESSION.GTID_NEXT= '" + id.toMySql() + "'"
                 : "BEGIN GTID " + id.toMariaDb();
         return new BinlogEvent(
-                coordinates(file, index), "Gtid", id.serverId(), entry.end().position(), text);
+                coordinates(file, index),
+                "Gtid",
+                id.serverId(),
+                entry.endCoordinates().position(),
+                text);
     }
 
     private int endIndex(File file) {
-        int next = files.indexOf(file) + 1;
-        return next == files.size() ? entries.size() : files.get(next).firstIndex();
+        int nextFileIndex = files.indexOf(file) + 1;
+        return nextFileIndex == files.size()
+                ? entries.size()
+                : files.get(nextFileIndex).firstIndex();
     }
 
     private static BinlogCoordinates coordinates(File file, int index) {

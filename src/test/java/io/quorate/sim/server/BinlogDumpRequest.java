@@ -17,19 +17,19 @@ final class BinlogDumpRequest {
 
     static BinlogDumpThread open(SimServer source, SimServer replica) throws Rejected {
         Binlog binlog = source.storage.binlog;
-        Gtids excluded = new Gtids(replica.flavor());
-        int first = switch (replica.channel.positioning) {
+        Gtids excludedGtids = new Gtids(replica.flavor());
+        int firstIndex = switch (replica.channel.positioning) {
             case FILE_AND_POSITION ->
                 binlog.indexAt(replica.channel.readCoordinates)
                         .orElseThrow(() -> new Rejected("Could not find the requested position in the binary log"));
             case ORACLE_GTID -> {
-                excluded.addAll(replica.storage.committed());
-                excluded.addAll(replica.channel.retrievedGtidSet);
-                yield firstIndexByGtidSet(source, excluded);
+                excludedGtids.addAll(replica.storage.committedGtids());
+                excludedGtids.addAll(replica.channel.retrievedGtidSet);
+                yield firstIndexByGtidSet(source, excludedGtids);
             }
             case MARIADB_GTID -> firstIndexByPosition(source, replica.channel.ioPos);
         };
-        return new BinlogDumpThread(source, replica, first, excluded);
+        return new BinlogDumpThread(source, replica, firstIndex, excludedGtids);
     }
 
     /** MySQL accepts errant transactions, unless they have the source's own UUID. */
@@ -38,7 +38,7 @@ final class BinlogDumpRequest {
         if (!binlog.loggedGtids.containsAllOf(source.serverId, replicaGtids)) {
             throw new Rejected("Slave has more GTIDs than the master has, using the master's SERVER_UUID");
         }
-        if (!replicaGtids.containsAll(binlog.purged())) {
+        if (!replicaGtids.containsAll(binlog.purgedGtids())) {
             throw new Rejected("Cannot replicate because the master purged required binary logs");
         }
         return binlog.firstIndex();
@@ -50,7 +50,7 @@ final class BinlogDumpRequest {
         if (binlog.loggedGtids.isEmpty() || Objects.equals(position, binlog.idBefore(binlog.firstIndex()))) {
             return binlog.firstIndex();
         }
-        if (position == null || binlog.purged().highestOf(position.serverId()) >= position.sequence()) {
+        if (position == null || binlog.purgedGtids().highestSequenceOf(position.serverId()) >= position.sequence()) {
             throw new Rejected("Could not find GTID state requested by slave in any binlog files");
         }
         for (int i = binlog.firstIndex(); i < binlog.size(); i++) {
@@ -67,12 +67,12 @@ final class BinlogDumpRequest {
         }
         if (position.equals(source.storage.slavePos())) {
             // The source has replicated this transaction without logging it.
-            int next = binlog.size();
-            while (next > binlog.firstIndex()
-                    && binlog.get(next - 1).transaction().id().sequence() > position.sequence()) {
-                next--;
+            int nextIndex = binlog.size();
+            while (nextIndex > binlog.firstIndex()
+                    && binlog.get(nextIndex - 1).transaction().id().sequence() > position.sequence()) {
+                nextIndex--;
             }
-            return next;
+            return nextIndex;
         }
         throw new Rejected("Error: connecting slave requested to start from GTID " + position.toMariaDb()
                 + ", which is not in the master's binlog");

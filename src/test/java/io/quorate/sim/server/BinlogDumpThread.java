@@ -52,7 +52,7 @@ final class BinlogDumpThread {
     }
 
     /** Whether the replica's host has received a TCP reset. A source that lost power never sends one, because the replica only reads. */
-    boolean isReset() {
+    boolean hasReceivedTcpReset() {
         return isClosedBySource && !hasLostPower && isNetworkUp() && source.hasPower();
     }
 
@@ -63,7 +63,7 @@ final class BinlogDumpThread {
     void scheduleSend() {
         if (!isSending && !isClosedByReplica) {
             isSending = true;
-            replica.after(replica.latency(), this::send);
+            replica.schedule(replica.latency(), this::send);
         }
     }
 
@@ -81,19 +81,19 @@ final class BinlogDumpThread {
                 sentUpTo = nextEntryIndex;
             }
         }
-        replica.channel.receiver.onEventsReceived(binlog.end());
+        replica.channel.receiver.onEventsReceived(binlog.endCoordinates());
         if (isSemiSync && sentUpTo > 0) {
             sentUpToIndex = sentUpTo;
         }
         if (sentUpToIndex > acknowledgedUpToIndex) {
-            int upTo = sentUpToIndex;
-            source.after(replica.latency(), () -> acknowledge(upTo));
+            int upToIndex = sentUpToIndex;
+            source.schedule(replica.latency(), () -> acknowledge(upToIndex));
         }
     }
 
-    private void acknowledge(int upTo) {
+    private void acknowledge(int upToIndex) {
         if (!isClosedBySource && isNetworkUp()) {
-            acknowledgedUpToIndex = Math.max(acknowledgedUpToIndex, upTo);
+            acknowledgedUpToIndex = Math.max(acknowledgedUpToIndex, upToIndex);
             source.commits.onAcknowledgement();
         }
     }
@@ -103,7 +103,7 @@ final class BinlogDumpThread {
         hasLostPower = !source.hasPower();
         source.commits.binlogDumpThreads.remove(this);
         if (!isClosedByReplica) {
-            replica.after(replica.latency(), replica.channel.receiver::checkConnection);
+            replica.schedule(replica.latency(), replica.channel.receiver::checkConnection);
         }
     }
 
@@ -112,7 +112,7 @@ final class BinlogDumpThread {
         if (isNetworkUp() && replica.hasPower() && source.isUp()) {
             source.commits.binlogDumpThreads.remove(this);
         } else if (!isClosedBySource) {
-            source.after(DEAD_REPLICA_TIMEOUT_NANOS, this::closeBySource);
+            source.schedule(DEAD_REPLICA_TIMEOUT_NANOS, this::closeBySource);
         }
     }
 }

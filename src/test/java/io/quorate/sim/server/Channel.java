@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** A server's default replication channel: its settings, its relay log, and the statements that change them. */
 final class Channel {
 
-    private static final BinlogCoordinates UNKNOWN = BinlogCoordinates.binary("", 4);
+    private static final BinlogCoordinates UNKNOWN_COORDINATES = BinlogCoordinates.binary("", 4);
 
     private final SimServer server;
     final Receiver receiver;
@@ -33,8 +33,8 @@ final class Channel {
 
     Positioning positioning;
     String user = "";
-    BinlogCoordinates readCoordinates = UNKNOWN;
-    BinlogCoordinates executedCoordinates = UNKNOWN;
+    BinlogCoordinates readCoordinates = UNKNOWN_COORDINATES;
+    BinlogCoordinates executedCoordinates = UNKNOWN_COORDINATES;
     private @Nullable InstanceKey source;
     private long relayPosition = 4;
     private boolean isStopping;
@@ -88,23 +88,23 @@ final class Channel {
             ioPos = id;
             Write write = entry.transaction().write();
             if (write != null) {
-                write.receivedBy(server);
+                write.markReceivedBy(server);
             }
         }
     }
 
     void removeApplied() {
-        executedCoordinates = relayLog.remove().end();
+        executedCoordinates = relayLog.remove().endCoordinates();
         relayPosition += 300;
     }
 
     /** Runs a replication statement once no {@code STOP REPLICA} is under way. */
-    void whenIdle(Runnable statement) {
+    void runWhenIdle(Runnable statement) {
         queuedStatements.add(statement);
-        runQueued();
+        runQueuedStatements();
     }
 
-    private void runQueued() {
+    private void runQueuedStatements() {
         while (!isStopping && !queuedStatements.isEmpty()) {
             queuedStatements.remove().run();
         }
@@ -118,7 +118,7 @@ final class Channel {
             execution.succeed();
             // Deferred to a later event, because the thread that has just stopped is still updating its state.
             if (!queuedStatements.isEmpty()) {
-                server.after(0, this::runQueued);
+                server.schedule(0, this::runQueuedStatements);
             }
         };
         Runnable stopReceiver = threads == ReplicationThreads.SQL ? finish : () -> receiver.stop(finish);
@@ -129,22 +129,22 @@ final class Channel {
         }
     }
 
-    void start(ReplicationThreads threads, @Nullable BinlogCoordinates until) throws ServerException {
+    void start(ReplicationThreads threads, @Nullable BinlogCoordinates stopCoordinates) throws ServerException {
         if (!exists()) {
             throw server.error(
                     1200, "The server is not configured as slave; fix in config file or with CHANGE MASTER TO");
         }
         if (positioning == Positioning.MARIADB_GTID && isStopped()) {
             purgeRelayLog();
-            readCoordinates = UNKNOWN;
-            executedCoordinates = UNKNOWN;
+            readCoordinates = UNKNOWN_COORDINATES;
+            executedCoordinates = UNKNOWN_COORDINATES;
             ioPos = server.storage.slavePos();
         }
         if (threads != ReplicationThreads.SQL) {
             receiver.start();
         }
         if (threads != ReplicationThreads.IO) {
-            applier.start(until);
+            applier.start(stopCoordinates);
         }
     }
 
@@ -163,7 +163,7 @@ final class Channel {
         }
         source = change.source();
         positioning = newPositioning;
-        readCoordinates = change.coordinates().orElse(UNKNOWN);
+        readCoordinates = change.coordinates().orElse(UNKNOWN_COORDINATES);
         if (isStopped()) {
             executedCoordinates = readCoordinates;
         }
@@ -181,12 +181,12 @@ final class Channel {
      * Every {@code CHANGE REPLICATION SOURCE} deletes the relay log if both threads are stopped, whatever it changes. MariaDB
      * always needs both threads stopped; MySQL needs only the affected thread stopped.
      */
-    void beginChange(boolean concernsReceiver, boolean concernsApplier) throws ServerException {
-        if (server.isMariaDb() || (concernsReceiver && concernsApplier)) {
+    void beginChange(boolean affectsReceiver, boolean affectsApplier) throws ServerException {
+        if (server.isMariaDb() || (affectsReceiver && affectsApplier)) {
             requireStopped();
-        } else if (concernsReceiver && !receiver.isStopped()) {
+        } else if (affectsReceiver && !receiver.isStopped()) {
             throw server.error(3021, "This operation cannot be performed with a running slave io thread");
-        } else if (concernsApplier && applier.isRunning()) {
+        } else if (affectsApplier && applier.isRunning()) {
             throw server.error(3085, "This operation cannot be performed with a running slave sql thread");
         }
         if (isStopped()) {
@@ -209,8 +209,8 @@ final class Channel {
         source = null;
         user = "";
         ioPos = null;
-        readCoordinates = UNKNOWN;
-        executedCoordinates = UNKNOWN;
+        readCoordinates = UNKNOWN_COORDINATES;
+        executedCoordinates = UNKNOWN_COORDINATES;
         positioning = defaultPositioning();
         receiver.error = ReplicationError.NONE;
         applier.error = ReplicationError.NONE;

@@ -17,9 +17,9 @@ final class Commits {
 
     /** A transaction that is in the binary log and waits for acknowledgements. */
     private record WaitingCommit(
-            Transaction transaction, int index, long since, boolean isReplicated, Runnable onCommit) {}
+            Transaction transaction, int index, long startNanos, boolean isReplicated, Runnable onCommit) {}
 
-    private record PendingReadOnly(StatementExecution execution, boolean withSuper) {}
+    private record PendingReadOnly(StatementExecution execution, boolean setsSuperReadOnly) {}
 
     private final SimServer server;
     private final Storage storage;
@@ -30,7 +30,7 @@ final class Commits {
     /** The replicas' connections, including dead ones that the server has not noticed yet. */
     final List<BinlogDumpThread> binlogDumpThreads = new ArrayList<>();
 
-    private long timerAt = Long.MAX_VALUE;
+    private long timerDeadlineNanos = Long.MAX_VALUE;
 
     boolean isReadOnly;
     boolean isSuperReadOnly;
@@ -93,14 +93,14 @@ final class Commits {
         if (oldest == null) {
             return;
         }
-        long deadline = oldest.since()
+        long deadline = oldest.startNanos()
                 + TimeUnit.MILLISECONDS.toNanos(Math.min(semiSync.timeout().toMillis(), MAX_WAIT_MILLIS));
         if (deadline <= server.now()) {
             fallBackToAsync();
-        } else if (deadline < timerAt) {
-            timerAt = deadline;
-            server.after(deadline - server.now(), () -> {
-                timerAt = timerAt == deadline ? Long.MAX_VALUE : timerAt;
+        } else if (deadline < timerDeadlineNanos) {
+            timerDeadlineNanos = deadline;
+            server.schedule(deadline - server.now(), () -> {
+                timerDeadlineNanos = timerDeadlineNanos == deadline ? Long.MAX_VALUE : timerDeadlineNanos;
                 scheduleSemiSyncTimeout();
             });
         }
@@ -125,7 +125,7 @@ final class Commits {
                 && isAcknowledged(waitingCommits.element().index())) {
             finish(waitingCommits.remove(), true);
         }
-        finishReadOnly();
+        completePendingReadOnly();
     }
 
     private boolean isAcknowledged(int index) {
@@ -139,14 +139,14 @@ final class Commits {
     private void fallBackToAsync() {
         server.trace("semi-sync falls back to asynchronous replication");
         isSemiSyncActive = false;
-        releaseAll();
+        releaseWaitingCommits();
     }
 
-    private void releaseAll() {
+    private void releaseWaitingCommits() {
         while (!waitingCommits.isEmpty()) {
             finish(waitingCommits.remove(), false);
         }
-        finishReadOnly();
+        completePendingReadOnly();
     }
 
     /** Disabling semi-sync releases the waiting commits, and their clients are told that they succeeded. */
@@ -154,7 +154,7 @@ final class Commits {
         if (isEnabled != isSemiSyncEnabled) {
             isSemiSyncEnabled = isEnabled;
             isSemiSyncActive = isEnabled;
-            releaseAll();
+            releaseWaitingCommits();
         }
     }
 
@@ -165,12 +165,12 @@ final class Commits {
 
     List<BusyClient> waitingClients(Duration minAge) {
         return waitingCommits.stream()
-                .filter(commit -> !commit.isReplicated() && server.now() - commit.since() > minAge.toNanos())
+                .filter(commit -> !commit.isReplicated() && server.now() - commit.startNanos() > minAge.toNanos())
                 .map(commit -> new BusyClient(
                         commit.index(),
                         "app@client",
                         BusyClient.Activity.WRITES,
-                        Duration.ofSeconds(TimeUnit.NANOSECONDS.toSeconds(server.now() - commit.since()))))
+                        Duration.ofSeconds(TimeUnit.NANOSECONDS.toSeconds(server.now() - commit.startNanos()))))
                 .toList();
     }
 
@@ -178,15 +178,15 @@ final class Commits {
         return waitingCommits.size();
     }
 
-    void setReadOnly(boolean withSuper, Duration lockWaitTimeout, StatementExecution execution) {
-        PendingReadOnly pending = new PendingReadOnly(execution, withSuper);
-        pendingReadOnly.add(pending);
-        finishReadOnly();
+    void setReadOnly(boolean setsSuperReadOnly, Duration lockWaitTimeout, StatementExecution execution) {
+        PendingReadOnly request = new PendingReadOnly(execution, setsSuperReadOnly);
+        pendingReadOnly.add(request);
+        completePendingReadOnly();
         if (!execution.isDone()) {
-            server.after(TimeUnit.SECONDS.toNanos(Math.max(1, lockWaitTimeout.toSeconds())), () -> {
-                if (pendingReadOnly.remove(pending)) {
+            server.schedule(TimeUnit.SECONDS.toNanos(Math.max(1, lockWaitTimeout.toSeconds())), () -> {
+                if (pendingReadOnly.remove(request)) {
                     execution.fail(server.error(1205, "Lock wait timeout exceeded; try restarting transaction"));
-                    unblock();
+                    retryBlockedWrites();
                 }
             });
         }
@@ -196,23 +196,23 @@ final class Commits {
         return !pendingReadOnly.isEmpty();
     }
 
-    private void finishReadOnly() {
+    private void completePendingReadOnly() {
         if (pendingReadOnly.isEmpty() || (!waitingCommits.isEmpty() && !isReadOnly)) {
             return;
         }
         isReadOnly = true;
-        for (PendingReadOnly pending : pendingReadOnly) {
-            isSuperReadOnly |= pending.withSuper() && !server.isMariaDb();
-            pending.execution().succeed();
+        for (PendingReadOnly request : pendingReadOnly) {
+            isSuperReadOnly |= request.setsSuperReadOnly() && !server.isMariaDb();
+            request.execution().succeed();
         }
         pendingReadOnly.clear();
-        unblock();
+        retryBlockedWrites();
     }
 
-    private void unblock() {
-        List<Write> queued = List.copyOf(blockedWrites);
+    private void retryBlockedWrites() {
+        List<Write> queuedWrites = List.copyOf(blockedWrites);
         blockedWrites.clear();
-        queued.forEach(this::write);
+        queuedWrites.forEach(this::write);
     }
 
     void makeWritable() {
@@ -225,23 +225,23 @@ final class Commits {
         isOffline = isEnabled;
         if (isEnabled) {
             killClients();
-            closeDumps();
+            closeBinlogDumpThreads();
         }
     }
 
-    void closeDumps() {
+    void closeBinlogDumpThreads() {
         List.copyOf(binlogDumpThreads).forEach(BinlogDumpThread::closeBySource);
     }
 
     /** On MySQL the commit of a killed connection keeps waiting. On MariaDB it completes. */
     int killClients() {
-        int killed = blockedWrites.size();
+        int killedCount = blockedWrites.size();
         blockedWrites.forEach(write -> write.end(Write.State.UNKNOWN));
         blockedWrites.clear();
         for (WaitingCommit commit : List.copyOf(waitingCommits)) {
             Write write = commit.transaction().write();
             if (write != null && !commit.isReplicated()) {
-                killed += write.state() == Write.State.PENDING ? 1 : 0;
+                killedCount += write.state() == Write.State.PENDING ? 1 : 0;
                 write.end(Write.State.UNKNOWN);
                 if (server.isMariaDb()) {
                     waitingCommits.remove(commit);
@@ -249,8 +249,8 @@ final class Commits {
                 }
             }
         }
-        finishReadOnly();
-        return killed;
+        completePendingReadOnly();
+        return killedCount;
     }
 
     /** Crash recovery commits every transaction that is in the binary log, although no replica may have it. */
@@ -266,7 +266,7 @@ final class Commits {
             }
         }
         waitingCommits.clear();
-        timerAt = Long.MAX_VALUE;
-        closeDumps();
+        timerDeadlineNanos = Long.MAX_VALUE;
+        closeBinlogDumpThreads();
     }
 }

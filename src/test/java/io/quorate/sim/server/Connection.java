@@ -24,11 +24,11 @@ final class Connection {
     }
 
     interface Query<T> {
-        T on(SimServer server) throws ServerException;
+        T runOn(SimServer server) throws ServerException;
     }
 
     interface Change {
-        void on(SimServer server) throws ServerException;
+        void runOn(SimServer server) throws ServerException;
     }
 
     /** A statement that may have to wait on the server. It must eventually complete or fail {@code execution}. */
@@ -45,13 +45,13 @@ final class Connection {
     private final @Nullable SimServer server;
 
     /** Identifies the server process that accepted this connection. The number changes when the server restarts. */
-    private int sessionIncarnation = CLOSED;
+    private int sessionServerIncarnation = CLOSED;
 
     private Optional<BinlogStart> binlogStart = Optional.empty();
     private @Nullable Runnable onDisconnect;
     private boolean isBusy;
     private boolean isPolling;
-    private CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+    private CompletableFuture<Boolean> cancellation = new CompletableFuture<>();
     private long deadline;
     private long waitingSince;
     /** Reused, because a node pings a dead server ten times a second. */
@@ -71,16 +71,16 @@ final class Connection {
 
     <T> T call(Duration timeout, CallBody<T> body) throws ServerException {
         eventQueue.advance();
-        long end = eventQueue.now() + timeout.toNanos();
-        if (!eventQueue.await(gateways.tasks, end, () -> !isBusy)) {
+        long deadlineNanos = eventQueue.now() + timeout.toNanos();
+        if (!eventQueue.await(gateways.tasks, deadlineNanos, () -> !isBusy)) {
             throw SimServer.exception(
                     ProbeFailure.Kind.SERVER_ERROR,
                     0,
                     "Another call to " + key + " was still running after " + timeout.toMillis() + " ms");
         }
         isBusy = true;
-        deadline = end;
-        cancelled = new CompletableFuture<>();
+        deadline = deadlineNanos;
+        cancellation = new CompletableFuture<>();
         gateways.openConnections.add(this);
         try {
             return body.run();
@@ -113,16 +113,17 @@ final class Connection {
     <T> Reply<T> readNow(Duration timeout, Function<SimServer, T> query) {
         eventQueue.advance();
         if (server == null) {
-            return new Reply<>(null, unknownHost(), Duration.ZERO);
+            return new Reply<>(null, unknownHostException(), Duration.ZERO);
         }
         if (!isResponding(server)) {
-            Duration elapsed =
-                    (sessionIncarnation == CLOSED && connectTimeout.compareTo(timeout) < 0) ? connectTimeout : timeout;
-            return new Reply<>(null, timedOut(), elapsed);
+            Duration elapsed = (sessionServerIncarnation == CLOSED && connectTimeout.compareTo(timeout) < 0)
+                    ? connectTimeout
+                    : timeout;
+            return new Reply<>(null, timeoutException(), elapsed);
         }
-        Duration elapsed = Duration.ofNanos(roundTrip(server));
+        Duration elapsed = Duration.ofNanos(roundTripNanos(server));
         if (!server.isUp()) {
-            return new Reply<>(null, refused(), elapsed);
+            return new Reply<>(null, connectionRefusedException(), elapsed);
         }
         open(server);
         return new Reply<>(query.apply(server), null, elapsed);
@@ -131,11 +132,11 @@ final class Connection {
     // The steps of a call.
 
     <T> T query(Query<T> query) throws ServerException {
-        return query.on(sendRequest());
+        return query.runOn(sendRequest());
     }
 
     void execute(Statement.Kind kind, String text, Change change) throws ServerException {
-        executeBlocking(kind, text, (target, execution) -> execution.complete(() -> change.on(target)));
+        executeBlocking(kind, text, (target, execution) -> execution.complete(() -> change.runOn(target)));
     }
 
     /** A replication statement, which queues behind an unfinished {@code STOP REPLICA}. */
@@ -143,12 +144,13 @@ final class Connection {
         executeBlocking(
                 kind,
                 text,
-                (target, execution) -> target.channel.whenIdle(() -> execution.complete(() -> change.on(target))));
+                (target, execution) ->
+                        target.channel.runWhenIdle(() -> execution.complete(() -> change.runOn(target))));
     }
 
     void executeBlocking(Statement.Kind kind, String text, BlockingChange change) throws ServerException {
         long sentAt = now();
-        int incarnationAtSend = sessionIncarnation;
+        int incarnationAtSend = sessionServerIncarnation;
         SimServer target;
         try {
             target = sendRequest();
@@ -159,7 +161,7 @@ final class Connection {
                     && !network.isCut(gateways.node, server.name())) {
                 // The request is in the socket buffer, where closing the connection does not remove it.
                 SimServer hungServer = server;
-                hungServer.run(() -> {
+                hungServer.runOrDefer(() -> {
                     network.reportLateStatement(new Statement(gateways.node, hungServer, kind, text, sentAt));
                     change.begin(hungServer, new StatementExecution());
                 });
@@ -172,8 +174,8 @@ final class Connection {
         }
         StatementExecution execution = new StatementExecution();
         // The listener may have killed the server or made it hang.
-        if (outcome != StatementOutcome.LOSE_REQUEST && target.incarnation() == sessionIncarnation) {
-            eventQueue.change(() -> target.run(() -> change.begin(target, execution)));
+        if (outcome != StatementOutcome.LOSE_REQUEST && target.incarnation() == sessionServerIncarnation) {
+            eventQueue.applyChange(() -> target.runOrDefer(() -> change.begin(target, execution)));
         }
         if (outcome != StatementOutcome.EXECUTE) {
             awaitOrFail(deadline, () -> false);
@@ -185,21 +187,23 @@ final class Connection {
     /** Waits on the server until the condition holds or the timeout expires, as a polling loop would. */
     boolean await(Duration limit, Predicate<SimServer> condition) throws ServerException {
         SimServer target = sendRequest();
-        long end = now() + limit.toNanos();
-        int expectedIncarnation = sessionIncarnation;
+        long deadlineNanos = now() + limit.toNanos();
+        int expectedIncarnation = sessionServerIncarnation;
         // The real gateway polls, so it has a recent reply for as long as the server answers.
         isPolling = true;
         try {
             eventQueue.await(
                     gateways.tasks,
-                    Math.min(end, deadline),
-                    () -> cancelled.isDone() || target.incarnation() != expectedIncarnation || condition.test(target));
+                    Math.min(deadlineNanos, deadline),
+                    () -> cancellation.isDone()
+                            || target.incarnation() != expectedIncarnation
+                            || condition.test(target));
         } finally {
             isPolling = false;
         }
         waitingSince = isResponding(target) ? now() : waitingSince;
         if (now() >= deadline) {
-            throw timedOut();
+            throw timeoutException();
         }
         awaitReply(target, () -> true);
         return condition.test(target);
@@ -208,42 +212,44 @@ final class Connection {
     /** Waits for one round trip, plus a login if necessary. Returns when the server has the request. */
     private SimServer sendRequest() throws ServerException {
         if (server == null) {
-            throw unknownHost();
+            throw unknownHostException();
         }
         SimServer target = server;
         waitingSince = now();
         // As in the real gateway, network latency does not count towards the call's timeout.
-        long latency = roundTrip(target);
+        long latency = roundTripNanos(target);
         deadline += latency;
-        long limit = sessionIncarnation == CLOSED
+        long limit = sessionServerIncarnation == CLOSED
                 ? Math.min(deadline, waitingSince + latency + connectTimeout.toNanos())
                 : deadline;
-        gateways.tasks.waitFor(cancelled, Duration.ofNanos(latency));
+        gateways.tasks.waitFor(cancellation, Duration.ofNanos(latency));
         awaitOrFail(limit, () -> isResponding(target));
         if (!target.isUp()) {
-            throw refused();
+            throw connectionRefusedException();
         }
         open(target);
         return target;
     }
 
     private void awaitReply(SimServer target, BooleanSupplier isReady) throws ServerException {
-        int expectedIncarnation = sessionIncarnation;
+        int expectedIncarnation = sessionServerIncarnation;
         awaitOrFail(
                 deadline,
                 () -> isResponding(target) && (target.incarnation() != expectedIncarnation || isReady.getAsBoolean()));
         if (target.incarnation() != expectedIncarnation) {
-            throw refused();
+            throw connectionRefusedException();
         }
     }
 
     private void awaitOrFail(long limit, BooleanSupplier condition) throws ServerException {
-        boolean isMet = eventQueue.await(gateways.tasks, limit, () -> cancelled.isDone() || condition.getAsBoolean());
-        if (cancelled.isDone()) {
-            throw failure(ProbeFailure.Kind.TIMEOUT, " had not answered when the call was cancelled");
+        boolean isMet =
+                eventQueue.await(gateways.tasks, limit, () -> cancellation.isDone() || condition.getAsBoolean());
+        if (cancellation.isDone()) {
+            throw dropSessionAndGetException(
+                    ProbeFailure.Kind.TIMEOUT, " had not answered when the call was cancelled");
         }
         if (!isMet) {
-            throw timedOut();
+            throw timeoutException();
         }
     }
 
@@ -252,23 +258,23 @@ final class Connection {
         return target.hasPower() && !target.isHung() && !network.isCut(gateways.node, target.name());
     }
 
-    private long roundTrip(SimServer target) {
-        boolean needsLogin = sessionIncarnation != target.incarnation() && target.isRunning();
+    private long roundTripNanos(SimServer target) {
+        boolean needsLogin = sessionServerIncarnation != target.incarnation() && target.isRunning();
         return 2
                 * network.latency(31 * gateways.node.hashCode() + target.serverId)
                 * (needsLogin ? 1 + LOGIN_ROUND_TRIPS : 1);
     }
 
     private void open(SimServer target) {
-        if (sessionIncarnation != target.incarnation()) {
-            sessionIncarnation = target.incarnation();
+        if (sessionServerIncarnation != target.incarnation()) {
+            sessionServerIncarnation = target.incarnation();
             binlogStart = Optional.empty();
             gateways.openConnections.add(this);
         }
     }
 
     boolean isOpen() {
-        return sessionIncarnation != CLOSED;
+        return sessionServerIncarnation != CLOSED;
     }
 
     /** A probe reads this once on each connection, and forgets it while the server is a read-only replica. */
@@ -292,13 +298,13 @@ final class Connection {
     }
 
     void onDisconnect(Runnable listener) {
-        if (server != null && sessionIncarnation == server.incarnation()) {
+        if (server != null && sessionServerIncarnation == server.incarnation()) {
             onDisconnect = listener;
             server.disconnectWatchers.add(this);
         }
     }
 
-    void closedByServer() {
+    void onClosedByServer() {
         Runnable listener = onDisconnect;
         onDisconnect = null;
         if (listener != null && !network.isCut(gateways.node, key.host())) {
@@ -310,33 +316,34 @@ final class Connection {
         dropSession();
         gateways.openConnections.remove(this);
         if (isBusy) {
-            cancelled.complete(true);
+            cancellation.complete(true);
             eventQueue.advance();
             eventQueue.wakeWaiters();
         }
     }
 
     private void dropSession() {
-        sessionIncarnation = CLOSED;
+        sessionServerIncarnation = CLOSED;
         onDisconnect = null;
         if (server != null) {
             server.disconnectWatchers.remove(this);
         }
     }
 
-    private ServerException timedOut() {
-        return failure(ProbeFailure.Kind.TIMEOUT, " is unreachable: Read timed out");
+    private ServerException timeoutException() {
+        return dropSessionAndGetException(ProbeFailure.Kind.TIMEOUT, " is unreachable: Read timed out");
     }
 
-    private ServerException refused() {
-        return failure(ProbeFailure.Kind.REFUSED, " refused or broke the connection: Connection refused");
+    private ServerException connectionRefusedException() {
+        return dropSessionAndGetException(
+                ProbeFailure.Kind.REFUSED, " refused or broke the connection: Connection refused");
     }
 
-    private ServerException unknownHost() {
-        return failure(ProbeFailure.Kind.UNKNOWN_HOST, " cannot be resolved to an address");
+    private ServerException unknownHostException() {
+        return dropSessionAndGetException(ProbeFailure.Kind.UNKNOWN_HOST, " cannot be resolved to an address");
     }
 
-    private ServerException failure(ProbeFailure.Kind kind, String messageSuffix) {
+    private ServerException dropSessionAndGetException(ProbeFailure.Kind kind, String messageSuffix) {
         dropSession();
         if (lastFailure == null || !lastFailure.failure().message().endsWith(messageSuffix)) {
             lastFailure = SimServer.exception(kind, 0, key + messageSuffix);
@@ -344,13 +351,13 @@ final class Connection {
         return lastFailure;
     }
 
-    UnmodelledCall unmodelled(String call) {
+    UnmodelledCall unmodelledCall(String call) {
         return network.unmodelled(call + " on " + key);
     }
 
-    void requireDefault(String channel) {
+    void requireDefaultChannel(String channel) {
         if (!channel.isEmpty()) {
-            throw unmodelled("the named channel " + channel);
+            throw unmodelledCall("the named channel " + channel);
         }
     }
 }

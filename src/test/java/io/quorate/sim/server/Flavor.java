@@ -7,15 +7,15 @@ public enum Flavor {
     MYSQL("8.0.31", "MySQL Community Server - GPL"),
     MARIADB("11.4.5-MariaDB-log", "MariaDB Server");
 
-    private final String text;
-    private final String comment;
+    private final String versionString;
+    private final String versionComment;
 
-    Flavor(String text, String comment) {
-        this.text = text;
-        this.comment = comment;
+    Flavor(String versionString, String versionComment) {
+        this.versionString = versionString;
+        this.versionComment = versionComment;
     }
 
     ServerVersion version() {
-        return ServerVersion.parse(text, comment);
+        return ServerVersion.parse(versionString, versionComment);
     }
 }

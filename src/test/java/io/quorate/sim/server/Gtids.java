@@ -17,7 +17,7 @@ final class Gtids {
 
     private final Flavor flavor;
     private final SortedMap<Integer, BitSet> sequences = new TreeMap<>();
-    private @Nullable GtidSet cached;
+    private @Nullable GtidSet cachedGtidSet;
 
     Gtids(Flavor flavor) {
         this.flavor = flavor;
@@ -25,22 +25,22 @@ final class Gtids {
 
     void add(TransactionId id) {
         sequencesOf(id.serverId()).set(id.sequence());
-        cached = null;
+        cachedGtidSet = null;
     }
 
     void addAll(Gtids other) {
         other.sequences.forEach((serverId, bits) -> sequencesOf(serverId).or(bits));
-        cached = null;
+        cachedGtidSet = null;
     }
 
     void remove(TransactionId id) {
         sequencesOf(id.serverId()).clear(id.sequence());
-        cached = null;
+        cachedGtidSet = null;
     }
 
     void clear() {
         sequences.clear();
-        cached = null;
+        cachedGtidSet = null;
     }
 
     Gtids copy() {
@@ -50,7 +50,7 @@ final class Gtids {
     }
 
     boolean isEmpty() {
-        return highest() == 0;
+        return highestSequence() == 0;
     }
 
     boolean contains(TransactionId id) {
@@ -69,30 +69,30 @@ final class Gtids {
     }
 
     /** MySQL gives a new transaction the lowest unused number. */
-    int lowestUnused(int serverId) {
+    int lowestUnusedSequence(int serverId) {
         return sequencesOf(serverId).nextClearBit(1);
     }
 
     /** Zero if the server wrote nothing. */
-    int highestOf(int serverId) {
+    int highestSequenceOf(int serverId) {
         return Math.max(0, sequencesOf(serverId).length() - 1);
     }
 
     /** The highest number of any server; zero if the set is empty. */
-    int highest() {
-        int highest = 0;
+    int highestSequence() {
+        int highestSequence = 0;
         for (BitSet bits : sequences.values()) {
-            highest = Math.max(highest, bits.length() - 1);
+            highestSequence = Math.max(highestSequence, bits.length() - 1);
         }
-        return highest;
+        return highestSequence;
     }
 
     /** On MariaDB, the last GTID of each server, as in {@code gtid_binlog_state}. */
     GtidSet toSet() {
-        if (cached == null) {
-            cached = flavor == Flavor.MYSQL ? toMySql() : toMariaDb();
+        if (cachedGtidSet == null) {
+            cachedGtidSet = flavor == Flavor.MYSQL ? toMySql() : toMariaDb();
         }
-        return cached;
+        return cachedGtidSet;
     }
 
     private GtidSet toMySql() {
@@ -106,13 +106,13 @@ final class Gtids {
     }
 
     private GtidSet toMariaDb() {
-        List<MariaDbGtid> last = new ArrayList<>();
+        List<MariaDbGtid> lastGtids = new ArrayList<>();
         sequences.forEach((serverId, bits) -> {
             if (!bits.isEmpty()) {
-                last.add(new MariaDbGtid(0, serverId, bits.length() - 1L));
+                lastGtids.add(new MariaDbGtid(0, serverId, bits.length() - 1L));
             }
         });
-        return MariaDbGtidSet.of(last);
+        return MariaDbGtidSet.of(lastGtids);
     }
 
     private BitSet sequencesOf(int serverId) {

@@ -14,10 +14,12 @@ import java.util.function.BooleanSupplier;
  */
 final class ModelEventQueue {
 
-    private record Event(long at, long order, Runnable action) implements Comparable<Event> {
+    private record Event(long dueAtNanos, long sequence, Runnable action) implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
-            return at != other.at ? Long.compare(at, other.at) : Long.compare(order, other.order);
+            return dueAtNanos != other.dueAtNanos
+                    ? Long.compare(dueAtNanos, other.dueAtNanos)
+                    : Long.compare(sequence, other.sequence);
         }
     }
 
@@ -27,9 +29,9 @@ final class ModelEventQueue {
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private long now;
-    private long nextOrder;
+    private long nextSequence;
     private long version;
-    private long timerAt = Long.MAX_VALUE;
+    private long timerDueAtNanos = Long.MAX_VALUE;
     private boolean isAdvancing;
 
     ModelEventQueue(Tasks tasks) {
@@ -47,8 +49,8 @@ final class ModelEventQueue {
         return version;
     }
 
-    void after(long nanos, Runnable action) {
-        events.add(new Event(now + Math.max(0, nanos), nextOrder++, action));
+    void after(long delayNanos, Runnable action) {
+        events.add(new Event(now + Math.max(0, delayNanos), nextSequence++, action));
     }
 
     /** Runs the events that are due. Call this before reading or changing the model. */
@@ -60,9 +62,9 @@ final class ModelEventQueue {
         long previousVersion = version;
         isAdvancing = true;
         try {
-            while (!events.isEmpty() && events.element().at() <= currentNanos) {
+            while (!events.isEmpty() && events.element().dueAtNanos() <= currentNanos) {
                 Event event = events.remove();
-                now = event.at();
+                now = event.dueAtNanos();
                 version++;
                 event.action().run();
             }
@@ -76,7 +78,7 @@ final class ModelEventQueue {
     }
 
     /** Applies a change that comes from outside the model. */
-    void change(Runnable action) {
+    void applyChange(Runnable action) {
         advance();
         action.run();
         markChanged();
@@ -120,14 +122,14 @@ final class ModelEventQueue {
     }
 
     private void setTimer() {
-        if (waiters.isEmpty() || events.isEmpty() || events.element().at() >= timerAt) {
+        if (waiters.isEmpty() || events.isEmpty() || events.element().dueAtNanos() >= timerDueAtNanos) {
             return;
         }
-        long at = events.element().at();
-        timerAt = at;
-        tasks.schedule(Duration.ofNanos(Math.max(0, at - tasks.nanoTime())), () -> {
-            if (timerAt == at) {
-                timerAt = Long.MAX_VALUE;
+        long dueAtNanos = events.element().dueAtNanos();
+        timerDueAtNanos = dueAtNanos;
+        tasks.schedule(Duration.ofNanos(Math.max(0, dueAtNanos - tasks.nanoTime())), () -> {
+            if (timerDueAtNanos == dueAtNanos) {
+                timerDueAtNanos = Long.MAX_VALUE;
             }
             advance();
             setTimer();

@@ -136,26 +136,28 @@ final class RealServerFixture implements ContractServerFixture {
 
     /** A source keeps the dump thread of a stopped replica until it next sends something. */
     private static void killDumpThreads(SandboxServer server) {
-        String dumpThread = "SELECT id FROM information_schema.processlist WHERE user = 'repl'";
-        for (Optional<String> id = server.queryOne(dumpThread); id.isPresent(); id = server.queryOne(dumpThread)) {
+        String dumpThreadQuery = "SELECT id FROM information_schema.processlist WHERE user = 'repl'";
+        for (Optional<String> id = server.queryOne(dumpThreadQuery);
+                id.isPresent();
+                id = server.queryOne(dumpThreadQuery)) {
             try {
                 server.execute("KILL " + id.get());
             } catch (SandboxException e) {
-                if (server.queryOne(dumpThread).equals(id)) {
+                if (server.queryOne(dumpThreadQuery).equals(id)) {
                     throw e;
                 }
             }
         }
     }
 
-    private interface Step {
-        void on(ServerGateway gateway) throws ServerException;
+    private interface GatewayAction {
+        void applyTo(ServerGateway gateway) throws ServerException;
     }
 
-    private void onEachServer(Step step) {
+    private void onEachServer(GatewayAction action) {
         for (SandboxServer server : servers) {
             try (ServerGateway gateway = MySqlFixture.operationsGateway(server.key())) {
-                step.on(gateway);
+                action.applyTo(gateway);
             } catch (ServerException e) {
                 throw new IllegalStateException("Failed to reset " + server, e);
             }
@@ -164,7 +166,7 @@ final class RealServerFixture implements ContractServerFixture {
 
     @Override
     public void replicate(int replica, int source) {
-        servers.get(replica).replication().follow(servers.get(source), ReplicationLink.standard());
+        servers.get(replica).replication().replicateFrom(servers.get(source), ReplicationLink.standard());
     }
 
     @Override

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Receiver {
 
     /** MySQL interrupts a thread that is connecting after this time. MariaDB waits for the attempt to end. */
-    private static final long MYSQL_STOP_DELAY = Duration.ofSeconds(2).toNanos();
+    private static final long MYSQL_STOP_DELAY_NANOS = Duration.ofSeconds(2).toNanos();
 
     private enum Phase {
         STOPPED,
@@ -33,7 +33,7 @@ final class Receiver {
     private @Nullable BinlogDumpThread binlogDumpThread;
     private @Nullable Runnable onStopped;
     /** The {@code replica_net_timeout} with which the current connection was opened. */
-    private long timeout;
+    private long timeoutNanos;
 
     private long lastReceivedAt;
     private long silentSince = Long.MIN_VALUE;
@@ -49,7 +49,7 @@ final class Receiver {
 
     String sourceUuid = "";
     Duration connectRetry = Duration.ofSeconds(60);
-    Duration heartbeat = Duration.ofSeconds(30);
+    Duration heartbeatPeriod = Duration.ofSeconds(30);
 
     Receiver(SimServer server, Channel channel) {
         this.server = server;
@@ -83,7 +83,7 @@ final class Receiver {
         if (phase == Phase.CONNECTING) {
             onStopped = callback;
             if (!server.isMariaDb()) {
-                scheduleUnlessPhaseChanges(MYSQL_STOP_DELAY, () -> enterPhase(Phase.STOPPED));
+                scheduleUnlessPhaseChanges(MYSQL_STOP_DELAY_NANOS, () -> enterPhase(Phase.STOPPED));
             }
         } else {
             enterPhase(Phase.STOPPED);
@@ -98,11 +98,11 @@ final class Receiver {
         hasConnected = false;
     }
 
-    private void enterPhase(Phase next) {
-        phase = next;
+    private void enterPhase(Phase nextPhase) {
+        phase = nextPhase;
         generation++;
         silentSince = Long.MIN_VALUE;
-        isSemiSyncActive &= next != Phase.STOPPED;
+        isSemiSyncActive &= nextPhase != Phase.STOPPED;
         if (binlogDumpThread != null) {
             binlogDumpThread.closeByReplica();
             binlogDumpThread = null;
@@ -116,7 +116,7 @@ final class Receiver {
 
     private void scheduleUnlessPhaseChanges(long delay, Runnable action) {
         int expectedGeneration = generation;
-        server.after(delay, () -> {
+        server.schedule(delay, () -> {
             if (generation == expectedGeneration) {
                 action.run();
             }
@@ -125,9 +125,9 @@ final class Receiver {
 
     private void connect() {
         enterPhase(Phase.CONNECTING);
-        timeout = TimeUnit.SECONDS.toNanos(server.netTimeout);
+        timeoutNanos = TimeUnit.SECONDS.toNanos(server.netTimeout);
         checkConnection();
-        scheduleUnlessPhaseChanges(timeout, () -> {
+        scheduleUnlessPhaseChanges(timeoutNanos, () -> {
             if (source().filter(source -> source.isHung() && canReach(source)).isPresent()) {
                 failAttempt(
                         2013,
@@ -142,7 +142,7 @@ final class Receiver {
     void checkConnection() {
         if (phase == Phase.CONNECTING) {
             scheduleUnlessPhaseChanges(4 * server.latency(), this::logIn);
-        } else if (binlogDumpThread != null && binlogDumpThread.isReset()) {
+        } else if (binlogDumpThread != null && binlogDumpThread.hasReceivedTcpReset()) {
             scheduleUnlessPhaseChanges(server.latency(), this::reconnect);
         } else if (binlogDumpThread != null && binlogDumpThread.canDeliverEvents()) {
             if (silentSince != Long.MIN_VALUE) {
@@ -156,16 +156,16 @@ final class Receiver {
 
     /** The thread stays "running" until no event or heartbeat has arrived within its timeout. */
     private void awaitReadTimeout() {
-        long since = server.now();
-        silentSince = since;
-        long idle = since - lastReceivedAt;
-        if (idle >= timeout && heartbeat.toNanos() >= timeout) {
+        long silenceStart = server.now();
+        silentSince = silenceStart;
+        long idleNanos = silenceStart - lastReceivedAt;
+        if (idleNanos >= timeoutNanos && heartbeatPeriod.toNanos() >= timeoutNanos) {
             // The timeout is shorter than the heartbeat period, so a real idle thread would already have timed out
             // and reconnected with the server's current timeout.
-            timeout = TimeUnit.SECONDS.toNanos(server.netTimeout);
+            timeoutNanos = TimeUnit.SECONDS.toNanos(server.netTimeout);
         }
-        scheduleUnlessPhaseChanges(timeout - idle % heartbeat.toNanos(), () -> {
-            if (silentSince == since) {
+        scheduleUnlessPhaseChanges(timeoutNanos - idleNanos % heartbeatPeriod.toNanos(), () -> {
+            if (silentSince == silenceStart) {
                 reconnect();
             }
         });
@@ -212,9 +212,9 @@ final class Receiver {
         error = ReplicationError.NONE;
         hasConnected = true;
         sourceUuid = source.uuid;
-        BinlogDumpThread newDump;
+        BinlogDumpThread newDumpThread;
         try {
-            newDump = BinlogDumpRequest.open(source, server);
+            newDumpThread = BinlogDumpRequest.open(source, server);
         } catch (BinlogDumpRequest.Rejected e) {
             fail(
                     server.isMariaDb() ? 1236 : 13114,
@@ -225,12 +225,12 @@ final class Receiver {
         if (phase == Phase.CONNECTED) {
             server.trace("the I/O thread connected to " + source.key());
             List.copyOf(source.commits.binlogDumpThreads).stream()
-                    .filter(oldDump -> oldDump.replica.serverId == server.serverId)
+                    .filter(oldDumpThread -> oldDumpThread.replica.serverId == server.serverId)
                     .forEach(BinlogDumpThread::closeBySource);
-            source.commits.binlogDumpThreads.add(newDump);
-            binlogDumpThread = newDump;
+            source.commits.binlogDumpThreads.add(newDumpThread);
+            binlogDumpThread = newDumpThread;
             lastReceivedAt = server.now();
-            newDump.scheduleSend();
+            newDumpThread.scheduleSend();
         }
     }
 
@@ -240,9 +240,9 @@ final class Receiver {
         channel.applier.wake();
     }
 
-    private void failAttempt(int number, String reason) {
+    private void failAttempt(int errorNumber, String reason) {
         setError(
-                number,
+                errorNumber,
                 "error " + (isReconnecting ? "reconnecting" : "connecting") + " to master '" + channel.user + "@"
                         + channel.source() + "' - retry-time: " + connectRetry.toSeconds()
                         + (server.isMariaDb() ? "  maximum-retries: 100000" : " retries: " + ++failedAttempts)
@@ -253,13 +253,13 @@ final class Receiver {
         }
     }
 
-    private void fail(int number, String message) {
-        setError(number, message);
+    private void fail(int errorNumber, String message) {
+        setError(errorNumber, message);
         enterPhase(Phase.STOPPED);
     }
 
-    private void setError(int number, String message) {
-        error = new ReplicationError(number, message);
+    private void setError(int errorNumber, String message) {
+        error = new ReplicationError(errorNumber, message);
         errorAt = server.now();
         server.trace("I/O error " + error);
     }

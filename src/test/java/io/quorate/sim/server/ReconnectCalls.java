@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReconnectCalls {
 
-    private static final long DEFAULT_SECONDS = 60;
-    private static final long LOW_SECONDS = 5;
-    private static final Duration MARGIN = Duration.ofMillis(500);
+    private static final long DEFAULT_NET_TIMEOUT_SECONDS = 60;
+    private static final long LOW_NET_TIMEOUT_SECONDS = 5;
+    private static final Duration TIMEOUT_MARGIN = Duration.ofMillis(500);
     private static final Duration THREAD_START_WAIT = Duration.ofMillis(250);
 
-    record LoweredTimeout(long from, long to) {
+    record LoweredTimeout(long originalSeconds, long loweredSeconds) {
 
         /** Restores the original value, unless another client has changed the variable since. */
         void undoOn(SimServer server) {
-            if (server.netTimeout == to) {
-                server.netTimeout = from;
+            if (server.netTimeout == loweredSeconds) {
+                server.netTimeout = originalSeconds;
             }
         }
     }
@@ -38,18 +38,18 @@ final class ReconnectCalls {
         lowerNetTimeout(ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS);
         runAndRestoreTimeout(() -> {
             start(ReplicationThreads.BOTH);
-            return awaitOutcome(THREAD_START_WAIT);
+            return awaitConnectionOrError(THREAD_START_WAIT);
         });
     }
 
     boolean reconnect(Duration requestedTimeout) throws ServerException {
         long seconds = Math.max(1, requestedTimeout.toSeconds());
-        Duration timeout = Duration.ofSeconds(seconds).plus(MARGIN);
+        Duration timeout = Duration.ofSeconds(seconds).plus(TIMEOUT_MARGIN);
         boolean isLowered = lowerNetTimeout(seconds);
-        boolean isConnected = runAndRestoreTimeout(() -> restart(timeout));
-        boolean hadLowTimeout = isLowered || resetTimeoutIfStillLowered(seconds, timeout.plus(MARGIN));
+        boolean isConnected = runAndRestoreTimeout(() -> restartIoThread(timeout));
+        boolean hadLowTimeout = isLowered || resetTimeoutIfStillLowered(seconds, timeout.plus(TIMEOUT_MARGIN));
         if (isConnected && hadLowTimeout) {
-            restart(timeout);
+            restartIoThread(timeout);
         }
         return isConnected;
     }
@@ -67,41 +67,41 @@ final class ReconnectCalls {
             result = steps.run();
         } catch (ServerException e) {
             if (connection.isOpen()) {
-                restore();
+                restoreTimeout();
             } else if (loweredTimeout != null) {
                 connection.gateways.unrestoredTimeouts.put(connection.key, loweredTimeout);
             }
             throw e;
         }
-        restore();
+        restoreTimeout();
         return result;
     }
 
-    private boolean restart(Duration timeout) throws ServerException {
+    private boolean restartIoThread(Duration timeout) throws ServerException {
         stop(ReplicationThreads.IO);
         start(ReplicationThreads.IO);
-        return awaitOutcome(timeout);
+        return awaitConnectionOrError(timeout);
     }
 
     void stop(ReplicationThreads threads) throws ServerException {
         connection.executeBlocking(
                 Statement.Kind.STOP_REPLICATION,
-                "STOP REPLICA" + suffix(threads),
-                (server, execution) -> server.channel.whenIdle(() -> server.channel.stop(threads, execution)));
+                "STOP REPLICA" + threadClause(threads),
+                (server, execution) -> server.channel.runWhenIdle(() -> server.channel.stop(threads, execution)));
     }
 
     void start(ReplicationThreads threads) throws ServerException {
         connection.executeOnChannel(
                 Statement.Kind.START_REPLICATION,
-                "START REPLICA" + suffix(threads),
+                "START REPLICA" + threadClause(threads),
                 server -> server.channel.start(threads, null));
     }
 
-    private static String suffix(ReplicationThreads threads) {
+    private static String threadClause(ReplicationThreads threads) {
         return threads == ReplicationThreads.BOTH ? "" : " " + threads + "_THREAD";
     }
 
-    private boolean awaitOutcome(Duration timeout) throws ServerException {
+    private boolean awaitConnectionOrError(Duration timeout) throws ServerException {
         connection.await(
                 timeout,
                 server -> !server.channel.exists()
@@ -111,9 +111,10 @@ final class ReconnectCalls {
     }
 
     private boolean lowerNetTimeout(long seconds) throws ServerException {
-        restore();
+        restoreTimeout();
         long original = connection.query(server -> server.netTimeout);
-        if (original <= Math.max(seconds, LOW_SECONDS) || original == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS) {
+        if (original <= Math.max(seconds, LOW_NET_TIMEOUT_SECONDS)
+                || original == ServerGateway.SHORT_CONNECT_TIMEOUT_SECONDS) {
             return false;
         }
         LoweredTimeout change = new LoweredTimeout(original, seconds);
@@ -126,7 +127,7 @@ final class ReconnectCalls {
         return loweredTimeout != null;
     }
 
-    void restore() throws ServerException {
+    void restoreTimeout() throws ServerException {
         if (loweredTimeout != null) {
             undo(loweredTimeout);
             loweredTimeout = null;
@@ -134,7 +135,7 @@ final class ReconnectCalls {
     }
 
     void undo(LoweredTimeout change) throws ServerException {
-        setNetTimeout(change.from(), change, change::undoOn);
+        setNetTimeout(change.originalSeconds(), change, change::undoOn);
         connection.gateways.unrestoredTimeouts.remove(connection.key, change);
     }
 
@@ -143,7 +144,7 @@ final class ReconnectCalls {
         try {
             connection.execute(
                     Statement.Kind.SET_NET_TIMEOUT, "SET GLOBAL replica_net_timeout = " + seconds, server -> {
-                        assignment.on(server);
+                        assignment.runOn(server);
                         server.isNetTimeoutSetByQuorate = true;
                     });
         } catch (ServerException e) {
@@ -164,7 +165,7 @@ final class ReconnectCalls {
             connection.execute(
                     Statement.Kind.SET_NET_TIMEOUT,
                     "SET GLOBAL replica_net_timeout = DEFAULT",
-                    server -> server.netTimeout = DEFAULT_SECONDS);
+                    server -> server.netTimeout = DEFAULT_NET_TIMEOUT_SECONDS);
         }
         return !isRestored;
     }

@@ -104,7 +104,7 @@ abstract class ServerContract {
     }
 
     @AfterEach
-    void verify() {
+    void closeGatewaysAndAssertAll() {
         openGateways.forEach(ServerGateway::close);
         openGateways.clear();
         softly.assertAll();
@@ -113,7 +113,7 @@ abstract class ServerContract {
     // Replication.
 
     @Test
-    void aHealthyTopologyAgreesOnRowsPositionsAndRoles() throws ServerException {
+    void aHealthyPrimaryAndReplicaReportMatchingRowsPositionsAndRoles() throws ServerException {
         commit(PRIMARY_INDEX, 2);
         awaitApplied(replicaA, primary);
         BinlogCoordinates end = primary.readBinlogEnd().orElseThrow();
@@ -124,15 +124,15 @@ abstract class ServerContract {
 
         softly.assertThat(servers.rows(REPLICA_A)).containsExactlyInAnyOrder(1L, 2L);
         softly.assertThat(replica.gtid().executed()).isEqualTo(source.gtid().executed());
-        softly.assertThat(executed(primary).count()).isEqualTo(2);
+        softly.assertThat(executedGtids(primary).count()).isEqualTo(2);
         softly.assertThat(channel.retrievedGtids()).isEqualTo(source.gtid().executed());
         softly.assertThat(channel.readCoordinates()).isEqualTo(end);
         softly.assertThat(channel.source()).isEqualTo(servers.key(PRIMARY_INDEX));
         softly.assertThat(channel.sourceUuid()).isEqualTo(source.serverUuid());
         softly.assertThat(channel.isReplicating() && channel.usesGtid()).isTrue();
         softly.assertThat(replica.lag()).isEqualTo(ReplicationLag.ofSeconds(0));
-        softly.assertThat(replica.hindrances()).isEqualTo(ServerImpairments.NONE);
-        softly.assertThat(replica.gtid().logStart()).isEmpty();
+        softly.assertThat(replica.impairments()).isEqualTo(ServerImpairments.NONE);
+        softly.assertThat(replica.gtid().binlogStart()).isEmpty();
         softly.assertThat(source.replicas()).containsExactlyInAnyOrder(servers.key(REPLICA_A), servers.key(REPLICA_B));
         softly.assertThat(source.channels()).isEmpty();
         softly.assertThat(source.gtid().purged().isPresent()).isEqualTo(!isMariaDb());
@@ -143,7 +143,7 @@ abstract class ServerContract {
 
     @Test
     void readOnlyRefusesClientsButNotReplication() throws ServerException {
-        softly.assertThat(outcome(servers.insert(REPLICA_A, 9))).isEqualTo(REJECTED);
+        softly.assertThat(awaitOutcome(servers.insert(REPLICA_A, 9))).isEqualTo(REJECTED);
         softly.assertThat(replicaA.readStatus().isSuperReadOnly()).isEqualTo(!isMariaDb());
 
         replicaA.setReadOnly(false, false);
@@ -151,19 +151,19 @@ abstract class ServerContract {
         softly.assertThat(replicaA.readStatus().isReadOnly()
                         || replicaA.readStatus().isSuperReadOnly())
                 .isFalse();
-        softly.assertThat(outcome(servers.insert(REPLICA_A, 9))).isEqualTo(ACKNOWLEDGED);
+        softly.assertThat(awaitOutcome(servers.insert(REPLICA_A, 9))).isEqualTo(ACKNOWLEDGED);
     }
 
     @Test
     void offlineModeRefusesClientsAndReplicas() throws ServerException {
         if (isMariaDb()) {
-            softly.assertThat(errorOf(() -> primary.clients().setOfflineMode(true)))
+            softly.assertThat(errorNumberOf(() -> primary.clients().setOfflineMode(true)))
                     .isEqualTo(1193);
             return;
         }
         primary.clients().setOfflineMode(true);
 
-        softly.assertThat(outcome(servers.insert(PRIMARY_INDEX, 2))).isEqualTo(REJECTED);
+        softly.assertThat(awaitOutcome(servers.insert(PRIMARY_INDEX, 2))).isEqualTo(REJECTED);
         softly.assertThat(primary.probe().settings().isOn("offline_mode")).isTrue();
         softly.assertThat(primary.readStatus().isReadOnly()).isFalse();
         await("an I/O error", () -> channel(replicaA).ioError().isPresent());
@@ -198,8 +198,8 @@ abstract class ServerContract {
     }
 
     @Test
-    void onlyMySqlWaitsForTransactionsThatTheServerWroteItself() throws ServerException {
-        softly.assertThat(primary.awaitExecuted(executed(primary), SHORT_TIMEOUT))
+    void awaitExecutedCountsLocallyWrittenTransactionsOnlyOnMySql() throws ServerException {
+        softly.assertThat(primary.awaitExecuted(executedGtids(primary), SHORT_TIMEOUT))
                 .isEqualTo(!isMariaDb());
     }
 
@@ -223,13 +223,13 @@ abstract class ServerContract {
     void mariaDbDeletesTheRelayLogWhenAThreadStartsWhileBothAreStopped() throws ServerException {
         leaveRowInRelayLog(2);
         replicaA.stopReplication("", IO);
-        softly.assertThat(channel(replicaA).retrievedGtids()).contains(executed(primary));
+        softly.assertThat(channel(replicaA).retrievedGtids()).contains(executedGtids(primary));
 
         replicaA.startReplication("", SQL);
 
         softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
         softly.assertThat(servers.rows(REPLICA_A).contains(2L)).isEqualTo(!isMariaDb());
-        softly.assertThat(channel(replicaA).retrievedGtids()).contains(executed(replicaA));
+        softly.assertThat(channel(replicaA).retrievedGtids()).contains(executedGtids(replicaA));
     }
 
     @Test
@@ -238,12 +238,12 @@ abstract class ServerContract {
         leaveRowInRelayLog(2);
         replicaA.stopReplication("", IO);
 
-        replicaA.changeSource("", byGtid(REPLICA_B));
+        replicaA.changeSource("", gtidSourceChange(REPLICA_B));
 
         softly.assertThat(channel(replicaA).readCoordinates().isEmpty()).isTrue();
         // MariaDB still reports the deleted transactions as retrieved, until a thread starts.
         softly.assertThat(channel(replicaA).retrievedGtids())
-                .contains(isMariaDb() ? executed(primary) : OracleGtidSet.empty());
+                .contains(isMariaDb() ? executedGtids(primary) : OracleGtidSet.empty());
         replicaA.startReplication("", BOTH);
         awaitConnected(replicaA);
         softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
@@ -264,42 +264,46 @@ abstract class ServerContract {
 
     @Test
     void onlyMySqlChangesTheSourceWhileTheSqlThreadRunsAndKeepsTheRelayLog() throws ServerException {
-        SourceChange hostOnly =
+        SourceChange hostOnlyChange =
                 new SourceChange(servers.key(REPLICA_B), SourceChange.Positioning.UNCHANGED, Optional.empty());
         setOneHourDelay(replicaA);
         commit(PRIMARY_INDEX, 2);
         awaitReceived(replicaA, primary);
-        softly.assertThat(errorOf(() -> replicaA.changeSource("", hostOnly))).isEqualTo(isMariaDb() ? 1198 : 3021);
+        softly.assertThat(errorNumberOf(() -> replicaA.changeSource("", hostOnlyChange)))
+                .isEqualTo(isMariaDb() ? 1198 : 3021);
         replicaA.stopReplication("", IO);
 
-        softly.assertThat(errorOf(() -> replicaA.changeSource("", byGtid(REPLICA_B))))
+        softly.assertThat(errorNumberOf(() -> replicaA.changeSource("", gtidSourceChange(REPLICA_B))))
                 .isEqualTo(isMariaDb() ? 1198 : 3081);
-        softly.assertThat(errorOf(() -> replicaA.changeSource("", hostOnly))).isEqualTo(isMariaDb() ? 1198 : 0);
-        softly.assertThat(executed(replicaA)
+        softly.assertThat(errorNumberOf(() -> replicaA.changeSource("", hostOnlyChange)))
+                .isEqualTo(isMariaDb() ? 1198 : 0);
+        softly.assertThat(executedGtids(replicaA)
                         .union(channel(replicaA).retrievedGtids().orElseThrow()))
-                .isEqualTo(executed(primary));
+                .isEqualTo(executedGtids(primary));
     }
 
     @Test
     void resetReplicaNeedsStoppedThreadsAndKeepsExecutedGtids() throws ServerException {
         leaveRowInRelayLog(2);
-        GtidSet before = executed(replicaA);
-        softly.assertThat(errorOf(() -> replicaA.resetReplication(""))).isEqualTo(isMariaDb() ? 1198 : 3081);
+        GtidSet before = executedGtids(replicaA);
+        softly.assertThat(errorNumberOf(() -> replicaA.resetReplication(""))).isEqualTo(isMariaDb() ? 1198 : 3081);
         replicaA.stopReplication("", BOTH);
 
         replicaA.resetReplication("");
 
         softly.assertThat(replicaA.readStatus().channels()).isEmpty();
-        softly.assertThat(executed(replicaA)).isEqualTo(before);
-        softly.assertThat(errorOf(() -> replicaA.stopReplication("", BOTH))).isZero();
-        softly.assertThat(errorOf(() -> replicaA.resetReplication(""))).isZero();
-        softly.assertThat(errorOf(() -> replicaA.startReplication("", BOTH))).isEqualTo(1200);
+        softly.assertThat(executedGtids(replicaA)).isEqualTo(before);
+        softly.assertThat(errorNumberOf(() -> replicaA.stopReplication("", BOTH)))
+                .isZero();
+        softly.assertThat(errorNumberOf(() -> replicaA.resetReplication(""))).isZero();
+        softly.assertThat(errorNumberOf(() -> replicaA.startReplication("", BOTH)))
+                .isEqualTo(1200);
     }
 
     // Repointing.
 
     @Test
-    void aReplicaAndTheOldPrimaryFollowAPromotedReplica() throws ServerException {
+    void aReplicaAndTheOldPrimaryCanReplicateFromAPromotedReplica() throws ServerException {
         replicaB.stopReplication("", BOTH);
         commit(PRIMARY_INDEX, 2);
         awaitApplied(replicaA, primary);
@@ -321,9 +325,9 @@ abstract class ServerContract {
         for (int server : List.of(PRIMARY_INDEX, REPLICA_A, REPLICA_B)) {
             softly.assertThat(servers.rows(server)).containsExactlyInAnyOrder(1L, 2L, 3L);
         }
-        softly.assertThat(executed(replicaA).count()).isEqualTo(3);
-        softly.assertThat(executed(replicaB)).isEqualTo(executed(replicaA));
-        softly.assertThat(executed(primary)).isEqualTo(executed(replicaA));
+        softly.assertThat(executedGtids(replicaA).count()).isEqualTo(3);
+        softly.assertThat(executedGtids(replicaB)).isEqualTo(executedGtids(replicaA));
+        softly.assertThat(executedGtids(primary)).isEqualTo(executedGtids(replicaA));
     }
 
     @Test
@@ -369,8 +373,8 @@ abstract class ServerContract {
                                 : "GTID_NEXT= '" + writer.serverUuid() + ":2'");
         softly.assertThat(replicaA.binaryLogs().events(events.get(1).coordinates(), "", 1))
                 .containsExactly(events.get(1));
-        softly.assertThat(
-                        errorOf(() -> replicaA.binaryLogs().events(BinlogCoordinates.binary("none.000001", 0), "", 1)))
+        softly.assertThat(errorNumberOf(
+                        () -> replicaA.binaryLogs().events(BinlogCoordinates.binary("none.000001", 0), "", 1)))
                 .isEqualTo(1220);
     }
 
@@ -380,12 +384,12 @@ abstract class ServerContract {
         commit(PRIMARY_INDEX, 2);
         awaitApplied(replicaA, primary);
         replicaA.binaryLogs().flush();
-        String current = replicaA.readBinlogEnd().orElseThrow().file();
+        String currentFile = replicaA.readBinlogEnd().orElseThrow().file();
         await("the purge", () -> {
-            replicaA.binaryLogs().purgeTo(current);
+            replicaA.binaryLogs().purgeTo(currentFile);
             return replicaA.binaryLogs().list().size() == 1;
         });
-        softly.assertThat(replicaA.binaryLogs().previousGtids(current)).contains(executed(replicaA));
+        softly.assertThat(replicaA.binaryLogs().previousGtids(currentFile)).contains(executedGtids(replicaA));
 
         repoint(replicaB, REPLICA_A);
 
@@ -394,7 +398,7 @@ abstract class ServerContract {
     }
 
     @Test
-    void aSourceThatLacksItsOwnTransactionsRejectsAReplicaThatHasThem() throws ServerException {
+    void aSourceRejectsAReplicaThatHasTransactionsTheSourceWroteAndThenLost() throws ServerException {
         promote(replicaA);
         commit(REPLICA_A, 2);
         commit(REPLICA_A, 3);
@@ -417,10 +421,11 @@ abstract class ServerContract {
     // Divergence.
 
     @Test
-    void anErrantTransactionStopsOnlyStrictMariaDb() throws ServerException {
+    void anErrantTransactionStopsReplicationOnlyOnMariaDbInStrictMode() throws ServerException {
         replicaA.setReadOnly(false, true);
         commit(REPLICA_A, 9);
-        softly.assertThat(executed(primary).contains(executed(replicaA))).isFalse();
+        softly.assertThat(executedGtids(primary).contains(executedGtids(replicaA)))
+                .isFalse();
 
         commit(PRIMARY_INDEX, 2);
 
@@ -443,16 +448,17 @@ abstract class ServerContract {
                 "an SQL error",
                 () -> channel(replicaA).sqlError().isPresent()
                         && !channel(replicaA).sqlThread().isRunning());
-        FailingTransaction failing = replicaA.history().failingTransaction("").orElseThrow();
+        FailingTransaction failingTransaction =
+                replicaA.history().failingTransaction("").orElseThrow();
         // Strict MariaDB checks the sequence number before the row.
-        softly.assertThat(failing.errorNumber()).isEqualTo(isMariaDb() ? 1950 : 1062);
+        softly.assertThat(failingTransaction.errorNumber()).isEqualTo(isMariaDb() ? 1950 : 1062);
         softly.assertThat(channel(replicaA).ioThread()).isEqualTo(ThreadState.RUNNING);
 
         if (isMariaDb()) {
             replicaA.stopReplication("", BOTH);
             replicaA.history().skipNext("");
         } else {
-            replicaA.history().injectEmpty(failing.gtid().orElseThrow());
+            replicaA.history().injectEmpty(failingTransaction.gtid().orElseThrow());
         }
         replicaA.startReplication("", BOTH);
         commit(PRIMARY_INDEX, 3);
@@ -472,8 +478,10 @@ abstract class ServerContract {
         commit(REPLICA_A, 9);
         commit(PRIMARY_INDEX, 2);
         awaitApplied(replicaA, primary);
-        softly.assertThat(executed(primary).contains(executed(replicaA))).isFalse();
-        softly.assertThat(executed(replicaA).contains(executed(primary))).isTrue();
+        softly.assertThat(executedGtids(primary).contains(executedGtids(replicaA)))
+                .isFalse();
+        softly.assertThat(executedGtids(replicaA).contains(executedGtids(primary)))
+                .isTrue();
 
         commit(PRIMARY_INDEX, 9);
 
@@ -485,7 +493,7 @@ abstract class ServerContract {
     // Crashes and hangs.
 
     @Test
-    void replicasNoticeAKilledPrimaryAtOnceButWaitForTheConnectRetry() throws ServerException {
+    void replicasNoticeAKilledPrimaryImmediatelyButReconnectOnlyAfterTheRetryInterval() throws ServerException {
         Instance before = primary.probe();
         CompletableFuture<Boolean> disconnected = new CompletableFuture<>();
         primary.onDisconnect(() -> disconnected.complete(true));
@@ -505,22 +513,22 @@ abstract class ServerContract {
         softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(2003);
         softly.assertThat(channel(replicaA).ioError().message()).containsPattern("[( ]111[ )]");
         replicaB.stopReplication("", BOTH);
-        replicaB.changeSource("", byGtid(REPLICA_A));
+        replicaB.changeSource("", gtidSourceChange(REPLICA_A));
         softly.assertThat(channel(replicaB).ioError().isLostConnection()).isTrue();
         replicaB.startReplication("", BOTH);
         awaitConnected(replicaB);
         softly.assertThat(channel(replicaB).ioError().isPresent()).isFalse();
 
-        Duration sinceKill = timeOf(() -> servers.start(PRIMARY_INDEX));
+        Duration startupTime = timeOf(() -> servers.start(PRIMARY_INDEX));
 
         Instance after = primary.probe();
         softly.assertThat(after.isReadOnly()).isFalse();
-        softly.assertThat(after.uptime()).isLessThan(sinceKill.plus(LONG_TIMEOUT));
+        softly.assertThat(after.uptime()).isLessThan(startupTime.plus(LONG_TIMEOUT));
         softly.assertThat(after.gtid().executed()).isEqualTo(before.gtid().executed());
-        softly.assertThat(after.gtid().logStart().map(BinlogStart::previous))
+        softly.assertThat(after.gtid().binlogStart().map(BinlogStart::previousGtids))
                 .isEqualTo(before.gtid().executed());
-        softly.assertThat(after.binaryLog().coordinates().number())
-                .isEqualTo(before.binaryLog().coordinates().number() + 1);
+        softly.assertThat(after.binaryLog().coordinates().fileNumber())
+                .isEqualTo(before.binaryLog().coordinates().fileNumber() + 1);
         softly.assertThat(channel(replicaA).isFailingToConnect()).isTrue();
         softly.assertThat(replicaA.reconnectReplication("", LONG_TIMEOUT)).isTrue();
     }
@@ -536,7 +544,7 @@ abstract class ServerContract {
         await("a connection error", () -> channel(replicaA).isFailingToConnect());
         softly.assertThat(replicaA.awaitRelayLogsApplied("", LONG_TIMEOUT)).isTrue();
         softly.assertThat(servers.rows(REPLICA_A).contains(2L)).isEqualTo(!isMariaDb());
-        softly.assertThat(replicaA.probe().hindrances().channelsNeverConnected())
+        softly.assertThat(replicaA.probe().impairments().channelsNeverConnected())
                 .containsExactly("");
         softly.assertThat(replicaA.readStatus().isReadOnly()).isFalse();
     }
@@ -553,7 +561,8 @@ abstract class ServerContract {
         await("a connection error", () -> channel(replicaA).isFailingToConnect());
         softly.assertThat(channel(replicaA).ioError().number()).isEqualTo(2013);
         softly.assertThat(replicaA.netTimeout()).isEqualTo(60);
-        softly.assertThat(errorOf(() -> replicaB.stopReplication("", BOTH))).isZero();
+        softly.assertThat(errorNumberOf(() -> replicaB.stopReplication("", BOTH)))
+                .isZero();
     }
 
     @Test
@@ -572,7 +581,7 @@ abstract class ServerContract {
     }
 
     @Test
-    void anIoThreadThatConnectsToAHungSourceDelaysItsStop() throws ServerException {
+    void stopReplicaBlocksWhileTheIoThreadIsConnectingToAHungSource() throws ServerException {
         replicaA.stopReplication("", IO);
         servers.hang(PRIMARY_INDEX);
         replicaA.startReplication("", IO);
@@ -581,17 +590,20 @@ abstract class ServerContract {
         softly.assertThat(channel(replicaA).ioError().isPresent()).isFalse();
         ServerGateway secondConnection = connect(REPLICA_A);
 
-        CompletableFuture<Optional<ProbeFailure.Kind>> stop =
+        CompletableFuture<Optional<ProbeFailure.Kind>> pendingStop =
                 servers.fork(() -> failureOf(() -> secondConnection.stopReplication("", IO)));
 
         await(
                 "a pending STOP REPLICA",
-                () -> stop.isDone() || replicaA.clients().blockage(false).equals(Optional.of(Blockage.STOP_PENDING)));
-        softly.assertThat(servers.tasks().waitFor(stop, SHORT_TIMEOUT)).isFalse();
+                () -> pendingStop.isDone()
+                        || replicaA.clients().findBlockage(false).equals(Optional.of(Blockage.STOP_PENDING)));
+        softly.assertThat(servers.tasks().waitFor(pendingStop, SHORT_TIMEOUT)).isFalse();
         secondConnection.close();
-        softly.assertThat(servers.tasks().await(stop)).contains(ProbeFailure.Kind.TIMEOUT);
+        softly.assertThat(servers.tasks().await(pendingStop)).contains(ProbeFailure.Kind.TIMEOUT);
         servers.resume(PRIMARY_INDEX);
-        await("the abandoned STOP REPLICA to take effect", () -> channel(replicaA).ioThread() == ThreadState.STOPPED);
+        await(
+                "the abandoned STOP REPLICA to take effect",
+                () -> channel(replicaA).ioThread() == ThreadState.STOPPED);
     }
 
     @Test
@@ -602,12 +614,13 @@ abstract class ServerContract {
         servers.tasks().sleep(SHORT_TIMEOUT);
 
         ServerGateway secondConnection = connect(REPLICA_A);
-        CompletableFuture<Optional<ProbeFailure.Kind>> stop =
+        CompletableFuture<Optional<ProbeFailure.Kind>> pendingStop =
                 servers.fork(() -> failureOf(() -> secondConnection.stopReplication("", IO)));
 
-        softly.assertThat(servers.tasks().waitFor(stop, Duration.ofSeconds(10))).isEqualTo(!isMariaDb());
+        softly.assertThat(servers.tasks().waitFor(pendingStop, Duration.ofSeconds(10)))
+                .isEqualTo(!isMariaDb());
         servers.resume(PRIMARY_INDEX);
-        softly.assertThat(servers.tasks().await(stop)).isEmpty();
+        softly.assertThat(servers.tasks().await(pendingStop)).isEmpty();
     }
 
     @Test
@@ -650,7 +663,7 @@ abstract class ServerContract {
 
     @Test
     void aWaitingCommitIsInvisibleButReachesAsynchronousReplicas() throws ServerException {
-        GtidSet before = executed(primary);
+        GtidSet before = executedGtids(primary);
         Supplier<Write.State> write = startWaitingCommit(2);
 
         await(
@@ -658,12 +671,12 @@ abstract class ServerContract {
                 () -> servers.rows(REPLICA_B).contains(2L));
         softly.assertThat(write.get()).isEqualTo(PENDING);
         softly.assertThat(servers.rows(PRIMARY_INDEX)).containsExactly(1L);
-        softly.assertThat(executed(primary).countBeyond(before)).isEqualTo(isMariaDb() ? 1 : 0);
+        softly.assertThat(executedGtids(primary).countNotIn(before)).isEqualTo(isMariaDb() ? 1 : 0);
         softly.assertThat(replicaA.probe().semiSync().replicaActive()).isFalse();
 
         replicaA.startReplication("", IO);
 
-        softly.assertThat(outcome(write)).isEqualTo(ACKNOWLEDGED);
+        softly.assertThat(awaitOutcome(write)).isEqualTo(ACKNOWLEDGED);
         softly.assertThat(primary.probe().semiSync().sourceActive()).isTrue();
     }
 
@@ -671,30 +684,30 @@ abstract class ServerContract {
     void aWaitingCommitBlocksReadOnlyAndIsAcknowledgedWhenSemiSyncIsDisabled() throws ServerException {
         Supplier<Write.State> write = startWaitingCommit(2);
 
-        softly.assertThat(errorOf(() -> primary.setReadOnly(true, true, SECOND)))
+        softly.assertThat(errorNumberOf(() -> primary.setReadOnly(true, true, SECOND)))
                 .isEqualTo(1205);
         softly.assertThat(primary.readStatus().isReadOnly()).isFalse();
 
         primary.setSemiSyncSource(false);
-        softly.assertThat(outcome(write)).isEqualTo(ACKNOWLEDGED);
+        softly.assertThat(awaitOutcome(write)).isEqualTo(ACKNOWLEDGED);
     }
 
     @Test
-    void killedClientsAreNeverToldThatTheirWaitingCommitsSucceeded() throws ServerException {
+    void aKilledClientGetsNoAcknowledgementForItsWaitingCommit() throws ServerException {
         Supplier<Write.State> write = startWaitingCommit(2);
         ServerGateway secondConnection = connect(PRIMARY_INDEX);
-        CompletableFuture<Integer> readOnly =
-                servers.fork(() -> errorOf(() -> secondConnection.setReadOnly(true, true, LONG_TIMEOUT)));
+        CompletableFuture<Integer> setReadOnlyError =
+                servers.fork(() -> errorNumberOf(() -> secondConnection.setReadOnly(true, true, LONG_TIMEOUT)));
         await("a pending SET read_only", () -> primary.clients().isSetReadOnlyPending());
 
         primary.clients().disconnect();
 
-        softly.assertThat(outcome(write)).isEqualTo(UNKNOWN);
-        softly.assertThat(servers.tasks().waitFor(readOnly, SECOND))
+        softly.assertThat(awaitOutcome(write)).isEqualTo(UNKNOWN);
+        softly.assertThat(servers.tasks().waitFor(setReadOnlyError, SECOND))
                 .as("whether killing the client unblocks SET read_only")
                 .isEqualTo(isMariaDb());
         primary.setSemiSyncSource(false);
-        softly.assertThat(servers.tasks().await(readOnly)).isZero();
+        softly.assertThat(servers.tasks().await(setReadOnlyError)).isZero();
         softly.assertThat(servers.rows(PRIMARY_INDEX)).containsExactlyInAnyOrder(1L, 2L);
     }
 
@@ -726,7 +739,7 @@ abstract class ServerContract {
 
         softly.assertThat(write.get()).isEqualTo(PENDING);
         primary.binaryLogs().writePseudoGtid("FLUSH TABLES `_quorate_`.`none`");
-        softly.assertThat(outcome(write)).isEqualTo(ACKNOWLEDGED);
+        softly.assertThat(awaitOutcome(write)).isEqualTo(ACKNOWLEDGED);
     }
 
     @Test
@@ -737,13 +750,13 @@ abstract class ServerContract {
         servers.kill(PRIMARY_INDEX);
         servers.start(PRIMARY_INDEX);
 
-        softly.assertThat(outcome(write)).isEqualTo(UNKNOWN);
+        softly.assertThat(awaitOutcome(write)).isEqualTo(UNKNOWN);
         softly.assertThat(servers.rows(PRIMARY_INDEX)).containsExactlyInAnyOrder(1L, 2L);
         softly.assertThat(primary.probe().semiSync().sourceEnabled()).isFalse();
     }
 
     @Test
-    void theSourceSideOfSemiSyncBlocksAReplicasSqlThread() throws ServerException {
+    void enablingSourceSideSemiSyncOnAReplicaBlocksItsSqlThread() throws ServerException {
         replicaA.configureSemiSync(new SemiSyncSettings(LONG_TIMEOUT, 1, true, true));
         replicaA.setSemiSyncSource(true);
 
@@ -751,8 +764,8 @@ abstract class ServerContract {
 
         await(
                 "a waiting SQL thread",
-                () -> replicaA.clients().blockage(true).equals(Optional.of(Blockage.SEMI_SYNC_WAIT)));
-        softly.assertThat(replicaA.probe().hindrances().appliersWaitFor()).startsWith("Waiting for semi-sync ACK");
+                () -> replicaA.clients().findBlockage(true).equals(Optional.of(Blockage.SEMI_SYNC_WAIT)));
+        softly.assertThat(replicaA.probe().impairments().applierWaitState()).startsWith("Waiting for semi-sync ACK");
         softly.assertThat(servers.rows(REPLICA_A)).containsExactly(1L);
         replicaA.setSemiSyncSource(false);
         await("the row", () -> servers.rows(REPLICA_A).contains(2L));
@@ -793,10 +806,10 @@ abstract class ServerContract {
     }
 
     private void commit(int server, long row) throws ServerException {
-        assertThat(outcome(servers.insert(server, row))).isEqualTo(ACKNOWLEDGED);
+        assertThat(awaitOutcome(servers.insert(server, row))).isEqualTo(ACKNOWLEDGED);
     }
 
-    private Write.State outcome(Supplier<Write.State> write) throws ServerException {
+    private Write.State awaitOutcome(Supplier<Write.State> write) throws ServerException {
         await("the client's reply", () -> write.get() != PENDING);
         return write.get();
     }
@@ -818,17 +831,17 @@ abstract class ServerContract {
     private void promote(ServerGateway replica) throws ServerException {
         replica.stopReplication("", BOTH);
         replica.resetReplication("");
-        replica.history().continueNumbering();
+        replica.history().continueSequenceNumbers();
         replica.setReadOnly(false, true);
     }
 
     private void repoint(ServerGateway replica, int source) throws ServerException {
         replica.stopReplication("", BOTH);
-        replica.changeSource("", byGtid(source));
+        replica.changeSource("", gtidSourceChange(source));
         replica.startReplicationWithShortTimeout("");
     }
 
-    private SourceChange byGtid(int source) {
+    private SourceChange gtidSourceChange(int source) {
         return new SourceChange(
                 servers.key(source),
                 isMariaDb() ? SourceChange.Positioning.MARIADB_GTID : SourceChange.Positioning.ORACLE_GTID,
@@ -839,21 +852,23 @@ abstract class ServerContract {
         return replica.readStatus().channel("").orElseThrow();
     }
 
-    private static GtidSet executed(ServerGateway server) throws ServerException {
+    private static GtidSet executedGtids(ServerGateway server) throws ServerException {
         return server.readStatus().executed().orElseThrow();
     }
 
     private void awaitApplied(ServerGateway replica, ServerGateway source) throws ServerException {
-        boolean isApplied = replica.awaitExecuted(executed(source), LONG_TIMEOUT);
-        assertThat(isApplied).as("the replica has caught up; its channel: %s", channel(replica)).isTrue();
+        boolean isApplied = replica.awaitExecuted(executedGtids(source), LONG_TIMEOUT);
+        assertThat(isApplied)
+                .as("the replica has caught up; its channel: %s", channel(replica))
+                .isTrue();
     }
 
     private void awaitReceived(ServerGateway replica, ServerGateway source) throws ServerException {
-        GtidSet all = executed(source);
+        GtidSet sourceGtids = executedGtids(source);
         await("the replica to receive all transactions", () -> {
             ReplicationStatus status = replica.readStatus();
             GtidSet received = status.channel("").orElseThrow().retrievedGtids().orElseThrow();
-            return status.executed().orElseThrow().union(received).contains(all);
+            return status.executed().orElseThrow().union(received).contains(sourceGtids);
         });
     }
 
@@ -873,7 +888,7 @@ abstract class ServerContract {
     private void await(String description, Condition condition) throws ServerException {
         var deadline = servers.tasks().deadline(LONG_TIMEOUT);
         while (!condition.holds()) {
-            assertThat(deadline.isOver())
+            assertThat(deadline.isExpired())
                     .as("timed out waiting for " + description)
                     .isFalse();
             servers.tasks().sleep(Duration.ofMillis(5));
@@ -887,7 +902,7 @@ abstract class ServerContract {
     }
 
     /** The server's error number; zero if the call succeeds. */
-    private static int errorOf(StatementExecution.Effect call) {
+    private static int errorNumberOf(StatementExecution.Effect call) {
         try {
             call.apply();
             return 0;

@@ -33,8 +33,8 @@ final class ServerView {
     private final SimServer server;
     private final ServerVersion version;
     private @Nullable CacheKey cacheKey;
-    private @Nullable Instance cached;
-    private int settingsKey = -1;
+    private @Nullable Instance cachedInstance;
+    private int cachedSettingsFlags = -1;
     private ServerSettings settings = ServerSettings.NONE;
 
     ServerView(SimServer server) {
@@ -44,7 +44,7 @@ final class ServerView {
 
     /** The start of the current binary log file. Empty on a read-only replica, where probes skip this value. */
     Optional<BinlogStart> binlogStart() {
-        Binlog.File file = server.storage.binlog.current();
+        Binlog.File file = server.storage.binlog.currentFile();
         return (server.commits.isReadOnly && server.channel.exists())
                 ? Optional.empty()
                 : Optional.of(new BinlogStart(file.name(), file.previousGtids().toSet()));
@@ -56,11 +56,11 @@ final class ServerView {
                 TimeUnit.NANOSECONDS.toSeconds(server.now() - server.startedAt),
                 server.channel.applier.lag(),
                 logStart);
-        if (cached == null || !key.equals(cacheKey)) {
-            cached = build(key);
+        if (cachedInstance == null || !key.equals(cacheKey)) {
+            cachedInstance = build(key);
             cacheKey = key;
         }
-        return cached;
+        return cachedInstance;
     }
 
     private Instance build(CacheKey key) {
@@ -76,8 +76,8 @@ final class ServerView {
                 Duration.ofSeconds(key.uptime()),
                 server.commits.isReadOnly,
                 server.commits.isSuperReadOnly,
-                new BinaryLog(true, true, "ROW", "FULL", server.storage.binlog.end()),
-                gtid(key.logStart()),
+                new BinaryLog(true, true, "ROW", "FULL", server.storage.binlog.endCoordinates()),
+                gtidState(key.logStart()),
                 channels(),
                 key.lag(),
                 semiSync(),
@@ -91,7 +91,7 @@ final class ServerView {
                 true,
                 new ServerImpairments(
                         false,
-                        server.channel.applier.waitsForSemiSync() ? sqlState(server.channel) : "",
+                        server.channel.applier.isWaitingForSemiSync() ? sqlState(server.channel) : "",
                         Optional.empty(),
                         List.of(),
                         Map.of(),
@@ -109,7 +109,7 @@ final class ServerView {
                 server.commits.isSuperReadOnly);
     }
 
-    private GtidState gtid(Optional<BinlogStart> logStart) {
+    private GtidState gtidState(Optional<BinlogStart> logStart) {
         Optional<GtidSet> executed = Optional.of(server.storage.executed());
         Binlog binlog = server.storage.binlog;
         return server.isMariaDb()
@@ -123,7 +123,7 @@ final class ServerView {
                 : new GtidState(
                         "ON",
                         executed,
-                        Optional.of(binlog.purged().toSet()),
+                        Optional.of(binlog.purgedGtids().toSet()),
                         Optional.empty(),
                         logStart,
                         Optional.empty());
@@ -134,13 +134,13 @@ final class ServerView {
         if (!channel.exists()) {
             return List.of();
         }
-        ThreadState io = channel.receiver.state();
+        ThreadState ioThreadState = channel.receiver.state();
         return List.of(new ReplicationChannel(
                 "",
                 channel.source(),
                 channel.receiver.sourceUuid,
                 channel.user,
-                io,
+                ioThreadState,
                 channel.applier.isRunning() ? ThreadState.RUNNING : ThreadState.STOPPED,
                 channel.receiver.error,
                 channel.applier.error,
@@ -153,7 +153,7 @@ final class ServerView {
                 channel.applier.delay,
                 false,
                 ChannelSecurity.PLAIN,
-                switch (io) {
+                switch (ioThreadState) {
                     case RUNNING -> "Waiting for source to send event";
                     case CONNECTING -> "Connecting to source";
                     case STOPPED -> "";
@@ -165,7 +165,7 @@ final class ServerView {
         if (!channel.applier.isRunning()) {
             return "";
         }
-        if (channel.applier.waitsForSemiSync()) {
+        if (channel.applier.isWaitingForSemiSync()) {
             return "Waiting for semi-sync ACK from replica";
         }
         return channel.relayLog.isEmpty()
@@ -191,12 +191,12 @@ final class ServerView {
     }
 
     private ServerSettings settings() {
-        int key = (server.isDurable ? 1 : 0)
+        int flags = (server.isDurable ? 1 : 0)
                 | (server.hasRelayLogRecovery ? 2 : 0)
                 | (server.isGtidStrict ? 4 : 0)
                 | (server.commits.isOffline ? 8 : 0);
-        if (key != settingsKey) {
-            settingsKey = key;
+        if (flags != cachedSettingsFlags) {
+            cachedSettingsFlags = flags;
             settings = new ServerSettings(
                     Map.of(
                             "sync_binlog",

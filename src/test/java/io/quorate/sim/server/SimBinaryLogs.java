@@ -16,13 +16,13 @@ record SimBinaryLogs(Connection connection) implements BinaryLogs {
 
     @Override
     public List<BinaryLogFile> list() throws ServerException {
-        return connection.read(server -> server.storage.binlog.list());
+        return connection.read(server -> server.storage.binlog.listFiles());
     }
 
     @Override
     public List<BinlogEvent> events(BinlogCoordinates from, String channel, int limit) throws ServerException {
         if (!from.equals(BinlogCoordinates.binary(from.file(), from.position()))) {
-            throw connection.unmodelled("the events of a relay log");
+            throw connection.unmodelledCall("the events of a relay log");
         }
         return connection.read(server -> server.storage
                 .binlog
@@ -32,7 +32,7 @@ record SimBinaryLogs(Connection connection) implements BinaryLogs {
 
     @Override
     public void replay(BinlogCoordinates from, Predicate<RawEvent> reader) {
-        throw connection.unmodelled("binaryLogs().replay");
+        throw connection.unmodelledCall("binaryLogs().replay");
     }
 
     @Override
@@ -70,7 +70,7 @@ record SimBinaryLogs(Connection connection) implements BinaryLogs {
 
     @Override
     public List<String> grants() {
-        throw connection.unmodelled("binaryLogs().grants");
+        throw connection.unmodelledCall("binaryLogs().grants");
     }
 
     /** Commits a transaction without rows, which waits for semi-sync like any other. */

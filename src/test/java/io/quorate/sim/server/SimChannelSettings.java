@@ -18,7 +18,7 @@ record SimChannelSettings(Connection connection) implements ChannelSettings {
 
     @Override
     public void setDelay(String channel, Duration delay) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         connection.changeChannel(
                 Statement.Kind.CHANGE_CHANNEL,
                 "CHANGE REPLICATION SOURCE TO SOURCE_DELAY = " + delay.toSeconds(),
@@ -30,14 +30,14 @@ record SimChannelSettings(Connection connection) implements ChannelSettings {
 
     @Override
     public Optional<ReplicationCredentials> readCredentials(String channel) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         return connection.read(
                 server -> Optional.of(ReplicationCredentials.of(SimServer.REPLICATION_USER, Secret.of("simulated"))));
     }
 
     @Override
     public void setCredentials(String channel, ReplicationCredentials credentials) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         connection.changeChannel(
                 Statement.Kind.CHANGE_CHANNEL,
                 "CHANGE REPLICATION SOURCE TO SOURCE_USER = " + credentials.user(),
@@ -49,7 +49,7 @@ record SimChannelSettings(Connection connection) implements ChannelSettings {
 
     @Override
     public Map<ChannelOption, String> readOptions(String channel) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         return connection.read(server -> server.channel.exists()
                 ? Map.of(ChannelOption.CONNECT_RETRY, Long.toString(server.channel.receiver.connectRetry.toSeconds()))
                 : Map.of());
@@ -57,7 +57,7 @@ record SimChannelSettings(Connection connection) implements ChannelSettings {
 
     @Override
     public void copyOptions(String channel, Map<ChannelOption, String> options) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         if (options.isEmpty() && connection.read(server -> server.channel.exists())) {
             return;
         }

@@ -46,11 +46,11 @@ public final class SimClient {
 
     /** Writes in the background, one row at a time, and gives up on a write after five seconds. */
     public void writeEvery(Duration interval) {
-        network.eventQueue.change(() -> scheduleWrite(interval.toNanos(), ++generation));
+        network.eventQueue.applyChange(() -> scheduleWrite(interval.toNanos(), ++generation));
     }
 
     public void stop() {
-        network.eventQueue.change(() -> generation++);
+        network.eventQueue.applyChange(() -> generation++);
     }
 
     /** Sends all background writes to this server. */
@@ -83,10 +83,13 @@ public final class SimClient {
             lastWrite.end(Write.State.UNKNOWN);
         }
         if (!isPinned && (server == null || (lastWrite != null && !lastWrite.isAcknowledged()))) {
-            List<SimServer> writable = network.servers().stream()
-                    .filter(other -> other.isUp() && other.isWritable() && !network.isCut(name, other.name()))
+            List<SimServer> writableServers = network.servers().stream()
+                    .filter(candidate ->
+                            candidate.isUp() && candidate.isWritable() && !network.isCut(name, candidate.name()))
                     .toList();
-            server = writable.isEmpty() ? null : writable.get(network.random.nextInt(writable.size()));
+            server = writableServers.isEmpty()
+                    ? null
+                    : writableServers.get(network.random.nextInt(writableServers.size()));
         }
         if (server != null) {
             lastSentAt = network.eventQueue.now();

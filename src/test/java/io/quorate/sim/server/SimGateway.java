@@ -29,7 +29,7 @@ import java.util.Optional;
 public final class SimGateway implements ServerGateway {
 
     /** Added to the timeout of a call that waits inside the server. */
-    private static final Duration GRACE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(5);
 
     private static final Duration TRIAL_CONNECT_TIMEOUT = Duration.ofSeconds(TRIAL_CONNECT_TIMEOUT_SECONDS);
 
@@ -91,53 +91,53 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public Optional<BinlogCoordinates> readBinlogEnd() throws ServerException {
-        return connection.read(server -> Optional.of(server.storage.binlog.end()));
+        return connection.read(server -> Optional.of(server.storage.binlog.endCoordinates()));
     }
 
     @Override
-    public void startUntil(String channel, BinlogCoordinates until) throws ServerException {
-        connection.requireDefault(channel);
+    public void startUntil(String channel, BinlogCoordinates stopCoordinates) throws ServerException {
+        connection.requireDefaultChannel(channel);
         connection.changeChannel(
                 Statement.Kind.START_REPLICATION,
-                "START REPLICA UNTIL " + until,
-                server -> server.channel.start(ReplicationThreads.BOTH, until));
+                "START REPLICA UNTIL " + stopCoordinates,
+                server -> server.channel.start(ReplicationThreads.BOTH, stopCoordinates));
     }
 
     @Override
     public void stopReplication(String channel, ReplicationThreads threads) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         connection.run(() -> reconnectCalls.stop(threads));
     }
 
     @Override
     public void startReplication(String channel, ReplicationThreads threads) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         connection.run(() -> reconnectCalls.start(threads));
     }
 
     @Override
     public void startReplicationWithShortTimeout(String channel) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         connection.run(reconnectCalls::startWithShortTimeout);
     }
 
     @Override
     public boolean reconnectReplication(String channel, Duration timeout) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         return connection.call(connection.callTimeout, () -> reconnectCalls.reconnect(timeout));
     }
 
     /** Every simulated channel has a stored account. */
     @Override
     public void requireRestartable(String channel) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         connection.read(server -> true);
     }
 
     @Override
     public void restoreNetTimeout() throws ServerException {
         if (reconnectCalls.isLowered()) {
-            connection.run(reconnectCalls::restore);
+            connection.run(reconnectCalls::restoreTimeout);
         }
     }
 
@@ -181,7 +181,7 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public Optional<Duration> ioErrorAge(String channel) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         return connection.read(server -> (server.isMariaDb() || !server.channel.receiver.error.isPresent())
                 ? Optional.empty()
                 : Optional.of(Duration.ofNanos(server.now() - server.channel.receiver.errorAt)));
@@ -189,8 +189,8 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public boolean awaitRelayLogsApplied(String channel, Duration timeout) throws ServerException {
-        connection.requireDefault(channel);
-        return connection.call(timeout.plus(GRACE), () -> {
+        connection.requireDefaultChannel(channel);
+        return connection.call(timeout.plus(TIMEOUT_MARGIN), () -> {
             connection.await(timeout, server -> isRelayLogApplied(server) || !server.channel.applier.isRunning());
             return connection.query(SimGateway::isRelayLogApplied);
         });
@@ -209,22 +209,23 @@ public final class SimGateway implements ServerGateway {
     }
 
     @Override
-    public boolean awaitExecuted(GtidSet set, Duration timeout) throws ServerException {
-        return connection.call(timeout.plus(GRACE), () -> connection.await(timeout, server -> hasReached(server, set)));
+    public boolean awaitExecuted(GtidSet gtids, Duration timeout) throws ServerException {
+        return connection.call(
+                timeout.plus(TIMEOUT_MARGIN), () -> connection.await(timeout, server -> hasReached(server, gtids)));
     }
 
     /** {@code MASTER_GTID_WAIT} compares only sequence numbers, and ignores locally written transactions. */
-    private static boolean hasReached(SimServer server, GtidSet set) {
-        if (set.isEmpty() || !server.isMariaDb()) {
-            return server.storage.executed().contains(set);
+    private static boolean hasReached(SimServer server, GtidSet gtids) {
+        if (gtids.isEmpty() || !server.isMariaDb()) {
+            return server.storage.executed().contains(gtids);
         }
         TransactionId position = server.storage.slavePos();
-        return position != null && position.sequence() >= set.count();
+        return position != null && position.sequence() >= gtids.count();
     }
 
     @Override
     public void changeSource(String channel, SourceChange change) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         connection.changeChannel(
                 Statement.Kind.CHANGE_SOURCE,
                 "CHANGE REPLICATION SOURCE TO " + change.source() + " " + change.positioning(),
@@ -233,7 +234,7 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public void resetReplication(String channel) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         connection.changeChannel(
                 Statement.Kind.RESET_REPLICATION, "RESET REPLICA ALL", server -> server.channel.reset());
     }
@@ -245,7 +246,7 @@ public final class SimGateway implements ServerGateway {
                     Statement.Kind.MAKE_WRITABLE, "SET GLOBAL read_only = 0", server -> server.commits.makeWritable());
             return;
         }
-        connection.call(Collections.max(List.of(lockWaitTimeout.plus(GRACE), connection.callTimeout)), () -> {
+        connection.call(Collections.max(List.of(lockWaitTimeout.plus(TIMEOUT_MARGIN), connection.callTimeout)), () -> {
             connection.executeBlocking(
                     Statement.Kind.SET_READ_ONLY,
                     withSuper ? "SET GLOBAL super_read_only = 1" : "SET GLOBAL read_only = 1",
@@ -282,17 +283,17 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public void enableEvents(List<ScheduledEvents.Name> events) {
-        throw connection.unmodelled("enableEvents");
+        throw connection.unmodelledCall("enableEvents");
     }
 
     @Override
     public void disableEvents(List<ScheduledEvents.Name> events) {
-        throw connection.unmodelled("disableEvents");
+        throw connection.unmodelledCall("disableEvents");
     }
 
     @Override
     public void killQuery(long connectionId) {
-        throw connection.unmodelled("killQuery");
+        throw connection.unmodelledCall("killQuery");
     }
 
     @Override
@@ -317,7 +318,7 @@ public final class SimGateway implements ServerGateway {
 
     @Override
     public Cloning cloning() {
-        throw connection.unmodelled("cloning");
+        throw connection.unmodelledCall("cloning");
     }
 
     @Override

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 /** The GTID state of a simulated server. */
 record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implements TransactionHistory {
 
-    private static final int MAX_PURGED = 1_000_000;
+    private static final int MAX_PURGED_GTIDS = 1_000_000;
 
-    private interface Position {
+    private interface PositionReader {
         @Nullable
         TransactionId of(SimServer server);
     }
 
     @Override
     public Optional<FailingTransaction> failingTransaction(String channel) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         return connection.read(server -> {
             ReplicationError error = server.channel.applier.error;
             Optional<Gtid> gtid = Optional.ofNullable(server.channel.relayLog.peek())
@@ -54,13 +54,13 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
 
     @Override
     public void skipNext(String channel) throws ServerException {
-        connection.requireDefault(channel);
+        connection.requireDefaultChannel(channel);
         connection.changeChannel(Statement.Kind.CHANGE_HISTORY, "SET GLOBAL sql_slave_skip_counter = 1", server -> {
             if (!server.isMariaDb()) {
-                throw connection.unmodelled("skipNext with MySQL's GTIDs");
+                throw connection.unmodelledCall("skipNext with MySQL's GTIDs");
             }
             server.channel.requireStopped();
-            server.channel.applier.skipsNext = true;
+            server.channel.applier.skipsNextTransaction = true;
         });
     }
 
@@ -68,18 +68,21 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
     public void reset() throws ServerException {
         connection.change(Statement.Kind.CHANGE_HISTORY, "RESET MASTER", server -> {
             if (!server.commits.binlogDumpThreads.isEmpty() || server.commits.waitingCount() > 0) {
-                throw connection.unmodelled("RESET MASTER with connected replicas or waiting commits");
+                throw connection.unmodelledCall("RESET MASTER with connected replicas or waiting commits");
             }
             server.storage.resetBinlog();
         });
     }
 
     @Override
-    public void setPurged(GtidSet set) throws ServerException {
+    public void setPurged(GtidSet gtids) throws ServerException {
         Gtids purged = new Gtids(Flavor.MYSQL);
-        ((OracleGtidSet) set).explode(MAX_PURGED).orElseThrow().forEach(gtid -> purged.add(TransactionId.of(gtid)));
-        connection.change(Statement.Kind.CHANGE_HISTORY, "SET GLOBAL gtid_purged = " + set.toLine(), server -> {
-            if (!server.storage.committed().isEmpty()) {
+        ((OracleGtidSet) gtids)
+                .toGtidList(MAX_PURGED_GTIDS)
+                .orElseThrow()
+                .forEach(gtid -> purged.add(TransactionId.of(gtid)));
+        connection.change(Statement.Kind.CHANGE_HISTORY, "SET GLOBAL gtid_purged = " + gtids.toLine(), server -> {
+            if (!server.storage.committedGtids().isEmpty()) {
                 throw server.error(3546, "@@GLOBAL.GTID_PURGED cannot be changed");
             }
             server.storage.addPurged(purged);
@@ -92,16 +95,16 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
     }
 
     private static @Nullable TransactionId mergedPosition(SimServer server) {
-        TransactionId replicated = server.storage.slavePos();
+        TransactionId slavePos = server.storage.slavePos();
         return (isBinlogBehindSlavePos(server) || server.storage.binlogPos() == null)
-                ? replicated
+                ? slavePos
                 : server.storage.binlogPos();
     }
 
     private static boolean isBinlogBehindSlavePos(SimServer server) {
-        TransactionId replicated = server.storage.slavePos();
-        TransactionId logged = server.storage.binlogPos();
-        return replicated != null && (logged == null || logged.sequence() < replicated.sequence());
+        TransactionId slavePos = server.storage.slavePos();
+        TransactionId binlogPos = server.storage.binlogPos();
+        return slavePos != null && (binlogPos == null || binlogPos.sequence() < slavePos.sequence());
     }
 
     @Override
@@ -122,7 +125,7 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
     }
 
     @Override
-    public void continueNumbering() throws ServerException {
+    public void continueSequenceNumbers() throws ServerException {
         connection.run(() -> {
             if (connection.query(server -> server.isMariaDb() && isBinlogBehindSlavePos(server))) {
                 writeSlavePos(server -> server.storage.slavePos());
@@ -130,35 +133,35 @@ record SimHistory(Connection connection, ReconnectCalls reconnectCalls) implemen
         });
     }
 
-    private void changeSlavePos(Position position) throws ServerException {
-        if (connection.query(server -> !Objects.equals(position.of(server), server.storage.slavePos()))) {
-            writeSlavePos(position);
+    private void changeSlavePos(PositionReader positionReader) throws ServerException {
+        if (connection.query(server -> !Objects.equals(positionReader.of(server), server.storage.slavePos()))) {
+            writeSlavePos(positionReader);
         }
     }
 
     /** Pauses a running channel, as the JDBC gateway does. The restart deletes the relay log. */
-    private void writeSlavePos(Position position) throws ServerException {
-        Optional<ReplicationThreads> running = connection.query(SimHistory::runningThreads);
-        if (running.isPresent()) {
+    private void writeSlavePos(PositionReader positionReader) throws ServerException {
+        Optional<ReplicationThreads> threadsToRestart = connection.query(SimHistory::runningThreads);
+        if (threadsToRestart.isPresent()) {
             reconnectCalls.stop(ReplicationThreads.BOTH);
         }
         StatementExecution assignment = new StatementExecution();
         assignment.complete(() ->
                 connection.executeOnChannel(Statement.Kind.CHANGE_HISTORY, "SET GLOBAL gtid_slave_pos", server -> {
                     server.channel.requireStopped();
-                    TransactionId newPosition = position.of(server);
-                    TransactionId logged = server.storage.binlogPos();
-                    boolean hasLaterLocalTransaction = logged != null
-                            && logged.serverId() == server.serverId
-                            && (newPosition == null || newPosition.sequence() < logged.sequence());
+                    TransactionId newPosition = positionReader.of(server);
+                    TransactionId binlogPos = server.storage.binlogPos();
+                    boolean hasLaterLocalTransaction = binlogPos != null
+                            && binlogPos.serverId() == server.serverId
+                            && (newPosition == null || newPosition.sequence() < binlogPos.sequence());
                     if (server.isGtidStrict && hasLaterLocalTransaction) {
                         throw server.error(
                                 1947, "Specified GTID conflicts with the binary log which contains a more recent GTID");
                     }
                     server.storage.setSlavePos(newPosition);
                 }));
-        if (running.isPresent() && connection.isOpen()) {
-            reconnectCalls.start(running.get());
+        if (threadsToRestart.isPresent() && connection.isOpen()) {
+            reconnectCalls.start(threadsToRestart.get());
         }
         assignment.throwIfFailed();
     }

@@ -28,10 +28,10 @@ public final class SimNetwork {
     private final Set<Link> cutLinks = new HashSet<>();
     private final List<Write> writes = new ArrayList<>();
     private final List<String> unmodelledCalls = new ArrayList<>();
-    private long minLatency = 100_000;
-    private long maxLatency = 500_000;
+    private long minLatencyNanos = 100_000;
+    private long maxLatencyNanos = 500_000;
     private StatementListener listener = statement -> StatementOutcome.EXECUTE;
-    private Consumer<Statement> lateListener = statement -> {};
+    private Consumer<Statement> lateStatementListener = statement -> {};
     private @Nullable Consumer<String> trace;
 
     /** @param tasks provides the time and timers; the timers' tasks never block */
@@ -115,7 +115,7 @@ public final class SimNetwork {
 
     /** Applies a change that may break or restore replication connections. */
     void changeReachability(Runnable change) {
-        eventQueue.change(() -> {
+        eventQueue.applyChange(() -> {
             change.run();
             servers.values().forEach(server -> server.channel.receiver.checkConnection());
         });
@@ -124,13 +124,14 @@ public final class SimNetwork {
     /** Sets the range of the one-way latency of all links. */
     public void setLatency(Duration min, Duration max) {
         eventQueue.advance();
-        minLatency = min.toNanos();
-        maxLatency = max.toNanos();
+        minLatencyNanos = min.toNanos();
+        maxLatencyNanos = max.toNanos();
     }
 
     /** The latency depends on the seed, the time and the link, but not on the order of simultaneous calls. */
     long latency(int link) {
-        return new SplittableRandom(seed + 1_000_003 * eventQueue.now() + link).nextLong(minLatency, maxLatency + 1);
+        return new SplittableRandom(seed + 1_000_003 * eventQueue.now() + link)
+                .nextLong(minLatencyNanos, maxLatencyNanos + 1);
     }
 
     public void onStatement(StatementListener newListener) {
@@ -142,20 +143,20 @@ public final class SimNetwork {
      * listener runs just before the statement takes effect, on any task, and must neither block nor throw.
      */
     public void onLateStatement(Consumer<Statement> newListener) {
-        lateListener = newListener;
+        lateStatementListener = newListener;
     }
 
     void reportLateStatement(Statement statement) {
-        lateListener.accept(statement);
+        lateStatementListener.accept(statement);
     }
 
     StatementOutcome outcomeOf(Statement statement) {
-        return listener.before(statement);
+        return listener.beforeStatement(statement);
     }
 
     /** Sets the listener for server events. Events run lazily, so each line starts with the event's simulated time. */
-    public void onEvent(Consumer<String> newTrace) {
-        trace = newTrace;
+    public void onEvent(Consumer<String> eventListener) {
+        trace = eventListener;
     }
 
     void trace(SimServer server, String event) {

@@ -28,10 +28,10 @@ class SimNetworkTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final EventLoop loop = new EventLoop(1);
-    private final SimTasks world = loop.world();
-    private final SimTasks node = loop.newProcess("node");
-    private final SimNetwork network = new SimNetwork(world, 1);
-    private final SimGateways gateways = network.gateways("node", node);
+    private final SimTasks worldTasks = loop.environmentTasks();
+    private final SimTasks nodeTasks = loop.newProcess("node");
+    private final SimNetwork network = new SimNetwork(worldTasks, 1);
+    private final SimGateways gateways = network.gateways("node", nodeTasks);
     private final SimClient client = network.addClient("app");
 
     @AfterEach
@@ -41,25 +41,25 @@ class SimNetworkTest {
 
     @ParameterizedTest
     @EnumSource
-    void aPartitionedReplicaReportsRunningUntilItsNetTimeoutAndCatchesUpOnRetry(Flavor flavor) {
+    void aPartitionedReplicaAppearsToRunUntilItsNetTimeoutAndCatchesUpAfterReconnecting(Flavor flavor) {
         SimServer primary = network.addServer("db1", flavor);
         SimServer replica = addReplica("db2", primary);
         network.cut("db1", "db2");
         Write write = client.write(primary);
 
-        world.sleep(Duration.ofSeconds(58));
+        worldTasks.sleep(Duration.ofSeconds(58));
         assertThat(replica.isReplicating()).isTrue();
-        world.sleep(Duration.ofSeconds(2));
+        worldTasks.sleep(Duration.ofSeconds(2));
         assertThat(channel(replica).ioThread()).isEqualTo(ThreadState.CONNECTING);
         assertThat(channel(replica).ioError().isPresent()).isFalse();
-        world.sleep(Duration.ofSeconds(60));
+        worldTasks.sleep(Duration.ofSeconds(60));
         assertThat(channel(replica).ioError().number()).isEqualTo(2003);
         network.healAll();
-        world.sleep(Duration.ofSeconds(58));
-        assertThat(replica.has(write)).isFalse();
-        world.sleep(Duration.ofSeconds(2));
+        worldTasks.sleep(Duration.ofSeconds(58));
+        assertThat(replica.hasRowOf(write)).isFalse();
+        worldTasks.sleep(Duration.ofSeconds(2));
 
-        assertThat(replica.has(write)).isTrue();
+        assertThat(replica.hasRowOf(write)).isTrue();
     }
 
     @Test
@@ -67,16 +67,16 @@ class SimNetworkTest {
         SimServer primary = network.addServer("db1", Flavor.MYSQL);
         primary.enableSemiSyncSource(HOUR);
         addReplica("db2", primary).enableSemiSyncReplica();
-        world.sleep(SECOND);
+        worldTasks.sleep(SECOND);
         network.cut("db1", "db2");
         Write write = client.write(primary);
-        world.sleep(Duration.ofSeconds(5));
+        worldTasks.sleep(Duration.ofSeconds(5));
         assertThat(write.state()).isEqualTo(Write.State.PENDING);
 
         network.heal("db1", "db2");
-        world.sleep(SECOND);
+        worldTasks.sleep(SECOND);
 
-        assertThat(write.wasReplicaAcknowledged()).isTrue();
+        assertThat(write.wasAcknowledgedByReplicas()).isTrue();
         assertThat(write.receivers()).containsExactly("db2");
     }
 
@@ -91,7 +91,9 @@ class SimNetworkTest {
         assertThat(gateway.probeNow().elapsed()).as("the read timeout").hasSeconds(10);
         assertThat(gateway.probeNow().elapsed()).as("the connect timeout").hasSeconds(2);
         assertThat(failureOf(gateway::probe)).isEqualTo(ProbeFailure.Kind.TIMEOUT);
-        assertThat(network.gateways("other", world).forProbing(server.key()).probe())
+        assertThat(network.gateways("other", worldTasks)
+                        .forProbing(server.key())
+                        .probe())
                 .isEqualTo(server.instance());
         assertThat(client.write(server).isAcknowledged()).isTrue();
         network.cut("app", "db1");
@@ -103,7 +105,7 @@ class SimNetworkTest {
         SimServer primary = network.addServer("db1", Flavor.MYSQL);
         SimServer replica = addReplica("db2", primary);
         Write lostWrite = client.write(primary);
-        world.sleep(SECOND);
+        worldTasks.sleep(SECOND);
 
         primary.powerOff();
         assertThat(failureOf(() -> gateways.forProbing(primary.key()).ping(SECOND)))
@@ -111,28 +113,33 @@ class SimNetworkTest {
         primary.loseBinlogTail(1);
         primary.start(true);
         Write writeWithReusedGtid = client.write(primary);
-        world.sleep(SECOND);
+        worldTasks.sleep(SECOND);
         assertThat(primary.instance().replicas())
                 .as("the replica has not reconnected yet")
                 .isEmpty();
-        world.sleep(Duration.ofSeconds(60));
+        worldTasks.sleep(Duration.ofSeconds(60));
 
         assertThat(writeWithReusedGtid.gtid()).isEqualTo(lostWrite.gtid());
         assertThat(replica.isReplicating()).isTrue();
         assertThat(replica.executed()).isEqualTo(primary.executed());
         assertThat(primary.rows()).containsOnlyKeys(writeWithReusedGtid.row());
         assertThat(replica.rows()).containsOnlyKeys(lostWrite.row());
-        assertThat(primary.instance().gtid().logStart().orElseThrow().previous().isEmpty())
+        assertThat(primary.instance()
+                        .gtid()
+                        .binlogStart()
+                        .orElseThrow()
+                        .previousGtids()
+                        .isEmpty())
                 .isTrue();
     }
 
     @Test
-    void aRestartCanLoseAnAcknowledgedCommitWithTheRelayLog() {
+    void aReplicaThatLosesItsRelayLogInARestartLosesAReceivedCommit() {
         SimServer primary = network.addServer("db1", Flavor.MYSQL);
         SimServer replica = addReplica("db2", primary);
         replica.setApplyTime(HOUR);
         Write write = client.write(primary);
-        world.sleep(Duration.ofSeconds(3));
+        worldTasks.sleep(Duration.ofSeconds(3));
         assertThat(replica.hasReceived(write)).isTrue();
         assertThat(replica.instance().lag().seconds()).contains(3L);
 
@@ -150,9 +157,9 @@ class SimNetworkTest {
     @EnumSource
     void theListenerRunsBeforeAStatementAndDecidesItsOutcome(StatementOutcome outcome) {
         SimServer server = network.addServer("db1", Flavor.MYSQL);
-        List<String> seen = new ArrayList<>();
+        List<String> observedStatements = new ArrayList<>();
         network.onStatement(statement -> {
-            seen.add(statement.node() + " " + statement.kind() + " "
+            observedStatements.add(statement.node() + " " + statement.kind() + " "
                     + statement.server().isReadOnly());
             return outcome;
         });
@@ -160,7 +167,7 @@ class SimNetworkTest {
 
         call.complete(() -> gateways.withTimeout(server.key(), SECOND).setReadOnly(true, true));
 
-        assertThat(seen).containsExactly("node SET_READ_ONLY false");
+        assertThat(observedStatements).containsExactly("node SET_READ_ONLY false");
         assertThat(server.isReadOnly())
                 .isEqualTo(outcome == StatementOutcome.EXECUTE || outcome == StatementOutcome.LOSE_REPLY);
         if (outcome != StatementOutcome.EXECUTE) {
@@ -177,14 +184,14 @@ class SimNetworkTest {
         SimServer replica = addReplica("db2", network.addServer("db1", Flavor.MYSQL));
         network.onStatement(statement -> {
             if (statement.kind() == Statement.Kind.STOP_REPLICATION) {
-                node.crash();
+                nodeTasks.crash();
             }
             return StatementOutcome.EXECUTE;
         });
 
-        node.execute(() -> new StatementExecution()
+        nodeTasks.execute(() -> new StatementExecution()
                 .complete(() -> gateways.forOperations(replica.key()).reconnectReplication("", SECOND)));
-        world.sleep(Duration.ofMinutes(1));
+        worldTasks.sleep(Duration.ofMinutes(1));
 
         assertThat(channel(replica).ioThread()).isEqualTo(ThreadState.STOPPED);
         assertThat(replica.netTimeoutSeconds()).isEqualTo(1);
@@ -195,11 +202,11 @@ class SimNetworkTest {
         SimServer primary = network.addServer("db1", Flavor.MYSQL);
         SimServer replica = addReplica("db2", primary);
         client.writeEvery(Duration.ofMillis(100));
-        world.sleep(SECOND);
+        worldTasks.sleep(SECOND);
 
         primary.hang();
         replica.setReadOnly(false);
-        world.sleep(Duration.ofSeconds(10));
+        worldTasks.sleep(Duration.ofSeconds(10));
 
         List<Write> writes = network.writes();
         assertThat(writes)
@@ -213,12 +220,12 @@ class SimNetworkTest {
     void anUnchangedServerReusesItsProbeResult() throws ServerException {
         SimServer server = network.addServer("db1", Flavor.MYSQL);
         SimGateway gateway = gateways.forProbing(server.key());
-        Instance first = gateway.probeNow().get();
-        assertThat(gateway.probeNow().get()).isSameAs(first);
+        Instance firstProbeResult = gateway.probeNow().get();
+        assertThat(gateway.probeNow().get()).isSameAs(firstProbeResult);
 
         client.write(server);
 
-        assertThat(gateway.probeNow().get().gtid()).isNotEqualTo(first.gtid());
+        assertThat(gateway.probeNow().get().gtid()).isNotEqualTo(firstProbeResult.gtid());
     }
 
     @Test
@@ -234,7 +241,7 @@ class SimNetworkTest {
     /** The model advances lazily, so the result must not depend on how often a test reads the model. */
     @ParameterizedTest
     @EnumSource
-    void randomFaultsReplayExactlyAndLoseNothingOnceTheyEnd(Flavor flavor) {
+    void aRunWithRandomFaultsIsReproducibleAndLosesNoAcknowledgedWrite(Flavor flavor) {
         for (long seed = 0; seed < 20; seed++) {
             assertThat(runWithFaults(flavor, seed, true))
                     .as("seed " + seed)
@@ -244,7 +251,7 @@ class SimNetworkTest {
 
     private static List<String> runWithFaults(Flavor flavor, long seed, boolean readsBetweenFaults) {
         try (EventLoop loop = new EventLoop(seed)) {
-            SimNetwork network = new SimNetwork(loop.world(), seed);
+            SimNetwork network = new SimNetwork(loop.environmentTasks(), seed);
             List<String> trace = new ArrayList<>();
             network.onEvent(trace::add);
             SimServer primary = network.addServer("db0", flavor);
@@ -262,16 +269,16 @@ class SimNetworkTest {
             RandomGenerator random = new SplittableRandom(seed);
             for (int step = 0; step < 60; step++) {
                 injectFault(network, random);
-                loop.world().sleep(Duration.ofMillis(random.nextInt(500)));
+                loop.environmentTasks().sleep(Duration.ofMillis(random.nextInt(500)));
                 if (readsBetweenFaults) {
                     network.servers().forEach(SimServer::instance);
                 }
-                loop.world().sleep(Duration.ofMillis(random.nextInt(500)));
+                loop.environmentTasks().sleep(Duration.ofMillis(random.nextInt(500)));
             }
             client.stop();
             network.healAll();
-            network.servers().forEach(server -> recover(server, primary));
-            loop.world().sleep(Duration.ofMinutes(1));
+            network.servers().forEach(server -> resumeOrRestart(server, primary));
+            loop.environmentTasks().sleep(Duration.ofMinutes(1));
 
             for (SimServer server : network.servers()) {
                 assertThat(server.rows()).as("seed %d, %s", seed, server).isEqualTo(primary.rows());
@@ -280,7 +287,7 @@ class SimNetworkTest {
             assertThat(network.writes())
                     .filteredOn(Write::isAcknowledged)
                     .isNotEmpty()
-                    .allMatch(primary::has);
+                    .allMatch(primary::hasRowOf);
             trace.add(primary.rows().toString());
             return trace;
         }
@@ -294,11 +301,11 @@ class SimNetworkTest {
             case 2 -> server.hang();
             case 3 -> network.cut(server.name(), "db" + random.nextInt(4));
             case 4, 5 -> network.healAll();
-            default -> recover(server, network.servers().get(0));
+            default -> resumeOrRestart(server, network.servers().get(0));
         }
     }
 
-    private static void recover(SimServer server, SimServer primary) {
+    private static void resumeOrRestart(SimServer server, SimServer primary) {
         if (server.isRunning()) {
             server.resume();
         } else {
@@ -310,7 +317,7 @@ class SimNetworkTest {
         SimServer replica = network.addServer(host, source.flavor());
         replica.setReadOnly(true);
         replica.replicateFrom(source);
-        world.sleep(SECOND);
+        worldTasks.sleep(SECOND);
         return replica;
     }
 

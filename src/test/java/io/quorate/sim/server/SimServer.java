@@ -113,7 +113,7 @@ public final class SimServer {
         stopReplication(ReplicationThreads.BOTH);
         SourceChange.Positioning positioning =
                 isMariaDb() ? SourceChange.Positioning.MARIADB_GTID : SourceChange.Positioning.ORACLE_GTID;
-        onChannel(() -> {
+        runChannelStatement(() -> {
             channel.changeSource(new SourceChange(source.key, positioning, Optional.empty()));
             channel.user = REPLICATION_USER;
             channel.start(ReplicationThreads.BOTH, null);
@@ -121,20 +121,20 @@ public final class SimServer {
     }
 
     public void stopReplication(ReplicationThreads threads) {
-        onChannel(() -> channel.stop(threads, new StatementExecution()));
+        runChannelStatement(() -> channel.stop(threads, new StatementExecution()));
     }
 
     public void startReplication(ReplicationThreads threads) {
-        onChannel(() -> channel.start(threads, null));
+        runChannelStatement(() -> channel.start(threads, null));
     }
 
     /** An operator runs {@code RESET REPLICA ALL}. Both threads must be stopped. */
     public void resetReplication() {
-        onChannel(channel::reset);
+        runChannelStatement(channel::reset);
     }
 
-    private void onChannel(StatementExecution.Effect statement) {
-        runAsOperator(() -> channel.whenIdle(() -> {
+    private void runChannelStatement(StatementExecution.Effect statement) {
+        runAsOperator(() -> channel.runWhenIdle(() -> {
             try {
                 statement.apply();
             } catch (ServerException e) {
@@ -144,18 +144,18 @@ public final class SimServer {
     }
 
     /** On MySQL, also sets or clears {@code super_read_only}. */
-    public void setReadOnly(boolean isOn) {
+    public void setReadOnly(boolean isEnabled) {
         runAsOperator(
-                isOn
+                isEnabled
                         ? () -> commits.setReadOnly(true, Duration.ofDays(365), new StatementExecution())
                         : commits::makeWritable);
     }
 
     /** Inserts a row as an administrator who bypasses {@code read_only}. */
-    public Write commitErrant() {
+    public Write commitErrantTransaction() {
         network.eventQueue.advance();
         Write write = network.newWrite(this, null, null);
-        network.eventQueue.change(() -> receive(write));
+        network.eventQueue.applyChange(() -> receive(write));
         return write;
     }
 
@@ -163,13 +163,13 @@ public final class SimServer {
     public void purgeBinaryLogs() {
         runAsOperator(() -> {
             flushBinlog();
-            purgeBinlogTo(storage.binlog.current());
+            purgeBinlogTo(storage.binlog.currentFile());
         });
     }
 
     /** Makes each commit wait for one acknowledgement, at the wait point {@code AFTER_SYNC}. */
     public void enableSemiSyncSource(Duration timeout) {
-        network.eventQueue.change(() -> {
+        network.eventQueue.applyChange(() -> {
             startsAsSemiSyncSource = true;
             setSemiSyncTimeout(timeout);
             commits.setSemiSyncEnabled(true);
@@ -178,7 +178,7 @@ public final class SimServer {
 
     /** Does not enable semi-sync. The default is ten seconds. */
     public void setSemiSyncTimeout(Duration timeout) {
-        network.eventQueue.change(() -> {
+        network.eventQueue.applyChange(() -> {
             configuredSemiSync = new SemiSyncSettings(timeout, 1, true, true);
             commits.semiSync = configuredSemiSync;
         });
@@ -186,7 +186,7 @@ public final class SimServer {
 
     /** Unlike {@code SET GLOBAL}, this also restarts a running I/O thread, so that the setting takes effect. */
     public void enableSemiSyncReplica() {
-        network.eventQueue.change(() -> {
+        network.eventQueue.applyChange(() -> {
             startsAsSemiSyncReplica = true;
             channel.receiver.isSemiSyncEnabled = true;
         });
@@ -198,67 +198,67 @@ public final class SimServer {
 
     /** Sets how long the SQL thread takes per transaction, starting with the next transaction. */
     public void setApplyTime(Duration perTransaction) {
-        network.eventQueue.change(() -> channel.applier.applyTime = perTransaction);
+        network.eventQueue.applyChange(() -> channel.applier.applyTime = perTransaction);
     }
 
     /** {@code SOURCE_DELAY}. */
     public void setSqlDelay(Duration delay) {
-        network.eventQueue.change(() -> channel.applier.delay = delay);
+        network.eventQueue.applyChange(() -> channel.applier.delay = delay);
     }
 
     /** Sets {@code replica_net_timeout} for the next connection, and the heartbeat period to half of it. */
     public void setNetTimeout(Duration timeout) {
-        network.eventQueue.change(() -> {
+        network.eventQueue.applyChange(() -> {
             configuredNetTimeout = timeout.toSeconds();
             netTimeout = configuredNetTimeout;
-            channel.receiver.heartbeat = timeout.dividedBy(2);
+            channel.receiver.heartbeatPeriod = timeout.dividedBy(2);
         });
     }
 
     /** {@code SOURCE_CONNECT_RETRY}. */
     public void setConnectRetry(Duration interval) {
-        network.eventQueue.change(() -> channel.receiver.connectRetry = interval);
+        network.eventQueue.applyChange(() -> channel.receiver.connectRetry = interval);
     }
 
     public void setLocation(ServerLocation location) {
-        network.eventQueue.change(() -> serverLocation = location);
+        network.eventQueue.applyChange(() -> serverLocation = location);
     }
 
     /** The result of {@code DetectPromotionRuleQuery}. */
     public void setPromotionRule(PromotionRule rule) {
-        network.eventQueue.change(() -> promotionRule = Optional.of(rule));
+        network.eventQueue.applyChange(() -> promotionRule = Optional.of(rule));
     }
 
     public void setClusterAlias(String alias) {
-        network.eventQueue.change(() -> clusterAlias = alias);
+        network.eventQueue.applyChange(() -> clusterAlias = alias);
     }
 
     /** Sets whether replication starts with the server. False corresponds to {@code skip_replica_start}. */
-    public void setStartsReplication(boolean isOn) {
-        startsReplication = isOn;
+    public void setStartsReplication(boolean isEnabled) {
+        startsReplication = isEnabled;
     }
 
     /** Sets what probes report for {@code sync_binlog} and {@code innodb_flush_log_at_trx_commit}. */
-    public void setDurable(boolean isOn) {
-        network.eventQueue.change(() -> isDurable = isOn);
+    public void setDurable(boolean isEnabled) {
+        network.eventQueue.applyChange(() -> isDurable = isEnabled);
     }
 
     /** With {@code relay_log_recovery}, a restart deletes the relay log. */
-    public void setRelayLogRecovery(boolean isOn) {
-        network.eventQueue.change(() -> hasRelayLogRecovery = isOn);
+    public void setRelayLogRecovery(boolean isEnabled) {
+        network.eventQueue.applyChange(() -> hasRelayLogRecovery = isEnabled);
     }
 
     /** MariaDB's {@code gtid_strict_mode}; on by default. */
-    public void setGtidStrictMode(boolean isOn) {
-        network.eventQueue.change(() -> isGtidStrict = isOn);
+    public void setGtidStrictMode(boolean isEnabled) {
+        network.eventQueue.applyChange(() -> isGtidStrict = isEnabled);
     }
 
     private void runAsOperator(Runnable statement) {
-        network.eventQueue.change(() -> {
+        network.eventQueue.applyChange(() -> {
             if (!isRunning()) {
                 throw new IllegalStateException(key + " is down");
             }
-            run(statement);
+            runOrDefer(statement);
         });
     }
 
@@ -274,9 +274,9 @@ public final class SimServer {
         endProcess(Status.POWERED_OFF);
     }
 
-    private void endProcess(Status next) {
+    private void endProcess(Status newStatus) {
         network.changeReachability(() -> {
-            status = next;
+            status = newStatus;
             incarnation++;
             deferredActions.clear();
             unreadWrites.forEach(write -> write.end(Write.State.UNKNOWN));
@@ -284,10 +284,10 @@ public final class SimServer {
             commits.crash();
             channel.crash();
         });
-        List<Connection> closed = List.copyOf(disconnectWatchers);
+        List<Connection> closedConnections = List.copyOf(disconnectWatchers);
         disconnectWatchers.clear();
         if (hasPower()) {
-            closed.forEach(Connection::closedByServer);
+            closedConnections.forEach(Connection::onClosedByServer);
         }
     }
 
@@ -301,7 +301,7 @@ public final class SimServer {
         network.changeReachability(() -> {
             if (isHung()) {
                 status = Status.RUNNING;
-                deferredActions.forEach(action -> after(0, action));
+                deferredActions.forEach(action -> schedule(0, action));
                 deferredActions.clear();
             }
         });
@@ -312,19 +312,19 @@ public final class SimServer {
      * {@code sync_binlog}. A replica also loses its relay log.
      */
     public void loseBinlogTail(int transactions) {
-        whileDown(() -> {
-            if (storage.loseTail(transactions)) {
+        changeWhileDown(() -> {
+            if (storage.loseLastTransactions(transactions)) {
                 channel.purgeRelayLog();
             }
         });
     }
 
     public void loseRelayLog() {
-        whileDown(channel::purgeRelayLog);
+        changeWhileDown(channel::purgeRelayLog);
     }
 
     public void start(boolean writable) {
-        whileDown(() -> {
+        changeWhileDown(() -> {
             status = Status.RUNNING;
             startedAt = now();
             storage.binlog.rotate();
@@ -346,7 +346,7 @@ public final class SimServer {
         });
     }
 
-    private void whileDown(Runnable change) {
+    private void changeWhileDown(Runnable change) {
         if (isRunning()) {
             throw new IllegalStateException(key + " is running");
         }
@@ -438,14 +438,14 @@ public final class SimServer {
     }
 
     /** Whether the table has the write's row. */
-    public boolean has(Write write) {
+    public boolean hasRowOf(Write write) {
         network.eventQueue.advance();
         return Long.valueOf(write.id()).equals(storage.rows.get(write.row()));
     }
 
     /** Whether the write is in the table or in the relay log. */
     public boolean hasReceived(Write write) {
-        return has(write)
+        return hasRowOf(write)
                 || channel.relayLog.stream()
                         .anyMatch(entry -> write.equals(entry.transaction().write()));
     }
@@ -493,7 +493,7 @@ public final class SimServer {
     }
 
     /** Schedules work of this process. The work waits while the process hangs, and is dropped if the process ends. */
-    void after(long nanos, Runnable action) {
+    void schedule(long nanos, Runnable action) {
         int expectedIncarnation = incarnation;
         network.eventQueue.after(nanos, () -> {
             if (incarnation == expectedIncarnation && isHung()) {
@@ -505,7 +505,7 @@ public final class SimServer {
     }
 
     /** Runs the work at once, or when the hung process resumes. */
-    void run(Runnable action) {
+    void runOrDefer(Runnable action) {
         if (isHung()) {
             deferredActions.add(action);
         } else {
@@ -541,14 +541,16 @@ public final class SimServer {
                         .orElse(Integer.MAX_VALUE));
     }
 
-    ServerException error(int number, String message) {
+    ServerException error(int errorNumber, String message) {
         return exception(
-                ProbeFailure.Kind.SERVER_ERROR, number, key + " answered with error " + number + ": " + message);
+                ProbeFailure.Kind.SERVER_ERROR,
+                errorNumber,
+                key + " answered with error " + errorNumber + ": " + message);
     }
 
-    static ServerException exception(ProbeFailure.Kind kind, int number, String message) {
+    static ServerException exception(ProbeFailure.Kind kind, int errorNumber, String message) {
         return new ServerException(
-                new ProbeFailure(kind, message, false), number, new IllegalStateException("simulated"));
+                new ProbeFailure(kind, message, false), errorNumber, new IllegalStateException("simulated"));
     }
 
     void trace(String event) {

@@ -13,8 +13,8 @@ final class SimServerFixture implements ContractServerFixture {
 
     private final Flavor flavor;
     private final EventLoop loop = new EventLoop(1);
-    private final Tasks background = loop.newProcess("background");
-    private SimNetwork network = new SimNetwork(loop.world(), 1);
+    private final Tasks backgroundTasks = loop.newProcess("background");
+    private SimNetwork network = new SimNetwork(loop.environmentTasks(), 1);
 
     SimServerFixture(Flavor flavor) {
         this.flavor = flavor;
@@ -27,17 +27,17 @@ final class SimServerFixture implements ContractServerFixture {
 
     @Override
     public Tasks tasks() {
-        return loop.world();
+        return loop.environmentTasks();
     }
 
     @Override
     public <T> CompletableFuture<T> fork(Supplier<T> work) {
-        return background.fork(work);
+        return backgroundTasks.fork(work);
     }
 
     @Override
     public ServerGateways gateways() {
-        return network.gateways("node", background);
+        return network.gateways("node", backgroundTasks);
     }
 
     @Override
@@ -51,7 +51,7 @@ final class SimServerFixture implements ContractServerFixture {
 
     @Override
     public void reset() {
-        network = new SimNetwork(loop.world(), 1);
+        network = new SimNetwork(loop.environmentTasks(), 1);
         for (int i = 0; i < SERVER_COUNT; i++) {
             network.addServer("db" + i, flavor);
         }

@@ -12,7 +12,7 @@ import java.util.Optional;
 record SimSessions(Connection connection) implements Clients {
 
     @Override
-    public List<BusyClient> busy(Duration minAge) throws ServerException {
+    public List<BusyClient> listBusyClients(Duration minAge) throws ServerException {
         return connection.read(server -> server.commits.waitingClients(minAge));
     }
 
@@ -29,10 +29,12 @@ record SimSessions(Connection connection) implements Clients {
 
     @Override
     public int disconnect() throws ServerException {
-        int[] killed = {0};
+        int[] killedCount = {0};
         connection.change(
-                Statement.Kind.KILL_CLIENTS, "KILL all clients", server -> killed[0] = server.commits.killClients());
-        return killed[0];
+                Statement.Kind.KILL_CLIENTS,
+                "KILL all clients",
+                server -> killedCount[0] = server.commits.killClients());
+        return killedCount[0];
     }
 
     @Override
@@ -46,7 +48,7 @@ record SimSessions(Connection connection) implements Clients {
     }
 
     @Override
-    public Optional<Blockage> blockage(boolean hasBacklog) throws ServerException {
+    public Optional<Blockage> findBlockage(boolean hasBacklog) throws ServerException {
         // The JDBC gateway confirms a blockage with a second read.
         return connection.call(connection.callTimeout, () -> {
             connection.await(Duration.ofMillis(120), server -> blockage(server).isEmpty());
@@ -58,6 +60,6 @@ record SimSessions(Connection connection) implements Clients {
         if (server.channel.isStopping()) {
             return Optional.of(Blockage.STOP_PENDING);
         }
-        return server.channel.applier.waitsForSemiSync() ? Optional.of(Blockage.SEMI_SYNC_WAIT) : Optional.empty();
+        return server.channel.applier.isWaitingForSemiSync() ? Optional.of(Blockage.SEMI_SYNC_WAIT) : Optional.empty();
     }
 }

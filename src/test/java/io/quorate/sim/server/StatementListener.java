@@ -4,5 +4,5 @@ package io.quorate.sim.server;
 public interface StatementListener {
 
     /** Runs on the caller's task and must not block. If this method throws, the statement has no effect. */
-    StatementOutcome before(Statement statement);
+    StatementOutcome beforeStatement(Statement statement);
 }

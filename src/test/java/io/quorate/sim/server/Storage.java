@@ -14,7 +14,7 @@ final class Storage {
     /** Maps each row to the ID of the write that inserted it. */
     final Map<Long, Long> rows = new HashMap<>();
     /** MySQL's {@code gtid_executed}. */
-    private final Gtids committed;
+    private final Gtids committedGtids;
     /** MariaDB's {@code gtid_slave_pos}. */
     private @Nullable TransactionId slavePos;
     /** MariaDB's next sequence number is higher than this value and than every number in its binary log. */
@@ -24,15 +24,15 @@ final class Storage {
         this.flavor = flavor;
         this.serverId = serverId;
         this.binlog = new Binlog(flavor);
-        this.committed = new Gtids(flavor);
+        this.committedGtids = new Gtids(flavor);
     }
 
     TransactionId nextId() {
         return new TransactionId(
                 serverId,
                 flavor == Flavor.MYSQL
-                        ? binlog.loggedGtids.lowestUnused(serverId)
-                        : Math.max(sequenceFloor, binlog.loggedGtids.highest()) + 1);
+                        ? binlog.loggedGtids.lowestUnusedSequence(serverId)
+                        : Math.max(sequenceFloor, binlog.loggedGtids.highestSequence()) + 1);
     }
 
     /** Makes a logged transaction visible. Repeating this has no effect. */
@@ -41,26 +41,26 @@ final class Storage {
         if (write != null) {
             rows.put(write.row(), write.id());
         }
-        committed.add(transaction.id());
+        committedGtids.add(transaction.id());
         if (isReplicated) {
             slavePos = transaction.id();
         }
     }
 
     /** Removes the last transactions from the binary log and the table. Returns whether any had been replicated. */
-    boolean loseTail(int count) {
+    boolean loseLastTransactions(int count) {
         boolean wasReplicated = false;
         for (int i = 0; i < count; i++) {
-            Binlog.Entry lost = binlog.removeLast().orElse(null);
-            if (lost == null) {
+            Binlog.Entry lostEntry = binlog.removeLast().orElse(null);
+            if (lostEntry == null) {
                 break;
             }
-            Write write = lost.transaction().write();
+            Write write = lostEntry.transaction().write();
             if (write != null) {
                 rows.remove(write.row());
             }
-            committed.remove(lost.transaction().id());
-            if (lost.isReplicated()) {
+            committedGtids.remove(lostEntry.transaction().id());
+            if (lostEntry.isReplicated()) {
                 wasReplicated = true;
                 slavePos = binlogPos();
                 sequenceFloor = 0;
@@ -71,17 +71,17 @@ final class Storage {
 
     void resetBinlog() {
         binlog.reset();
-        committed.clear();
+        committedGtids.clear();
         sequenceFloor = 0;
     }
 
-    void addPurged(Gtids purged) {
-        binlog.addPurged(purged);
-        committed.addAll(purged);
+    void addPurged(Gtids purgedGtids) {
+        binlog.addPurged(purgedGtids);
+        committedGtids.addAll(purgedGtids);
     }
 
-    Gtids committed() {
-        return committed;
+    Gtids committedGtids() {
+        return committedGtids;
     }
 
     @Nullable
@@ -105,15 +105,15 @@ final class Storage {
     /** See {@link io.quorate.model.GtidState#executed()}. MariaDB includes commits that wait for semi-sync. */
     GtidSet executed() {
         if (flavor == Flavor.MYSQL) {
-            return committed.toSet();
+            return committedGtids.toSet();
         }
-        GtidSet state = binlog.loggedGtids.toSet();
-        TransactionId logged = binlogPos();
-        boolean hasLaterLocalTransaction = logged != null
-                && logged.serverId() == serverId
-                && (slavePos == null || logged.sequence() > slavePos.sequence());
+        GtidSet binlogState = binlog.loggedGtids.toSet();
+        TransactionId lastLoggedId = binlogPos();
+        boolean hasLaterLocalTransaction = lastLoggedId != null
+                && lastLoggedId.serverId() == serverId
+                && (slavePos == null || lastLoggedId.sequence() > slavePos.sequence());
         return (slavePos == null || hasLaterLocalTransaction || binlog.loggedGtids.contains(slavePos))
-                ? state
-                : state.union(slavePos.toSet(flavor));
+                ? binlogState
+                : binlogState.union(slavePos.toSet(flavor));
     }
 }

@@ -25,7 +25,7 @@ public final class Write {
     private final @Nullable String client;
     private State state = State.PENDING;
     private @Nullable Transaction transaction;
-    private boolean wasReplicaAcknowledged;
+    private boolean wasAcknowledgedByReplicas;
     private long acknowledgedAt;
     private final List<String> receivers = new ArrayList<>();
 
@@ -61,14 +61,15 @@ public final class Write {
     }
 
     /** Whether the client got its acknowledgement after enough semi-sync replicas had acknowledged the write. */
-    public boolean wasReplicaAcknowledged() {
-        return isAcknowledged() && wasReplicaAcknowledged;
+    public boolean wasAcknowledgedByReplicas() {
+        return isAcknowledged() && wasAcknowledgedByReplicas;
     }
 
     /** Empty unless the write has reached the binary log. */
     public Optional<GtidSet> gtid() {
         server.network.eventQueue.advance();
-        return Optional.ofNullable(transaction).map(logged -> logged.id().toSet(server.flavor()));
+        return Optional.ofNullable(transaction)
+                .map(loggedTransaction -> loggedTransaction.id().toSet(server.flavor()));
     }
 
     /** When the write reached the binary log. */
@@ -91,7 +92,7 @@ public final class Write {
         return List.copyOf(receivers);
     }
 
-    void receivedBy(SimServer replica) {
+    void markReceivedBy(SimServer replica) {
         if (state == State.PENDING && !receivers.contains(replica.name())) {
             receivers.add(replica.name());
         }
@@ -105,12 +106,12 @@ public final class Write {
         return client == null || !server.network.isCut(client, server.name());
     }
 
-    void markLogged(Transaction logged) {
-        transaction = logged;
+    void markLogged(Transaction loggedTransaction) {
+        transaction = loggedTransaction;
     }
 
-    void markCommitted(boolean isReplicaAcknowledged) {
-        wasReplicaAcknowledged = isReplicaAcknowledged;
+    void markCommitted(boolean isAcknowledgedByReplicas) {
+        wasAcknowledgedByReplicas = isAcknowledgedByReplicas;
         acknowledgedAt = server.now();
         end(canReachServer() ? State.ACKNOWLEDGED : State.UNKNOWN);
     }

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
 
 class HealthChecksTest {
 
-    private static final HealthProblem HUNG = new HealthProblem(Code.HOOKS_CANNOT_START, "hung");
+    private static final HealthProblem HUNG_ATTEMPT_PROBLEM = new HealthProblem(Code.HOOKS_CANNOT_START, "hung");
 
     private final List<CompletableFuture<Void>> attempts = new ArrayList<>();
-    private final RepeatedTrial trial = new RepeatedTrial(HUNG, 10, 30, () -> {
+    private final RepeatedAttemptCheck repeatedCheck = new RepeatedAttemptCheck(HUNG_ATTEMPT_PROBLEM, 10, 30, () -> {
         attempts.add(new CompletableFuture<>());
         return attempts.get(attempts.size() - 1);
     });
@@ -41,30 +41,30 @@ class HealthChecksTest {
 
     @Test
     void aHungAttemptFailsTheCheckAndIsNotRepeated() {
-        assertThat(tick(trial, 30)).isEmpty();
-        assertThat(tick(trial, 100)).contains(HUNG);
+        assertThat(tick(repeatedCheck, 30)).isEmpty();
+        assertThat(tick(repeatedCheck, 100)).contains(HUNG_ATTEMPT_PROBLEM);
         assertThat(attempts).hasSize(1);
         attempts.get(0).complete(null);
-        assertThat(trial.tick()).isEmpty();
+        assertThat(repeatedCheck.tick()).isEmpty();
     }
 
     @Test
-    void onlyASecondFailureInARowCounts() {
-        trial.tick();
+    void theCheckFailsOnlyAfterTwoConsecutiveFailedAttempts() {
+        repeatedCheck.tick();
         attempts.get(0).completeExceptionally(new IllegalStateException("no\nshell"));
-        assertThat(trial.tick()).isEmpty();
+        assertThat(repeatedCheck.tick()).isEmpty();
         attempts.get(1).completeExceptionally(new IllegalStateException("no\nshell"));
-        assertThat(tick(trial, 3)).contains(new HealthProblem(Code.HOOKS_CANNOT_START, "no shell"));
+        assertThat(tick(repeatedCheck, 3)).contains(new HealthProblem(Code.HOOKS_CANNOT_START, "no shell"));
         attempts.get(2).complete(null);
-        assertThat(tick(trial, 9)).isEmpty();
+        assertThat(tick(repeatedCheck, 9)).isEmpty();
         assertThat(attempts).hasSize(3);
     }
 
     @Test
     void theRaftLogIsStalledOnlyIfEntriesWaitAndNoneIsApplied() {
-        AtomicLong applied = new AtomicLong();
+        AtomicLong appliedIndex = new AtomicLong();
         assertThat(tick(new LogProgressCheck(() -> new LogProgress(5, 5)), 100)).isEmpty();
-        assertThat(tick(new LogProgressCheck(() -> new LogProgress(applied.incrementAndGet(), 1000)), 100))
+        assertThat(tick(new LogProgressCheck(() -> new LogProgress(appliedIndex.incrementAndGet(), 1000)), 100))
                 .isEmpty();
 
         AtomicReference<LogProgress> progress = new AtomicReference<>(new LogProgress(5, 6));
@@ -76,21 +76,21 @@ class HealthChecksTest {
     }
 
     @Test
-    void nodesExchangeTheirProblemsAndAnOlderNodeStillAnswers() {
+    void nodesExchangeHealthProblemsAndFallBackToTheLegacyTopicForAnOlderRelease() {
         Map<String, PeerChannel.Handler> handlers = new HashMap<>();
-        MemberStatus other = FakeNodeCluster.ofThree().status().members().get(1);
+        MemberStatus otherMember = FakeNodeCluster.ofThree().status().members().get(1);
         PeerReports reports = PeerReports.serve(new Loopback(handlers));
-        reports.exchange(List.of(HUNG), List.of(other), true);
-        assertThat(reports.of(other).problems()).contains(List.of(HUNG));
+        reports.exchange(List.of(HUNG_ATTEMPT_PROBLEM), List.of(otherMember), true);
+        assertThat(reports.of(otherMember).problems()).contains(List.of(HUNG_ATTEMPT_PROBLEM));
 
         handlers.clear();
         handlers.put(PeerReports.LEGACY_TOPIC, request -> CompletableFuture.completedFuture(new byte[0]));
-        reports.exchange(List.of(), List.of(other), true);
-        assertThat(reports.of(other)).isEqualTo(new MemberReports.Report(true, Optional.empty()));
+        reports.exchange(List.of(), List.of(otherMember), true);
+        assertThat(reports.of(otherMember)).isEqualTo(new MemberReports.Report(true, Optional.empty()));
 
         handlers.clear();
-        reports.exchange(List.of(), List.of(other), true);
-        assertThat(reports.of(other).answers()).isFalse();
+        reports.exchange(List.of(), List.of(otherMember), true);
+        assertThat(reports.of(otherMember).isReachable()).isFalse();
     }
 
     /** Answers each request with the node's own handlers. */
@@ -113,7 +113,7 @@ class HealthChecksTest {
         }
 
         @Override
-        public void serve(String topic, PeerChannel.Handler handler) {
+        public void registerHandler(String topic, PeerChannel.Handler handler) {
             handlers.put(topic, handler);
         }
     }

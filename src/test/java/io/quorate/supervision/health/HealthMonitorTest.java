@@ -39,16 +39,16 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
     void anUnhealthyLeaderTransfersLeadershipToAHealthyNode(Code code) {
         setLocalProblem(code);
         setReport("n2", Code.HOOKS_CANNOT_START);
-        tick(HandOverPolicy.UNABLE_TICKS);
+        tick(LeadershipTransferPolicy.CANNOT_FAIL_OVER_TICKS);
         assertThat(raftCluster.calls).containsExactly("transfer to n3");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"PROBES_LATE", "LOG_OUTPUT_BLOCKED", "CLOCK_SKEW"})
-    void aWarningIsOnlyReported(Code code) {
+    void aWarningIsReportedButCausesNoLeadershipTransfer(Code code) {
         setLocalProblem(code);
         tick(MANY_TICKS);
-        assertThat(codes()).containsExactly(code);
+        assertThat(problemCodes()).containsExactly(code);
         assertThat(monitor.problems()).noneMatch(HealthProblem::preventsRequests);
         assertThat(raftCluster.calls).isEmpty();
     }
@@ -67,7 +67,7 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
     void aFailedTransferIsRepeatedWithTheNextNode() {
         raftCluster.failWith(new IllegalStateException("refused"));
         setLocalProblem(Code.PROBES_STALLED);
-        tick(HandOverPolicy.UNABLE_TICKS + HandOverPolicy.RETRY_TICKS);
+        tick(LeadershipTransferPolicy.CANNOT_FAIL_OVER_TICKS + LeadershipTransferPolicy.RETRY_TICKS);
         assertThat(raftCluster.calls).containsExactly("transfer to n2", "transfer to n3");
     }
 
@@ -75,21 +75,21 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
     void aRecoveryDelaysTheTransferOnlyBriefly() {
         isRecovering = true;
         setLocalProblem(Code.HOOKS_CANNOT_START);
-        tick(HandOverPolicy.RECOVERY_TICKS - 1);
+        tick(LeadershipTransferPolicy.RECOVERY_TICKS - 1);
         assertThat(raftCluster.calls).isEmpty();
         tick(1);
         assertThat(raftCluster.calls).hasSize(1);
     }
 
     @Test
-    void aDeadMemberCausesNoTransferWhileItLeavesOrReturns() {
+    void aMemberThatFailsAndReturnsCausesNoLeadershipTransfer() {
         tick(1);
         assertThat(monitor.health().survivableFailures()).isEqualTo(1);
         kill("n3");
         tick(MemberChecks.UNREACHABLE_TICKS + 10);
         setReport("n2", Code.MEMBER_UNREACHABLE);
         tick(MANY_TICKS);
-        assertThat(codes()).containsExactly(Code.MEMBER_UNREACHABLE);
+        assertThat(problemCodes()).containsExactly(Code.MEMBER_UNREACHABLE);
         assertThat(monitor.health().survivableFailures()).isZero();
         assertThat(monitor.health().canFailOver()).isTrue();
 
@@ -97,34 +97,34 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
         tick(10);
         makeAllNodesHealthy();
         tick(MANY_TICKS);
-        assertThat(codes()).isEmpty();
+        assertThat(problemCodes()).isEmpty();
         assertThat(raftCluster.calls).isEmpty();
     }
 
     @Test
-    void transfersAfterTheRecoveryIfOnlyTheLeaderCannotReachAMember() {
+    void transfersLeadershipAfterTheRecoveryIfOnlyTheLeaderCannotReachAMember() {
         kill("n3");
         isRecovering = true;
         tick(MANY_TICKS);
         assertThat(raftCluster.calls).isEmpty();
         isRecovering = false;
-        tick(HandOverPolicy.DISCONNECTED_TICKS);
+        tick(LeadershipTransferPolicy.DISCONNECTED_TICKS);
         assertThat(raftCluster.calls).containsExactly("transfer to n2");
     }
 
     @Test
-    void transfersToANodeOfAnOlderReleaseOnlyIfTheLeaderIsUnhealthy() {
+    void transfersLeadershipToANodeOfAnOlderReleaseOnlyIfTheLeaderIsUnhealthy() {
         reports.put("n2", new Report(true, Optional.empty()));
         kill("n3");
         tick(MANY_TICKS);
         assertThat(raftCluster.calls).isEmpty();
         setLocalProblem(Code.HOOKS_CANNOT_START);
-        tick(HandOverPolicy.UNABLE_TICKS);
+        tick(LeadershipTransferPolicy.CANNOT_FAIL_OVER_TICKS);
         assertThat(raftCluster.calls).containsExactly("transfer to n2");
     }
 
     @Test
-    void aFollowerTransfersNothing() {
+    void anUnhealthyFollowerRequestsNoLeadershipTransfer() {
         raftCluster.ledBy("n2");
         setLocalProblem(Code.HOOKS_CANNOT_START);
         tick(MANY_TICKS);
@@ -135,12 +135,12 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
     void withoutALeaderNoFailoverIsPossible() {
         raftCluster.withoutLeader();
         tick(MemberChecks.LEADERLESS_TICKS);
-        assertThat(codes()).containsExactly(Code.NO_LEADER);
+        assertThat(problemCodes()).containsExactly(Code.NO_LEADER);
         assertThat(monitor.health().canFailOver()).isFalse();
     }
 
     @Test
-    void aNodeWithoutHooksStillCountsForTheQuorum() {
+    void aNodeThatCannotStartHooksStillCountsTowardsTheQuorum() {
         setReport("n3", Code.HOOKS_CANNOT_START);
         assertThat(monitor.health().survivableFailures()).isEqualTo(1);
         setReport("n2", Code.HOOKS_CANNOT_START);
@@ -170,7 +170,7 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
     }
 
     private void setActive(String id, boolean isActive) {
-        raftCluster.put(id, id + ":10008", "http://" + id, isActive);
+        raftCluster.putMember(id, id + ":10008", "http://" + id, isActive);
     }
 
     private void tick(int times) {
@@ -179,7 +179,7 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
         }
     }
 
-    private List<Code> codes() {
+    private List<Code> problemCodes() {
         return monitor.problems().stream().map(HealthProblem::code).toList();
     }
 
@@ -199,10 +199,10 @@ class HealthMonitorTest implements HealthMonitor.Host, MemberReports {
     }
 
     @Override
-    public void exchange(List<HealthProblem> problems, List<MemberStatus> others, boolean isUrgent) {}
+    public void exchange(List<HealthProblem> problems, List<MemberStatus> otherMembers, boolean isUrgent) {}
 
     @Override
-    public Report of(MemberStatus other) {
-        return reports.getOrDefault(other.id(), Report.NONE);
+    public Report of(MemberStatus member) {
+        return reports.getOrDefault(member.id(), Report.NONE);
     }
 }

@@ -69,17 +69,17 @@ class IsolationFencingTest {
         "quorum is intact, true, true, db2 db3, east, true",
         "primary in another data center, true, false, db2 db3 db4, west, true"
     })
-    void fencesOnlyALocalPrimaryThatIsCutOff(
+    void fencesOnlyAnIsolatedPrimaryInTheLocalDataCenter(
             String name,
-            boolean policy,
-            boolean quorum,
+            boolean isFencingEnabled,
+            boolean keepsQuorum,
             String unreachableServers,
             String dataCenter,
             boolean staysWritable) {
-        fencesIsolatedPrimary = policy;
+        fencesIsolatedPrimary = isFencingEnabled;
         IsolationGuard guard = guard(dataCenter);
         guard.tick();
-        hasQuorum = quorum;
+        hasQuorum = keepsQuorum;
         Stream.of(unreachableServers.split(" "))
                 .forEach(server -> servers.server(server).makeUnreachable());
 
@@ -95,8 +95,8 @@ class IsolationFencingTest {
         "dc=west unreachable failing=60s, true",
         "dc=west unreachable failing=10s, false"
     })
-    void doesNotFenceIfTheReplicasWereAlreadyDown(String replica, boolean staysWritable) {
-        topology = Topologies.parse("db1 primary dc=east\n+ db2 " + replica);
+    void doesNotFenceIfTheReplicasWereAlreadyDown(String replicaFlags, boolean staysWritable) {
+        topology = Topologies.parse("db1 primary dc=east\n+ db2 " + replicaFlags);
         servers = FakeServers.of(topology);
         IsolationGuard guard = guard("east");
         guard.tick();
@@ -139,7 +139,7 @@ class IsolationFencingTest {
 
         assertThat(primary().calls())
                 .containsSubsequence("setReadOnly true", "setSemiSyncSource true", "setReadOnly false");
-        assertThat(log.state().notes().tags()).isEmpty();
+        assertThat(log.state().metadata().tags()).isEmpty();
     }
 
     @ParameterizedTest
@@ -153,7 +153,7 @@ class IsolationFencingTest {
             case "failover" -> new PastRecoveries(log).addCompleted("db1", "db2");
             case "promotion by SQL" -> promoteBySql();
             case "not the leader" -> log.loseLeadership();
-            case "damaged file" -> Files.writeString(file(), "db1\\:3306=\\uZZ");
+            case "damaged file" -> Files.writeString(fencesFile(), "db1\\:3306=\\uZZ");
             default -> {}
         }
 
@@ -165,35 +165,36 @@ class IsolationFencingTest {
     @Test
     void dropsAFenceRecordIfThePrimaryHasWrittenSince() throws ServerException {
         servers.forOperations(PRIMARY).setReadOnly(true, true);
-        new UnreportedFences(file()).put(PRIMARY, new IsolationFence("older.000001:4", false));
+        new UnreportedFences(fencesFile()).put(PRIMARY, new IsolationFence("older.000001:4", false));
 
         healAndRestart();
 
         assertThat(primary().isWritable()).isFalse();
-        assertThat(log.state().notes().tags()).isEmpty();
+        assertThat(log.state().metadata().tags()).isEmpty();
     }
 
     @Test
     void thePrimaryIsLockedWhileItIsMadeWritable() {
         isolate();
-        List<InstanceKey> locked = new ArrayList<>();
+        List<InstanceKey> lockedServers = new ArrayList<>();
         primary()
-                .before(
+                .beforeCall(
                         "setReadOnly",
-                        () -> locked.addAll(log.state().notes().maintenances().keySet()));
+                        () -> lockedServers.addAll(
+                                log.state().metadata().maintenances().keySet()));
 
         healAndRestart();
 
-        assertThat(locked).containsExactly(PRIMARY);
+        assertThat(lockedServers).containsExactly(PRIMARY);
         assertThat(primary().isWritable()).isTrue();
-        assertThat(log.state().notes().maintenances()).isEmpty();
+        assertThat(log.state().metadata().maintenances()).isEmpty();
     }
 
     @Test
-    void anOperationThatLocksThePrimaryDuringTheCheckKeepsItReadOnly() {
+    void thePrimaryStaysReadOnlyIfAnOperationLocksItDuringTheReleaseCheck() {
         isolate();
         primary()
-                .before(
+                .beforeCall(
                         "probe",
                         () -> log.propose(new MetadataChange.LockServers(
                                 new TreeSet<>(List.of(PRIMARY)), "ann", "clone", now, now.plusSeconds(30))));
@@ -201,7 +202,7 @@ class IsolationFencingTest {
         healAndRestart();
 
         assertThat(primary().isWritable()).isFalse();
-        assertThat(log.state().notes().tags()).containsKey(PRIMARY);
+        assertThat(log.state().metadata().tags()).containsKey(PRIMARY);
     }
 
     private void promoteBySql() throws ServerException {
@@ -234,10 +235,10 @@ class IsolationFencingTest {
                 dataCenter,
                 () -> List.of(topology),
                 () -> Optional.of(Duration.ZERO).filter(age -> hasQuorum),
-                file());
+                fencesFile());
     }
 
-    private Path file() {
+    private Path fencesFile() {
         return folder.resolve("fences");
     }
 

@@ -39,33 +39,33 @@ final class FakePeers {
     void advanceSeconds(int seconds) {
         Instant end = now.plusSeconds(seconds);
         while (now.isBefore(end)) {
-            now = now.plus(Peers.TICK);
+            now = now.plus(Peers.TICK_INTERVAL);
             nodes.stream().filter(node -> node.isUp).forEach(node -> node.peers.tick());
         }
     }
 
     final class FakeNode implements PeerChannel, Peers.Host {
         final Peers peers;
-        final List<Observation> offered = new ArrayList<>();
+        final List<Observation> receivedResults = new ArrayList<>();
         CompletableFuture<Observation> probeResult = new CompletableFuture<>();
         boolean isUp = true;
         boolean isReachable = true;
-        int yieldCount;
-        Duration clockAhead;
+        int leadershipTransferCount;
+        Duration clockSkew;
         Optional<Duration> clockShift = Optional.empty();
         private final int number;
         private final Map<String, PeerChannel.Handler> handlers = new HashMap<>();
 
         FakeNode(int number, PeerSettings settings) {
             this.number = number;
-            this.clockAhead = Duration.ofHours(number);
+            this.clockSkew = Duration.ofHours(number);
             peers = new Peers(
-                    this, this, () -> settings, (type, key, by, message) -> auditEvents.add(type), this::time);
+                    this, this, () -> settings, (type, key, actor, message) -> auditEvents.add(type), this::time);
             peers.serve();
         }
 
         Instant time() {
-            return now.plus(clockAhead);
+            return now.plus(clockSkew);
         }
 
         @Override
@@ -101,7 +101,7 @@ final class FakePeers {
         }
 
         @Override
-        public void serve(String topic, PeerChannel.Handler handler) {
+        public void registerHandler(String topic, PeerChannel.Handler handler) {
             handlers.put(topic, handler);
         }
 
@@ -117,7 +117,7 @@ final class FakePeers {
 
         @Override
         public void offer(Observation result) {
-            offered.add(result);
+            receivedResults.add(result);
         }
 
         @Override
@@ -127,7 +127,7 @@ final class FakePeers {
 
         @Override
         public boolean yieldLeadership() {
-            yieldCount++;
+            leadershipTransferCount++;
             return true;
         }
     }

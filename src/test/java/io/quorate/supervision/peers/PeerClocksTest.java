@@ -38,8 +38,8 @@ class PeerClocksTest {
     }
 
     @Test
-    void slowRepliesShowNoSkew() {
-        fakePeers.nodes.forEach(node -> node.clockAhead = Duration.ZERO);
+    void slowRepliesAreNotMistakenForClockSkew() {
+        fakePeers.nodes.forEach(node -> node.clockSkew = Duration.ZERO);
         fakePeers.advanceSeconds(2);
         fakePeers.replyDelay = Duration.ofSeconds(20);
         fakePeers.advanceSeconds(300);
@@ -50,12 +50,12 @@ class PeerClocksTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-2, 2})
-    void onlyTheSkewedNodeShiftsItsClockToTheMajoritys(int hours) {
+    void onlyTheSkewedNodeAdjustsItsClockToMatchTheMajority(int hours) {
         FakePeers raftCluster = new FakePeers();
         raftCluster.nodes.get(2).isUp = false;
-        raftCluster.nodes.get(0).clockAhead = Duration.ofHours(hours);
-        raftCluster.nodes.get(1).clockAhead = Duration.ZERO;
-        raftCluster.nodes.get(2).clockAhead = Duration.ofSeconds(3);
+        raftCluster.nodes.get(0).clockSkew = Duration.ofHours(hours);
+        raftCluster.nodes.get(1).clockSkew = Duration.ZERO;
+        raftCluster.nodes.get(2).clockSkew = Duration.ofSeconds(3);
         raftCluster.advanceSeconds(3);
         assertThat(raftCluster.nodes)
                 .as("no clock is shifted while only two nodes are up")
@@ -72,18 +72,19 @@ class PeerClocksTest {
     void shiftsNoClockIfAllThreeClocksDiffer() {
         assertThat(fakePeers.nodes).allMatch(node -> node.clockShift.isEmpty());
         assertThat(firstNode.peers.report().nodes())
-                .map(NodesReport.Entry::countsOtherTime)
+                .map(NodesReport.Entry::hasNodeClockMismatch)
                 .containsExactly(false, true, true);
     }
 
     @Test
-    void statusesWithAndWithoutClocksAreBothReadable() {
+    void aNodeStatusIsReadableWithOrWithoutClockFields() {
         byte[] reply = firstNode
                 .ask("1", NodeStatuses.TOPIC, new byte[0], Duration.ZERO)
                 .toCompletableFuture()
                 .join();
-        byte[] withoutClocks = PeerCodec.encode(PeerCodec.decode(reply, NodeStatuses.Status.class));
-        secondNode.serve(NodeStatuses.TOPIC, request -> CompletableFuture.completedFuture(withoutClocks));
+        byte[] replyWithoutClocks = PeerCodec.encode(PeerCodec.decode(reply, NodeStatuses.Status.class));
+        secondNode.registerHandler(
+                NodeStatuses.TOPIC, request -> CompletableFuture.completedFuture(replyWithoutClocks));
         fakePeers.advanceSeconds(2);
 
         NodesReport.Entry olderReleaseEntry = firstNode.peers.report().nodes().get(1);

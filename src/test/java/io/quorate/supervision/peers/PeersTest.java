@@ -39,16 +39,16 @@ class PeersTest {
     private final FakeNode leader = fakePeers.nodes.get(0);
     private final FakeNode secondNode = fakePeers.nodes.get(1);
     private final FakeNode thirdNode = fakePeers.nodes.get(2);
-    private final Observation healthy =
+    private final Observation healthyObservation =
             Topologies.parse("db1 primary dc=dc2").member(DB1).orElseThrow().observation();
-    private Observation failing = failure(ProbeFailure.Kind.TIMEOUT);
+    private Observation failedObservation = failure(ProbeFailure.Kind.TIMEOUT);
 
     private Observation failure(ProbeFailure.Kind kind) {
-        return healthy.failed(new ProbeFailure(kind, "error", false), leader.time(), leader.time());
+        return healthyObservation.failed(new ProbeFailure(kind, "error", false), leader.time(), leader.time());
     }
 
     private Tally poll() {
-        return leader.peers.agreement().poll(failing, () -> {}).orElseThrow();
+        return leader.peers.agreement().openVote(failedObservation, () -> {}).orElseThrow();
     }
 
     @ParameterizedTest
@@ -61,13 +61,13 @@ class PeersTest {
     })
     void onlyAnUnreachableServerCountsAsFailed(ProbeFailure.Kind kind, Verdict expected) {
         secondNode.probeResult.complete(failure(kind));
-        thirdNode.probeResult.complete(healthy);
+        thirdNode.probeResult.complete(healthyObservation);
         assertThat(poll().verdict()).isEqualTo(expected);
     }
 
     @Test
     void aVoteExpires() {
-        secondNode.probeResult.complete(failing);
+        secondNode.probeResult.complete(failedObservation);
         assertThat(poll().verdict()).isEqualTo(Verdict.CONFIRMED);
         secondNode.probeResult = new CompletableFuture<>();
         fakePeers.advanceSeconds(3);
@@ -84,16 +84,16 @@ class PeersTest {
         if (isNewEpoch) {
             fakePeers.epoch++;
         } else {
-            failing = failure(ProbeFailure.Kind.TIMEOUT);
+            failedObservation = failure(ProbeFailure.Kind.TIMEOUT);
         }
         poll();
-        lateVote.complete(failing);
+        lateVote.complete(failedObservation);
         assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
     }
 
     @Test
     void aTiedVoteIsAuditedOnceAndReportedByFollowers() {
-        secondNode.probeResult.complete(healthy);
+        secondNode.probeResult.complete(healthyObservation);
         thirdNode.isUp = false;
         assertThat(poll().isOverdue()).isFalse();
         for (int review = 0; review < 20; review++) {
@@ -105,71 +105,72 @@ class PeersTest {
     }
 
     private void failAllProbes(FakeNode node) {
-        node.peers.sharing().assign(failing, true);
-        node.peers.sharing().probed(failing);
-        node.probeResult.complete(failing);
+        node.peers.sharing().assignRole(failedObservation, true);
+        node.peers.sharing().onProbed(failedObservation);
+        node.probeResult.complete(failedObservation);
     }
 
     @Test
-    void theLeaderLosesItsVoteAndYieldsIfOnlyItsProbesOfMostServersFail() {
+    void aLeaderThatAloneCannotReachMostServersLosesItsVoteAndTransfersLeadership() {
         failAllProbes(leader);
-        secondNode.probeResult.complete(failing);
+        secondNode.probeResult.complete(failedObservation);
         fakePeers.advanceSeconds(30);
         assertThat(poll().verdict()).isEqualTo(Verdict.OPEN);
-        assertThat(leader.yieldCount).isEqualTo(1);
+        assertThat(leader.leadershipTransferCount).isEqualTo(1);
     }
 
     @Test
-    void anOutageOfMostServersImpairsNoNode() {
+    void theLeaderKeepsItsVoteAndLeadershipIfAnotherNodeAlsoCannotReachMostServers() {
         failAllProbes(leader);
         failAllProbes(secondNode);
         fakePeers.advanceSeconds(30);
         assertThat(poll().verdict()).isEqualTo(Verdict.CONFIRMED);
-        assertThat(leader.yieldCount).isZero();
+        assertThat(leader.leadershipTransferCount).isZero();
     }
 
     @Test
     void everyNodeReportsTheServersThatTheLeaderCannotReach() {
-        leader.peers.sharing().pinged(DB1, false);
+        leader.peers.sharing().onPinged(DB1, false);
         fakePeers.advanceSeconds(2);
         assertThat(fakePeers.nodes)
-                .allMatch(node -> node.peers.report().unreached().equals(Set.of(DB1)));
+                .allMatch(node -> node.peers.report().unreachableFromLeader().equals(Set.of(DB1)));
 
-        leader.peers.sharing().pinged(DB1, true);
-        secondNode.peers.sharing().pinged(DB1, false);
+        leader.peers.sharing().onPinged(DB1, true);
+        secondNode.peers.sharing().onPinged(DB1, false);
         fakePeers.advanceSeconds(2);
         assertThat(fakePeers.nodes)
-                .allMatch(node -> node.peers.report().unreached().isEmpty());
+                .allMatch(node -> node.peers.report().unreachableFromLeader().isEmpty());
     }
 
-    private List<FakeNode> owners() {
+    private List<FakeNode> probeOwners() {
         return fakePeers.nodes.stream()
-                .filter(node -> node.peers.sharing().assign(healthy, false) == ProbeSharing.Role.OWNER)
+                .filter(node -> node.peers.sharing().assignRole(healthyObservation, false) == ProbeSharing.Role.OWNER)
                 .toList();
     }
 
     @Test
     void anUnreachableNodeGetsNoProbesAssignedUntilItIsStable() {
-        assertThat(owners()).containsExactly(thirdNode);
+        assertThat(probeOwners()).containsExactly(thirdNode);
         thirdNode.isReachable = false;
         fakePeers.advanceSeconds(2);
         thirdNode.isReachable = true;
         fakePeers.advanceSeconds(5);
-        assertThat(owners()).hasSize(1).doesNotContain(thirdNode);
+        assertThat(probeOwners()).hasSize(1).doesNotContain(thirdNode);
         fakePeers.advanceSeconds(7);
-        assertThat(owners()).containsExactly(thirdNode);
+        assertThat(probeOwners()).containsExactly(thirdNode);
     }
 
     @Test
-    void aDelayedResultFromAnotherClockNeverLooksNewerThanItIs() {
+    void aDelayedProbeResultFromANodeWithClockSkewNeverAppearsNewerThanItIs() {
         Instant probeTime = leader.time();
         thirdNode
                 .peers
                 .sharing()
-                .probed(healthy.succeeded(healthy.instance().orElseThrow(), thirdNode.time(), thirdNode.time()));
+                .onProbed(healthyObservation.succeeded(
+                        healthyObservation.instance().orElseThrow(), thirdNode.time(), thirdNode.time()));
         fakePeers.replyDelay = Duration.ofMillis(300);
         fakePeers.advanceSeconds(10);
-        assertThat(leader.offered).singleElement().satisfies(result -> {
+        assertThat(leader.receivedResults).singleElement().satisfies(result -> {
             assertThat(result.observer()).contains("2");
             assertThat(result.lastSeen()).contains(probeTime);
             assertThat(result.lastChecked()).contains(probeTime.plusMillis(300));
@@ -177,26 +178,27 @@ class PeersTest {
     }
 
     @Test
-    void resultsOfSeveralBatchesArriveUnchangedAndOnce() {
+    void probeResultsSentInSeveralBatchesArriveUnchangedAndExactlyOnce() {
         Topology topology = Topologies.parse("db0 primary semi-sync-active"
                 + IntStream.range(1, 300)
                         .mapToObj(i -> "\n+ db" + i + (i % 2 == 0 ? " io-error" : ""))
                         .collect(Collectors.joining()));
-        GtidState mixed = new GtidState(
+        GtidState mixedFlavorGtids = new GtidState(
                 "ON",
                 Optional.of(MariaDbGtidSet.parse("0-1-5,0-2-9")),
                 Optional.of(MariaDbGtidSet.empty()),
                 Optional.of(GtidSet.parse("3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5:7")));
-        List<Instance> sent = topology.members().stream()
-                .map(member -> member.instance().orElseThrow().withGtid(mixed))
+        List<Instance> sentInstances = topology.members().stream()
+                .map(member -> member.instance().orElseThrow().withGtid(mixedFlavorGtids))
                 .toList();
-        sent.forEach(server -> thirdNode
+        sentInstances.forEach(server -> thirdNode
                 .peers
                 .sharing()
-                .probed(Observation.unprobed(server.key()).succeeded(server, thirdNode.time(), thirdNode.time())));
+                .onProbed(Observation.unprobed(server.key()).succeeded(server, thirdNode.time(), thirdNode.time())));
         fakePeers.advanceSeconds(1);
-        assertThat(leader.offered.stream().map(result -> result.instance().orElseThrow()))
-                .isEqualTo(sent);
+        assertThat(leader.receivedResults.stream()
+                        .map(result -> result.instance().orElseThrow()))
+                .isEqualTo(sentInstances);
     }
 
     @Test

@@ -28,10 +28,10 @@ public final class AgentRoutes {
     private AgentRoutes() {}
 
     public static void addTo(EndpointTable table) {
-        PATTERNS.forEach(pattern -> table.readForWriters(pattern, request -> notServed()));
+        PATTERNS.forEach(pattern -> table.privilegedRead(pattern, request -> unsupportedResponse()));
     }
 
-    private static ApiResponse notServed() {
+    private static ApiResponse unsupportedResponse() {
         return ApiResponse.error(
                 "Agents not served: orchestrator-agent is not supported; clone servers with the CLONE plugin, XtraBackup or mariabackup instead");
     }

@@ -26,31 +26,31 @@ public final class AuditLogRoutes {
     }
 
     public void addTo(EndpointTable table) {
-        table.read("audit", r -> page(r, audit -> true));
-        table.readAsync("audit/instance/:host/:port", this::ofInstance);
-        table.readAsync("audit/instance/:host/:port/:page", this::ofInstance);
-        table.read("audit/:page", r -> page(r, audit -> true));
+        table.read("audit", request -> page(request, auditRecord -> true));
+        table.readAsync("audit/instance/:host/:port", this::instancePage);
+        table.readAsync("audit/instance/:host/:port/:page", this::instancePage);
+        table.read("audit/:page", request -> page(request, auditRecord -> true));
     }
 
-    private CompletionStage<ApiResponse> ofInstance(ApiRequest request) {
+    private CompletionStage<ApiResponse> instancePage(ApiRequest request) {
         return lookup.key(request)
-                .thenApply(key -> page(request, audit -> audit.key().equals(Optional.of(key))));
+                .thenApply(key -> page(request, auditRecord -> auditRecord.key().equals(Optional.of(key))));
     }
 
     private ApiResponse page(ApiRequest request, Predicate<AuditRecord> filter) {
-        long skipped = request.page() * ApiRequest.PAGE_SIZE;
+        long recordsToSkip = request.page() * ApiRequest.PAGE_SIZE;
         List<AuditRecord> records = ports.log().state().audits().records();
         List<AuditRecord> page = new ArrayList<>();
         for (int i = records.size() - 1; i >= 0 && page.size() < ApiRequest.PAGE_SIZE; i--) {
             AuditRecord record = records.get(i);
             if (filter.test(record)) {
-                if (skipped == 0) {
+                if (recordsToSkip == 0) {
                     page.add(record);
                 } else {
-                    skipped--;
+                    recordsToSkip--;
                 }
             }
         }
-        return ApiResponse.bare(Json.array(page, AuditJson::write));
+        return ApiResponse.withoutEnvelope(Json.array(page, AuditJson::write));
     }
 }

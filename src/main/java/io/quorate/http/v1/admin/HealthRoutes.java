@@ -36,28 +36,30 @@ public final class HealthRoutes {
     }
 
     public void addTo(EndpointTable table) {
-        table.readLocal("health", r -> health());
-        table.readLocal("status", r -> health());
-        table.constant("lb-check", () -> ApiResponse.bare(Json.string("OK")));
-        table.constant("_ping", () -> ApiResponse.bare(Json.string("OK")));
-        table.readLocal("leader-check", r -> leaderCheck(NOT_LEADER));
-        table.readLocal("leader-check/:errorStatusCode", r -> leaderCheck(notLeader(r)));
-        table.readOnLeader("routed-leader-check", r -> leaderCheck(NOT_LEADER));
-        table.readOnLeader("routed-leader-check/:errorStatusCode", r -> leaderCheck(notLeader(r)));
+        table.readLocal("health", request -> health());
+        table.readLocal("status", request -> health());
+        table.constant("lb-check", () -> ApiResponse.withoutEnvelope(Json.string("OK")));
+        table.constant("_ping", () -> ApiResponse.withoutEnvelope(Json.string("OK")));
+        table.readLocal("leader-check", request -> leaderCheck(NOT_LEADER));
+        table.readLocal("leader-check/:errorStatusCode", request -> leaderCheck(notLeaderResponse(request)));
+        table.readOnLeader("routed-leader-check", request -> leaderCheck(NOT_LEADER));
+        table.readOnLeader("routed-leader-check/:errorStatusCode", request -> leaderCheck(notLeaderResponse(request)));
         table.readLocal("headers", HealthRoutes::headers);
-        table.changeLocal("reload-configuration", r -> reload(r.query("config")));
-        table.change("reload-cluster-alias", r -> refused("This API call has been retired: cluster aliases are updated automatically"));
+        table.changeLocal("reload-configuration", request -> reload(request.query("config")));
+        table.change(
+                "reload-cluster-alias",
+                request -> errorResponse("This API call has been retired: cluster aliases are updated automatically"));
     }
 
-    private CompletionStage<ApiResponse> reload(String overlay) {
+    private CompletionStage<ApiResponse> reload(String extraConfigFile) {
         return ports.configReloader()
-                .reload(Optional.of(overlay).filter(file -> !file.isEmpty()))
+                .reload(Optional.of(extraConfigFile).filter(file -> !file.isEmpty()))
                 .thenApply(outcome -> outcome.isAccepted()
-                        ? ApiResponse.ok(outcome.message(), Json.string(overlay))
+                        ? ApiResponse.ok(outcome.message(), Json.string(extraConfigFile))
                         : ApiResponse.error(outcome.message()));
     }
 
-    private static CompletionStage<ApiResponse> refused(String reason) {
+    private static CompletionStage<ApiResponse> errorResponse(String reason) {
         return CompletableFuture.completedFuture(ApiResponse.error(reason));
     }
 
@@ -85,22 +87,26 @@ public final class HealthRoutes {
                 .orElseGet(() -> ApiResponse.ok("Application node is healthy", details));
     }
 
-    private static HealthJson.Store store(PublishingStatus facts) {
+    private static HealthJson.Store store(PublishingStatus publishingStatus) {
         return new HealthJson.Store(
-                facts.store(), facts.pending(), facts.lastWritten(), facts.failingSince(), facts.error());
+                publishingStatus.store(),
+                publishingStatus.pendingEntries(),
+                publishingStatus.lastWritten(),
+                publishingStatus.failingSince(),
+                publishingStatus.error());
     }
 
-    private static final ApiResponse LEADER = ApiResponse.bare(Json.string("OK"));
+    private static final ApiResponse LEADER = ApiResponse.withoutEnvelope(Json.string("OK"));
 
     /**
      * Checks the current leadership instead of using a cached view, because two nodes must never both claim to be the
      * leader.
      */
-    private ApiResponse leaderCheck(ApiResponse notLeader) {
+    private ApiResponse leaderCheck(ApiResponse notLeaderResponse) {
         boolean isLeader = ports.localMember()
-                .map(localMember -> localMember.nodeCluster().leadsNow())
+                .map(localMember -> localMember.nodeCluster().holdsLeaderLease())
                 .orElseGet(() -> ports.readModel().leadership().isLeader());
-        return isLeader ? LEADER : notLeader;
+        return isLeader ? LEADER : notLeaderResponse;
     }
 
     private static HealthJson.Membership membership(LocalMember localMember) {
@@ -108,7 +114,7 @@ public final class HealthRoutes {
         return new HealthJson.Membership(
                 Members.leaderAddress(status),
                 status.leaderUri().orElse(""),
-                localMember.advertise(),
+                localMember.advertisedAddress(),
                 status.members().stream()
                         .filter(NodeClusterStatus.MemberStatus::active)
                         .map(NodeClusterStatus.MemberStatus::address)
@@ -116,27 +122,29 @@ public final class HealthRoutes {
     }
 
     /** Responds with the status that the load balancer asked for, or with 404 if that is not a valid status. */
-    private static ApiResponse notLeader(ApiRequest request) {
+    private static ApiResponse notLeaderResponse(ApiRequest request) {
         long status = request.asInteger(request.path("errorStatusCode")).orElse(404L);
         return status < 100 || status > 599
                 ? NOT_LEADER
                 : ApiResponse.withStatus((int) status, Json.string("Not leader"));
     }
 
-    private static String masked(HttpHeader header) {
+    private static String maskedValue(HttpHeader header) {
         return SECRET_HEADER.matcher(header.lowercaseName()).find() ? "***" : header.value();
     }
 
     private static ApiResponse headers(ApiRequest request) {
-        Map<String, List<String>> byName = new TreeMap<>();
+        Map<String, List<String>> valuesByName = new TreeMap<>();
         for (HttpHeader header : request.http().getHeaders()) {
             if (header.renderInRequests()) {
-                byName.computeIfAbsent(header.name(), name -> new ArrayList<>()).add(masked(header));
+                valuesByName
+                        .computeIfAbsent(header.name(), name -> new ArrayList<>())
+                        .add(maskedValue(header));
             }
         }
-        return ApiResponse.bare(json -> {
+        return ApiResponse.withoutEnvelope(json -> {
             json.writeStartObject();
-            for (Map.Entry<String, List<String>> header : byName.entrySet()) {
+            for (Map.Entry<String, List<String>> header : valuesByName.entrySet()) {
                 json.writeFieldName(header.getKey());
                 Json.strings(header.getValue()).writeTo(json);
             }

@@ -34,63 +34,67 @@ public final class MetricsRoutes {
     }
 
     public void addTo(EndpointTable table) {
-        table.readLocal("discovery-metrics-raw/:seconds", this::raw);
-        table.readLocal("discovery-metrics-aggregated/:seconds", this::aggregated);
+        table.readLocal("discovery-metrics-raw/:seconds", this::rawProbeMetrics);
+        table.readLocal("discovery-metrics-aggregated/:seconds", this::aggregatedProbeMetrics);
         for (String queue : List.of("", "/:queue")) {
             table.readLocal(
                     "discovery-queue-metrics-raw" + queue + "/:seconds",
-                    r -> ApiResponse.bare(Json.array(concurrentProbes(r), QueueMetricsJson::write)));
+                    request -> ApiResponse.withoutEnvelope(
+                            Json.array(concurrentProbes(request), QueueMetricsJson::write)));
             table.readLocal(
                     "discovery-queue-metrics-aggregated" + queue + "/:seconds",
-                    r -> ApiResponse.bare(QueueMetricsJson.queue(concurrentProbes(r))));
+                    request -> ApiResponse.withoutEnvelope(
+                            QueueMetricsJson.aggregatedQueueMetrics(concurrentProbes(request))));
         }
-        table.readLocal("backend-query-metrics-raw/:seconds", r -> emptyMetrics(r, Json.nullValue()));
+        table.readLocal("backend-query-metrics-raw/:seconds", request -> emptyMetrics(request, Json.nullValue()));
         table.readLocal(
-                "backend-query-metrics-aggregated/:seconds", r -> emptyMetrics(r, QueueMetricsJson.noQueries()));
-        table.readLocal("write-buffer-metrics-raw/:seconds", r -> emptyMetrics(r, Json.nullValue()));
+                "backend-query-metrics-aggregated/:seconds",
+                request -> emptyMetrics(request, QueueMetricsJson.emptyQueryMetrics()));
+        table.readLocal("write-buffer-metrics-raw/:seconds", request -> emptyMetrics(request, Json.nullValue()));
         table.readLocal(
-                "write-buffer-metrics-aggregated/:seconds", r -> emptyMetrics(r, QueueMetricsJson.noWriteBuffer()));
+                "write-buffer-metrics-aggregated/:seconds",
+                request -> emptyMetrics(request, QueueMetricsJson.emptyWriteBufferMetrics()));
     }
 
     private List<ProbeSample> samples(long seconds) {
         return ports.readModel().probes().since(lookup.now().minusSeconds(Math.min(seconds, 86_400)));
     }
 
-    private ApiResponse raw(ApiRequest request) {
-        long seconds = request.integer("seconds");
+    private ApiResponse rawProbeMetrics(ApiRequest request) {
+        long seconds = request.integerPathParameter("seconds");
         if (seconds <= 0) {
             throw new BadRequest("Invalid value provided for seconds: '" + seconds + "' must be above 0");
         }
-        return ApiResponse.bare(Json.arrayOrNull(samples(seconds), ProbeMetricsJson::write));
+        return ApiResponse.withoutEnvelope(Json.arrayOrNull(samples(seconds), ProbeMetricsJson::write));
     }
 
     /** Reports the number of concurrent probes in each second, in place of orchestrator's discovery queue. */
     private List<ProbeConcurrency.Second> concurrentProbes(ApiRequest request) {
-        int seconds = (int) Math.min(seconds(request), MAX_SECONDS);
-        if (request.has("queue") && !QUEUES.contains(request.path("queue"))) {
+        int seconds = (int) Math.min(requireNonNegativeSeconds(request), MAX_SECONDS);
+        if (request.hasPathParameter("queue") && !QUEUES.contains(request.path("queue"))) {
             throw new BadRequest("Unable to generate discovery queue aggregated metrics for unknown queue: '"
                     + request.path("queue") + "'; expected one of " + QUEUES);
         }
-        boolean isEmpty =
-                seconds == 0 || (request.has("queue") && request.path("queue").equals("DEADINSTANCES"));
+        boolean isEmpty = seconds == 0
+                || (request.hasPathParameter("queue") && request.path("queue").equals("DEADINSTANCES"));
         return isEmpty ? List.of() : ProbeConcurrency.of(samples(seconds), seconds, lookup.now());
     }
 
-    private static long seconds(ApiRequest request) {
-        long seconds = request.integer("seconds");
+    private static long requireNonNegativeSeconds(ApiRequest request) {
+        long seconds = request.integerPathParameter("seconds");
         if (seconds < 0) {
             throw new BadRequest("Invalid seconds: '" + seconds + "' must not be negative");
         }
         return seconds;
     }
 
-    private static ApiResponse emptyMetrics(ApiRequest request, Json.Body empty) {
-        seconds(request);
-        return ApiResponse.bare(empty);
+    private static ApiResponse emptyMetrics(ApiRequest request, Json.Body emptyBody) {
+        requireNonNegativeSeconds(request);
+        return ApiResponse.withoutEnvelope(emptyBody);
     }
 
-    private ApiResponse aggregated(ApiRequest request) {
+    private ApiResponse aggregatedProbeMetrics(ApiRequest request) {
         long seconds = Math.max(0, request.asInteger(request.path("seconds")).orElse(0L));
-        return ApiResponse.bare(ProbeMetricsJson.aggregated(seconds == 0 ? List.of() : samples(seconds)));
+        return ApiResponse.withoutEnvelope(ProbeMetricsJson.aggregated(seconds == 0 ? List.of() : samples(seconds)));
     }
 }

@@ -33,20 +33,20 @@ public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel)
             addTo(table, localMember.get());
         } else {
             addWithoutRaft(table);
-            table.changeLocal("reelect", r -> elect(Optional.empty(), "Set re-elections"));
+            table.changeLocal("reelect", request -> transferLeadership(Optional.empty(), "Set re-elections"));
             table.changeLocal(
                     "grab-election",
-                    r -> elect(
+                    request -> transferLeadership(
                             localMember.map(
-                                    local -> local.nodeCluster().status().self()),
+                                    member -> member.nodeCluster().status().self()),
                             "Node elected as leader"));
         }
     }
 
-    private CompletionStage<ApiResponse> elect(Optional<String> node, String message) {
+    private CompletionStage<ApiResponse> transferLeadership(Optional<String> node, String message) {
         return localMember
-                .map(local -> local.nodeCluster()
-                        .transfer(node)
+                .map(member -> member.nodeCluster()
+                        .transferLeadership(node)
                         .thenApply(leader -> ApiResponse.ok(message, Json.nullValue())))
                 .orElseGet(() ->
                         completed(ApiResponse.ok("This node is the only node and is the leader", Json.nullValue())));
@@ -61,7 +61,7 @@ public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel)
                 "raft-health",
                 "raft-status",
                 "raft-follower-health-report/:token/:raftBind/:raftAdvertise")) {
-            table.readLocal(path, r -> notRaftError(path));
+            table.readLocal(path, request -> notRaftError(path));
         }
         for (String path : List.of(
                 "raft-snapshot",
@@ -69,7 +69,7 @@ public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel)
                 "raft-remove-peer/:addr",
                 "raft-yield/:node",
                 "raft-yield-hint/:hint")) {
-            table.changeLocal(path, r -> CompletableFuture.completedFuture(notRaftError(path)));
+            table.changeLocal(path, request -> CompletableFuture.completedFuture(notRaftError(path)));
         }
     }
 
@@ -86,47 +86,54 @@ public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel)
         NodeCluster nodeCluster = localMember.nodeCluster();
         table.readLocal(
                 "raft-state",
-                r -> ApiResponse.bare(Json.string(nodeCluster.status().role())));
-        table.readLocal("raft-leader", r -> ApiResponse.bare(Json.string(Members.leaderAddress(nodeCluster.status()))));
-        table.readLocal("raft-health", r -> health(nodeCluster.status()));
-        table.readLocal("raft-peers", r -> ApiResponse.bare(Json.strings(addresses(nodeCluster.status()))));
-        table.readLocal("raft-status", r -> status(localMember));
+                request -> ApiResponse.withoutEnvelope(
+                        Json.string(nodeCluster.status().role())));
+        table.readLocal(
+                "raft-leader",
+                request -> ApiResponse.withoutEnvelope(Json.string(Members.leaderAddress(nodeCluster.status()))));
+        table.readLocal("raft-health", request -> health(nodeCluster.status()));
+        table.readLocal(
+                "raft-peers", request -> ApiResponse.withoutEnvelope(Json.strings(addresses(nodeCluster.status()))));
+        table.readLocal("raft-status", request -> status(localMember));
         table.changeLocal(
                 "raft-snapshot",
-                r -> nodeCluster.snapshot().thenApply(index -> ApiResponse.bare(Json.string("snapshot created"))));
+                request -> nodeCluster
+                        .takeSnapshot()
+                        .thenApply(index -> ApiResponse.withoutEnvelope(Json.string("snapshot created"))));
         table.changeLocal(
-                "raft-yield/:node", r -> yieldTo(localMember, r.path("node").strip()));
+                "raft-yield/:node",
+                request -> yieldTo(localMember, request.path("node").strip()));
         table.changeLocal(
                 "raft-yield-hint/:hint",
-                r -> yieldToHint(localMember, r.path("hint").strip()));
+                request -> yieldToHint(localMember, request.path("hint").strip()));
         table.changeLocal(
                 "raft-add-peer/:addr",
-                r -> prefixed(
+                request -> withErrorPrefix(
                         "Cannot add raft peer",
-                        () -> add(localMember, r.path("addr").strip())));
+                        () -> addPeer(localMember, request.path("addr").strip())));
         table.changeLocal(
                 "raft-remove-peer/:addr",
-                r -> prefixed(
+                request -> withErrorPrefix(
                         "Cannot remove raft peer",
-                        () -> remove(localMember, r.path("addr").strip())));
+                        () -> removePeer(localMember, request.path("addr").strip())));
         // Accepted for compatibility and ignored: members report their health in their replies to the leader.
         table.readLocal(
                 "raft-follower-health-report/:token/:raftBind/:raftAdvertise",
-                r -> ApiResponse.bare(Json.string("health reported")));
+                request -> ApiResponse.withoutEnvelope(Json.string("health reported")));
         table.changeLocal(
                 "reelect",
-                r -> new Membership(localMember)
-                        .transfer(Optional.empty())
-                        .thenApply(to -> ApiResponse.ok("Leadership handed to " + to, Json.nullValue())));
+                request -> new Membership(localMember)
+                        .transferLeadership(Optional.empty())
+                        .thenApply(newLeader -> ApiResponse.ok("Leadership handed to " + newLeader, Json.nullValue())));
         table.changeLocal(
                 "grab-election",
-                r -> completed(ApiResponse.error(
+                request -> completed(ApiResponse.error(
                         "Unable to grab election: a Raft node cannot seize leadership; use raft-yield")));
     }
 
     /** A follower is unhealthy if it has had no contact with a leader for longer than an election takes. */
     private ApiResponse health(NodeClusterStatus status) {
-        return isHealthy(status) ? ApiResponse.bare(Json.string("healthy")) : ApiResponse.error("unhealthy");
+        return isHealthy(status) ? ApiResponse.withoutEnvelope(Json.string("healthy")) : ApiResponse.error("unhealthy");
     }
 
     private boolean isHealthy(NodeClusterStatus status) {
@@ -139,11 +146,11 @@ public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel)
 
     private ApiResponse status(LocalMember localMember) {
         NodeClusterStatus status = localMember.nodeCluster().status();
-        return ApiResponse.bare(RaftStatusJson.v1(
+        return ApiResponse.withoutEnvelope(RaftStatusJson.v1(
                 status,
                 isHealthy(status),
-                localMember.bind(),
-                localMember.advertise(),
+                localMember.bindAddress(),
+                localMember.advertisedAddress(),
                 Members.leaderAddress(status),
                 addresses(status)));
     }
@@ -152,8 +159,8 @@ public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel)
         MemberStatus member = Members.byIdOrAddress(localMember.nodeCluster().status(), node, localMember.defaultPort())
                 .orElseThrow(() -> unknownMember(localMember.nodeCluster(), node));
         return new Membership(localMember)
-                .transfer(Optional.of(member.id()))
-                .thenApply(to -> ApiResponse.ok("Leader is " + to, Json.nullValue()));
+                .transferLeadership(Optional.of(member.id()))
+                .thenApply(newLeader -> ApiResponse.ok("Leader is " + newLeader, Json.nullValue()));
     }
 
     private static CompletionStage<ApiResponse> yieldToHint(LocalMember localMember, String hint) {
@@ -161,14 +168,15 @@ public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel)
         MemberStatus member =
                 Members.byHint(nodeCluster.status(), hint).orElseThrow(() -> unknownMember(nodeCluster, hint));
         return new Membership(localMember)
-                .transfer(Optional.of(member.id()))
-                .thenApply(to -> ApiResponse.ok("Leader is " + to, Json.string(hint)));
+                .transferLeadership(Optional.of(member.id()))
+                .thenApply(newLeader -> ApiResponse.ok("Leader is " + newLeader, Json.string(hint)));
     }
 
     /**
      * Makes the change. If it is refused, the error message starts with the given phrase, as it does in orchestrator.
      */
-    private static CompletionStage<ApiResponse> prefixed(String phrase, Supplier<CompletionStage<ApiResponse>> change) {
+    private static CompletionStage<ApiResponse> withErrorPrefix(
+            String phrase, Supplier<CompletionStage<ApiResponse>> change) {
         return CompletableFuture.completedFuture(change)
                 .thenCompose(Supplier::get)
                 .exceptionally(thrown -> {
@@ -184,18 +192,19 @@ public record RaftRoutes(Optional<LocalMember> localMember, ReadModel readModel)
                 + String.join(", ", addresses(nodeCluster.status())));
     }
 
-    private static CompletionStage<ApiResponse> add(LocalMember localMember, String given) {
+    private static CompletionStage<ApiResponse> addPeer(LocalMember localMember, String peerAddress) {
         return new Membership(localMember)
-                .add(Optional.empty(), given, Map.of())
-                .thenApply(id -> ApiResponse.bare(Json.string(id)));
+                .add(Optional.empty(), peerAddress, Map.of())
+                .thenApply(id -> ApiResponse.withoutEnvelope(Json.string(id)));
     }
 
-    private static CompletionStage<ApiResponse> remove(LocalMember localMember, String given) {
+    private static CompletionStage<ApiResponse> removePeer(LocalMember localMember, String peerAddress) {
         MemberStatus member = Members.byIdOrAddress(
-                        localMember.nodeCluster().status(), given, localMember.defaultPort())
-                .orElseThrow(() -> unknownMember(localMember.nodeCluster(), given));
+                        localMember.nodeCluster().status(), peerAddress, localMember.defaultPort())
+                .orElseThrow(() -> unknownMember(localMember.nodeCluster(), peerAddress));
         return new Membership(localMember)
                 .remove(member.id())
-                .thenApply(done -> ApiResponse.bare(Json.string(Members.withPort(given, localMember.defaultPort()))));
+                .thenApply(done -> ApiResponse.withoutEnvelope(
+                        Json.string(Members.withPort(peerAddress, localMember.defaultPort()))));
     }
 }

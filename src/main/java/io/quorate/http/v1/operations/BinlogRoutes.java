@@ -27,58 +27,62 @@ import java.util.stream.Collectors;
  */
 public record BinlogRoutes(PathLookup lookup, Ports ports) {
 
-    private static final String TWO_SERVERS = "/:host/:port/:belowHost/:belowPort";
+    private static final String TWO_SERVERS_PATH = "/:host/:port/:belowHost/:belowPort";
 
-    private LogQueries logs() {
+    private LogQueries logQueries() {
         return ports.operations().queries().logs();
     }
 
     public void addTo(EndpointTable table) {
-        table.readAsyncForWriters(
+        table.privilegedReadAsync(
                 "last-pseudo-gtid/:host/:port",
-                r -> lookup.keys(r)
-                        .thenCompose(keys -> logs().lastPseudoGtid(keys.instance()))
-                        .thenApply(orRefusal(BinlogRoutes::entryResponse)));
-        table.readAsyncForWriters(
+                request -> lookup.keys(request)
+                        .thenCompose(keys -> logQueries().lastPseudoGtid(keys.instance()))
+                        .thenApply(renderOrRefuse(BinlogRoutes::entryResponse)));
+        table.privilegedReadAsync(
                 "find-binlog-entry/:host/:port",
-                r -> lookup.keys(r)
-                        .thenCompose(keys -> logs().find(keys.instance(), requiredPattern(r)))
-                        .thenApply(orRefusal(entry -> coordinatesResponse(entry.at()))));
-        table.readAsyncForWriters(
+                request -> lookup.keys(request)
+                        .thenCompose(keys -> logQueries().find(keys.instance(), requiredPattern(request)))
+                        .thenApply(renderOrRefuse(entry -> coordinatesResponse(entry.coordinates()))));
+        table.privilegedReadAsync(
                 "last-executed-relay-entry/:host/:port",
-                r -> lookup.keys(r)
-                        .thenCompose(keys -> logs().lastExecuted(keys.instance()))
-                        .thenApply(orRefusal(BinlogRoutes::executedEntryResponse)));
-        table.readAsyncForWriters(
-                "correlate-binlog-pos" + TWO_SERVERS,
-                r -> lookup.keys(r)
-                        .thenCompose(keys -> logs().correlate(
-                                        keys.instance(), keys.target(), coordinatesParameter(r, Kind.BINARY_LOG)))
-                        .thenApply(orRefusal(BinlogRoutes::coordinatesResponse)));
-        table.readAsyncForWriters("correlate-relaylog-pos" + TWO_SERVERS, this::relayLogs);
-        table.readOnLeaderForWriters("master-equivalent/:host/:port/:logFile/:logPos", this::equivalents);
+                request -> lookup.keys(request)
+                        .thenCompose(keys -> logQueries().lastExecutedEvent(keys.instance()))
+                        .thenApply(renderOrRefuse(BinlogRoutes::executedEntryResponse)));
+        table.privilegedReadAsync(
+                "correlate-binlog-pos" + TWO_SERVERS_PATH,
+                request -> lookup.keys(request)
+                        .thenCompose(keys -> logQueries()
+                                .correlate(
+                                        keys.instance(), keys.target(), coordinatesParameter(request, Kind.BINARY_LOG)))
+                        .thenApply(renderOrRefuse(BinlogRoutes::coordinatesResponse)));
+        table.privilegedReadAsync("correlate-relaylog-pos" + TWO_SERVERS_PATH, this::correlateRelayLogs);
+        table.privilegedReadOnLeader("master-equivalent/:host/:port/:logFile/:logPos", this::findEquivalentCoordinates);
     }
 
-    private CompletionStage<ApiResponse> equivalents(ApiRequest request) {
-        BinlogCoordinates at = BinlogCoordinates.binary(request.path("logFile"), request.integer("logPos"));
+    private CompletionStage<ApiResponse> findEquivalentCoordinates(ApiRequest request) {
+        BinlogCoordinates coordinates =
+                BinlogCoordinates.binary(request.path("logFile"), request.integerPathParameter("logPos"));
         return lookup.keys(request).thenApply(keys -> {
-            List<ServerCoordinates> found = logs().equivalents(keys.instance(), at);
+            List<ServerCoordinates> equivalentCoordinates =
+                    logQueries().equivalentCoordinates(keys.instance(), coordinates);
             return ApiResponse.ok(
-                    "Found " + found.size() + " equivalent coordinates",
-                    found.isEmpty()
+                    "Found " + equivalentCoordinates.size() + " equivalent coordinates",
+                    equivalentCoordinates.isEmpty()
                             ? Json.nullValue()
                             : Json.array(
-                                    found,
+                                    equivalentCoordinates,
                                     (json, serverCoordinates) -> KeyJson.writeServerCoordinates(
                                             json, serverCoordinates.server(), serverCoordinates.coordinates())));
         });
     }
 
-    private CompletionStage<ApiResponse> relayLogs(ApiRequest request) {
+    private CompletionStage<ApiResponse> correlateRelayLogs(ApiRequest request) {
         return lookup.keys(request)
-                .thenCompose(keys -> logs().correlateRelayLogs(
+                .thenCompose(keys -> logQueries()
+                        .correlateRelayLogs(
                                 keys.instance(), keys.target(), coordinatesParameter(request, Kind.RELAY_LOG)))
-                .thenApply(orRefusal(BinlogRoutes::coordinatesListResponse));
+                .thenApply(renderOrRefuse(BinlogRoutes::coordinatesListResponse));
     }
 
     private static String requiredPattern(ApiRequest request) {
@@ -103,16 +107,19 @@ public record BinlogRoutes(PathLookup lookup, Ports ports) {
         return Optional.of(new BinlogCoordinates(text.substring(0, colon), position.get(), kind));
     }
 
-    static <T> Function<Checked<T>, ApiResponse> orRefusal(Function<T, ApiResponse> render) {
-        return checked -> checked.value()
+    static <T> Function<Checked<T>, ApiResponse> renderOrRefuse(Function<T, ApiResponse> render) {
+        return checkedResult -> checkedResult
+                .value()
                 .map(render)
-                .orElseGet(() -> ApiResponse.error(
-                        checked.refusal().map(OrchestratorPhrases::message).orElse("")));
+                .orElseGet(() -> ApiResponse.error(checkedResult
+                        .refusal()
+                        .map(OrchestratorPhrases::message)
+                        .orElse("")));
     }
 
     /** The message holds the coordinates, and the details hold the event's text. */
     private static ApiResponse entryResponse(Entry entry) {
-        return ApiResponse.ok(entry.at().toString(), Json.string(entry.text()));
+        return ApiResponse.ok(entry.coordinates().toString(), Json.string(entry.text()));
     }
 
     private static ApiResponse coordinatesResponse(BinlogCoordinates coordinates) {
@@ -123,8 +130,10 @@ public record BinlogRoutes(PathLookup lookup, Ports ports) {
      * The message holds the coordinates. The details hold the event's text, a colon and the position of the next event.
      */
     private static ApiResponse executedEntryResponse(Entry entry) {
-        String next = entry.next().map(place -> ":" + place.position()).orElse("");
-        return ApiResponse.ok(entry.at().toString(), Json.string(entry.text() + next));
+        String nextPositionSuffix = entry.next()
+                .map(nextCoordinates -> ":" + nextCoordinates.position())
+                .orElse("");
+        return ApiResponse.ok(entry.coordinates().toString(), Json.string(entry.text() + nextPositionSuffix));
     }
 
     private static ApiResponse coordinatesListResponse(List<BinlogCoordinates> coordinates) {

@@ -24,23 +24,27 @@ import java.util.concurrent.CompletionStage;
 public record CompatibilityRoutes(PathLookup lookup) {
 
     public void addTo(EndpointTable table) {
-        table.readAsync("can-replicate-from/:host/:port/:belowHost/:belowPort", r -> canReplicate(r, false));
-        table.readAsync("can-replicate-from-gtid/:host/:port/:belowHost/:belowPort", r -> canReplicate(r, true));
-        table.readAsync("get-candidate-replica/:host/:port", this::candidate);
-        table.readAsync("get-candidate-slave/:host/:port", this::candidate);
+        table.readAsync(
+                "can-replicate-from/:host/:port/:belowHost/:belowPort", request -> checkCanReplicate(request, false));
+        table.readAsync(
+                "can-replicate-from-gtid/:host/:port/:belowHost/:belowPort",
+                request -> checkCanReplicate(request, true));
+        table.readAsync("get-candidate-replica/:host/:port", this::bestCandidateResponse);
+        table.readAsync("get-candidate-slave/:host/:port", this::bestCandidateResponse);
     }
 
-    private CompletionStage<ApiResponse> canReplicate(ApiRequest request, boolean byGtid) {
+    private CompletionStage<ApiResponse> checkCanReplicate(ApiRequest request, boolean byGtid) {
         return lookup.keys(request).thenApply(keys -> {
             PlanContext planContext = lookup.fleet().planContext(keys.instance(), keys.target());
-            Optional<Refusal> objection = Compatibility.check(planContext, keys.instance(), keys.target(), byGtid);
-            return objection
+            Optional<Refusal> incompatibility =
+                    Compatibility.check(planContext, keys.instance(), keys.target(), byGtid);
+            return incompatibility
                     .map(refusal -> ApiResponse.error(OrchestratorPhrases.message(refusal)))
                     .orElseGet(() -> ApiResponse.ok("true", KeyJson.of(keys.target())));
         });
     }
 
-    private CompletionStage<ApiResponse> candidate(ApiRequest request) {
+    private CompletionStage<ApiResponse> bestCandidateResponse(ApiRequest request) {
         return lookup.key(request).thenApply(key -> {
             PlanContext planContext = lookup.fleet().planContext(key);
             Checked<Instance> source = planContext.requireKnown(key);
@@ -48,8 +52,9 @@ public record CompatibilityRoutes(PathLookup lookup) {
                     .map(refusal -> ApiResponse.error(OrchestratorPhrases.message(refusal)))
                     .orElseGet(() -> Candidates.of(planContext, key)
                             .best()
-                            .map(best ->
-                                    ApiResponse.ok("Candidate of " + key + ": " + best.key(), KeyJson.of(best.key())))
+                            .map(bestCandidate -> ApiResponse.ok(
+                                    "Candidate of " + key + ": " + bestCandidate.key(),
+                                    KeyJson.of(bestCandidate.key())))
                             .orElseGet(
                                     () -> ApiResponse.error("No candidate: " + noCandidateReason(planContext, key))));
         });

@@ -27,9 +27,9 @@ public record InstanceQueryRoutes(Ports ports, PathLookup lookup, HttpSettings s
 
     public void addTo(EndpointTable table) {
         table.readAsync("instance-status/:host/:port", this::status);
-        table.readAsync("master-pos-wait/:host/:port/:logFile/:logPos", this::await);
-        table.read("hostname-unresolve-names", this::names);
-        table.readAsync("locate-gtid-errant/:host/:port", this::errantLogs);
+        table.readAsync("master-pos-wait/:host/:port/:logFile/:logPos", this::awaitPosition);
+        table.read("hostname-unresolve-names", this::listUnresolvedHostnames);
+        table.readAsync("locate-gtid-errant/:host/:port", this::locateErrantTransactions);
         table.change("restart-replica-statements/:host/:port", this::restartStatements);
         table.change("restart-slave-statements/:host/:port", this::restartStatements);
     }
@@ -46,47 +46,48 @@ public record InstanceQueryRoutes(Ports ports, PathLookup lookup, HttpSettings s
     }
 
     /** {@code ?seconds=} is the timeout, from 1 to 600. */
-    private CompletionStage<ApiResponse> await(ApiRequest request) {
-        BinlogCoordinates wanted =
-                BinlogCoordinates.binary(request.path("logFile").strip(), request.integer("logPos"));
-        Duration timeout = request.positive("seconds", MAX_TIMEOUT_SECONDS)
+    private CompletionStage<ApiResponse> awaitPosition(ApiRequest request) {
+        BinlogCoordinates targetCoordinates =
+                BinlogCoordinates.binary(request.path("logFile").strip(), request.integerPathParameter("logPos"));
+        Duration timeout = request.positiveQueryParameter("seconds", MAX_TIMEOUT_SECONDS)
                 .map(Duration::ofSeconds)
                 .orElse(DEFAULT_TIMEOUT);
         return lookup.key(request)
                 .thenCompose(key -> ports.operations()
                         .queries()
-                        .awaitPosition(key, wanted, timeout)
-                        .thenApply(BinlogRoutes.orRefusal(
-                                reached -> ApiResponse.ok(key + " has executed up to " + reached, KeyJson.of(key)))));
+                        .awaitPosition(key, targetCoordinates, timeout)
+                        .thenApply(BinlogRoutes.renderOrRefuse(executedCoordinates ->
+                                ApiResponse.ok(key + " has executed up to " + executedCoordinates, KeyJson.of(key)))));
     }
 
-    private ApiResponse names(ApiRequest request) {
-        Map<InstanceKey, String> names =
-                new TreeMap<>(ports.log().state().notes().unresolved());
-        return ApiResponse.ok("Unresolved host names are registered for " + names.size() + " instances", json -> {
-            json.writeStartArray();
-            for (Map.Entry<InstanceKey, String> entry : names.entrySet()) {
-                json.writeStartObject();
-                json.writeStringField("Hostname", entry.getKey().host());
-                json.writeNumberField("Port", entry.getKey().port());
-                json.writeStringField("UnresolvedHostname", entry.getValue());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-        });
+    private ApiResponse listUnresolvedHostnames(ApiRequest request) {
+        Map<InstanceKey, String> unresolvedHostnames =
+                new TreeMap<>(ports.log().state().metadata().hostnameOverrides());
+        return ApiResponse.ok(
+                "Unresolved host names are registered for " + unresolvedHostnames.size() + " instances", json -> {
+                    json.writeStartArray();
+                    for (Map.Entry<InstanceKey, String> entry : unresolvedHostnames.entrySet()) {
+                        json.writeStartObject();
+                        json.writeStringField("Hostname", entry.getKey().host());
+                        json.writeNumberField("Port", entry.getKey().port());
+                        json.writeStringField("UnresolvedHostname", entry.getValue());
+                        json.writeEndObject();
+                    }
+                    json.writeEndArray();
+                });
     }
 
-    private CompletionStage<ApiResponse> errantLogs(ApiRequest request) {
+    private CompletionStage<ApiResponse> locateErrantTransactions(ApiRequest request) {
         return lookup.key(request)
-                .thenCompose(key -> ports.operations().queries().errantLogs(key))
-                .thenApply(BinlogRoutes.orRefusal(files -> ApiResponse.ok(
+                .thenCompose(key -> ports.operations().queries().logsWithErrantTransactions(key))
+                .thenApply(BinlogRoutes.renderOrRefuse(files -> ApiResponse.ok(
                         "located errant GTID in " + files.size() + " binary logs", Json.strings(files))));
     }
 
     private CompletionStage<ApiResponse> restartStatements(ApiRequest request) {
         return lookup.key(request)
                 .thenCompose(key -> ports.operations().queries().restartStatements(key, request.query("q")))
-                .thenApply(BinlogRoutes.orRefusal(sql -> ApiResponse.ok(
+                .thenApply(BinlogRoutes.renderOrRefuse(sql -> ApiResponse.ok(
                         sql.size() + " statements", sql.isEmpty() ? Json.nullValue() : Json.strings(sql))));
     }
 }

@@ -27,7 +27,7 @@ import io.quorate.operations.plan.server.FlushLogsUntil;
 import io.quorate.operations.plan.server.PurgeLogs;
 import io.quorate.operations.plan.server.StopReplicaNicely;
 import io.quorate.operations.run.OperationReport;
-import io.quorate.operations.run.OperationReport.Concluded;
+import io.quorate.operations.run.OperationReport.RunResult;
 import io.quorate.service.Services;
 import io.quorate.service.catalog.OperationCatalog;
 import io.quorate.service.catalog.OperationKind;
@@ -47,18 +47,18 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
      * The highest {@code limit} that a request may give for injecting empty transactions. It bounds how long one
      * request can keep the primary busy.
      */
-    private static final int MAX_INJECTED = 100_000;
+    private static final int MAX_INJECTED_TRANSACTIONS = 100_000;
 
     public void addTo(EndpointTable table) {
         for (OperationKind kind : OperationCatalog.ALL) {
-            String target = kind.target()
+            String targetPath = kind.targetRole()
                     .map(role -> "/:" + role + "Host/:" + role + "Port")
                     .orElse("");
             for (Command command : kind.commands()) {
                 for (String name : command.names()) {
                     String pattern = name.contains("/")
                             ? name.replaceFirst("/", "/:host/:port/")
-                            : name + "/:host/:port" + target;
+                            : name + "/:host/:port" + targetPath;
                     table.changeWithDryRun(pattern, request -> run(request, kind, command));
                 }
             }
@@ -75,7 +75,8 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
      * Builds the operation from the request. Options are read from query parameters that are named as in the
      * {@code OperationCatalog}, except for the operations where API v1 has its own parameter names and defaults.
      */
-    private Operation parse(ApiRequest request, OperationKind kind, Command command, PathLookup.Keys keys) {
+    private Operation parse(
+            ApiRequest request, OperationKind kind, Command command, PathLookup.InstanceAndTarget keys) {
         InstanceKey key = keys.instance();
         return switch (kind.name()) {
             case "rejoin" ->
@@ -89,15 +90,15 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
             case "stop-replica-nicely" ->
                 new StopReplicaNicely(
                         key,
-                        request.positive("seconds", 86_400)
+                        request.positiveQueryParameter("seconds", 86_400)
                                 .map(Duration::ofSeconds)
                                 .orElse(StopReplicaNicely.DEFAULT_TIMEOUT));
             case "delay-replication" -> new DelayReplication(key, delay(request));
-            case "forget-errant" -> resetErrant(key, request.query("keep"));
+            case "forget-errant" -> resetErrantOperation(key, request.query("keep"));
             case "inject-errant" ->
                 new InjectErrant(
                         key,
-                        request.positive("limit", MAX_INJECTED)
+                        request.positiveQueryParameter("limit", MAX_INJECTED_TRANSACTIONS)
                                 .map(Long::intValue)
                                 .orElse(InjectErrant.DEFAULT_LIMIT));
             case "flush-logs-until" ->
@@ -107,12 +108,12 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                         key,
                         Optional.of(request.path("logFile").strip()).filter(file -> !file.equals("latest")),
                         request.query("force").equals("true"));
-            case "end-query" -> new EndQuery(key, request.integer("process"));
+            case "end-query" -> new EndQuery(key, request.integerPathParameter("process"));
             default -> {
-                Map<String, String> options = new HashMap<>(command.preset());
+                Map<String, String> options = new HashMap<>(command.impliedOptions());
                 kind.options().forEach(option -> options.putIfAbsent(option.name(), request.query(option.name())));
                 options.values().removeIf(String::isEmpty);
-                yield kind.make(key, keys.optionalTarget(), options);
+                yield kind.createOperation(key, keys.optionalTarget(), options);
             }
         };
     }
@@ -125,15 +126,17 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                         new BadRequest("Invalid value provided for seconds: '" + text + "' is not a whole number"));
     }
 
-    private static Operation resetErrant(InstanceKey key, String keep) {
+    private static Operation resetErrantOperation(InstanceKey key, String gtidsToKeep) {
         try {
-            return keep.isEmpty() ? new ForgetErrant(key) : new RestoreHistory(key, OracleGtidSet.parse(keep));
+            return gtidsToKeep.isEmpty()
+                    ? new ForgetErrant(key)
+                    : new RestoreHistory(key, OracleGtidSet.parse(gtidsToKeep));
         } catch (GtidSyntaxException e) {
             throw new BadRequest("Invalid keep: " + e.getMessage());
         }
     }
 
-    private ApiResponse toResponse(OperationReport report, Command command, PathLookup.Keys keys) {
+    private ApiResponse toResponse(OperationReport report, Command command, PathLookup.InstanceAndTarget keys) {
         if (report instanceof OperationReport.Refused refused) {
             Refusal refusal = refused.refusal();
             return refusal.code() == RefusalCode.OUTCOME_UNKNOWN
@@ -149,62 +152,75 @@ public record OperationRoutes(PathLookup lookup, TopologyRenderer topologyRender
                             + previewed.preview().planId() + " in place of dryRun",
                     PreviewJson.of(previewed.preview()));
         }
-        return report instanceof Concluded ended
-                ? concluded(ended, command, keys)
-                : ApiResponse.error(((OperationReport.Broken) report).reason());
+        return report instanceof RunResult concludedReport
+                ? concludedResponse(concludedReport, command, keys)
+                : ApiResponse.error(((OperationReport.InterruptedRun) report).reason());
     }
 
     /**
      * Builds the response for an operation that has run. An operation on several replicas counts as successful if it
      * moved at least one replica. An error response has no {@code Details}, because scripts would print them.
      */
-    private ApiResponse concluded(Concluded ended, Command command, PathLookup.Keys keys) {
-        String errors = String.join("; ", ended.errors());
+    private ApiResponse concludedResponse(
+            RunResult concludedReport, Command command, PathLookup.InstanceAndTarget keys) {
+        String errors = String.join("; ", concludedReport.errors());
         boolean succeeded = switch (command.result()) {
-            case INSTANCE, DELAY -> ended.isDone();
+            case INSTANCE, DELAY -> concludedReport.isDone();
             case MOVED, NEW_SOURCE, PROMOTED ->
-                !ended.moved().isEmpty() || ended.errors().isEmpty();
+                !concludedReport.moved().isEmpty() || concludedReport.errors().isEmpty();
         };
         if (!succeeded) {
-            String moved = ended.moved().stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
-            return ApiResponse.error("Not done: " + ended.operation().describe() + ": " + errors
-                    + (moved.isEmpty() ? "" : "; these replicas were already moved and were not moved back: " + moved));
+            String movedReplicas =
+                    concludedReport.moved().stream().map(InstanceKey::toString).collect(Collectors.joining(", "));
+            return ApiResponse.error("Not done: " + concludedReport.operation().describe() + ": " + errors
+                    + (movedReplicas.isEmpty()
+                            ? ""
+                            : "; these replicas were already moved and were not moved back: " + movedReplicas));
         }
         InstanceKey key = keys.instance();
         String message = command.message()
-                .formatted(key, keys.optionalTarget().orElse(key), ended.moved().size());
-        String withErrors = message + "; " + ended.errors().size() + " errors: [" + errors + "]";
+                .formatted(
+                        key,
+                        keys.optionalTarget().orElse(key),
+                        concludedReport.moved().size());
+        String messageWithErrors = message + "; " + concludedReport.errors().size() + " errors: [" + errors + "]";
         return switch (command.result()) {
             case INSTANCE ->
                 ApiResponse.ok(
                         message,
-                        probed(key)
-                                .map(found -> topologyRenderer.instanceBody(found.cluster(), found.member()))
+                        findProbedServer(key)
+                                .map(server -> topologyRenderer.instanceBody(server.cluster(), server.member()))
                                 .orElseGet(() -> KeyJson.of(key)));
             case MOVED -> {
-                List<TopologyRenderer.ListedServer> moved = ended.moved().stream()
-                        .flatMap(replica -> probed(replica).stream())
+                List<TopologyRenderer.ListedServer> movedReplicas = concludedReport.moved().stream()
+                        .flatMap(replica -> findProbedServer(replica).stream())
                         .toList();
-                yield ApiResponse.ok(withErrors, Json.array(moved, topologyRenderer.serverWriter()));
+                yield ApiResponse.ok(messageWithErrors, Json.array(movedReplicas, topologyRenderer.serverWriter()));
             }
             case NEW_SOURCE ->
                 ApiResponse.ok(
-                        withErrors,
-                        KeyJson.of(keys.optionalTarget().or(ended::chosen).orElse(key)));
+                        messageWithErrors,
+                        KeyJson.of(keys.optionalTarget()
+                                .or(concludedReport::selectedServer)
+                                .orElse(key)));
             case PROMOTED ->
                 ApiResponse.ok(
-                        ended.chosen().map(chosen -> chosen + " ").orElse("") + withErrors,
-                        KeyJson.of(ended.chosen().orElse(key)));
+                        concludedReport
+                                        .selectedServer()
+                                        .map(chosenServer -> chosenServer + " ")
+                                        .orElse("")
+                                + messageWithErrors,
+                        KeyJson.of(concludedReport.selectedServer().orElse(key)));
             case DELAY -> {
-                long seconds = ended.operation() instanceof DelayReplication done
-                        ? done.delay().toSeconds()
+                long seconds = concludedReport.operation() instanceof DelayReplication delayOperation
+                        ? delayOperation.delay().toSeconds()
                         : 0;
                 yield ApiResponse.ok(message + " by " + seconds + " s", Json.number(seconds));
             }
         };
     }
 
-    private Optional<TopologyRenderer.ListedServer> probed(InstanceKey key) {
+    private Optional<TopologyRenderer.ListedServer> findProbedServer(InstanceKey key) {
         return lookup.view()
                 .clusterOf(key)
                 .flatMap(cluster -> cluster.member(key)

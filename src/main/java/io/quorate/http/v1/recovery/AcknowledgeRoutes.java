@@ -18,43 +18,49 @@ public record AcknowledgeRoutes(PathLookup lookup, Acknowledgements acknowledgem
     public void addTo(EndpointTable table) {
         table.change(
                 "ack-recovery/cluster/:clusterHint",
-                r -> cluster(r, r.path("clusterHint").strip()));
+                request ->
+                        acknowledgeCluster(request, request.path("clusterHint").strip()));
         table.change(
                 "ack-recovery/cluster/alias/:clusterAlias",
-                r -> cluster(r, r.path("clusterAlias").strip()));
-        table.change("ack-recovery/instance/:host/:port", this::instance);
-        table.change("ack-recovery/uid/:uid", r -> byId(r, r.path("uid").strip()));
-        table.change("ack-recovery/:recoveryId", r -> byId(r, Long.toString(r.integer("recoveryId"))));
-        table.change("ack-all-recoveries", this::all);
+                request ->
+                        acknowledgeCluster(request, request.path("clusterAlias").strip()));
+        table.change("ack-recovery/instance/:host/:port", this::acknowledgeInstance);
+        table.change(
+                "ack-recovery/uid/:uid",
+                request -> acknowledgeById(request, request.path("uid").strip()));
+        table.change(
+                "ack-recovery/:recoveryId",
+                request -> acknowledgeById(request, Long.toString(request.integerPathParameter("recoveryId"))));
+        table.change("ack-all-recoveries", this::acknowledgeAll);
     }
 
-    private CompletionStage<ApiResponse> cluster(ApiRequest request, String hint) {
-        String name = lookup.find(hint).map(ClusterView::name).orElse(hint);
+    private CompletionStage<ApiResponse> acknowledgeCluster(ApiRequest request, String hint) {
+        String name = lookup.findCluster(hint).map(ClusterView::name).orElse(hint);
         return acknowledgements
-                .cluster(request, hint, note(request))
+                .acknowledgeCluster(request, hint, requiredNote(request))
                 .thenApply(count -> ApiResponse.ok(message(count, name), Json.string(name)));
     }
 
-    private CompletionStage<ApiResponse> instance(ApiRequest request) {
+    private CompletionStage<ApiResponse> acknowledgeInstance(ApiRequest request) {
         return lookup.key(request)
                 .thenCompose(key -> acknowledgements
-                        .instance(request, key, note(request))
+                        .acknowledgeInstance(request, key, requiredNote(request))
                         .thenApply(count -> ApiResponse.ok(message(count, key.toString()), KeyJson.of(key))));
     }
 
-    private CompletionStage<ApiResponse> all(ApiRequest request) {
+    private CompletionStage<ApiResponse> acknowledgeAll(ApiRequest request) {
         return acknowledgements
-                .all(request, note(request))
+                .acknowledgeAll(request, requiredNote(request))
                 .thenApply(count -> ApiResponse.ok(message(count), Json.string(request.query("comment"))));
     }
 
-    private CompletionStage<ApiResponse> byId(ApiRequest request, String id) {
+    private CompletionStage<ApiResponse> acknowledgeById(ApiRequest request, String id) {
         return acknowledgements
-                .ifPresent(request, id, note(request))
+                .acknowledgeIfPresent(request, id, requiredNote(request))
                 .thenApply(count -> ApiResponse.ok(message(count), Json.string(id)));
     }
 
-    private Acknowledgements.Note note(ApiRequest request) {
+    private Acknowledgements.Note requiredNote(ApiRequest request) {
         if (request.query("comment").isEmpty()) {
             throw new BadRequest("No acknowledge comment given: add ?comment=");
         }

@@ -38,9 +38,10 @@ public final class AnalysisRoutes {
     }
 
     public void addTo(EndpointTable table) {
-        table.read("replication-analysis", r -> analysis(lookup.view().clusters(), d -> true));
-        table.read("replication-analysis/:clusterName", r -> analysis(named(r), d -> true));
-        table.readAsync("replication-analysis/instance/:host/:port", this::ofInstance);
+        table.read("replication-analysis", request -> analysis(lookup.view().clusters(), diagnosis -> true));
+        table.read(
+                "replication-analysis/:clusterName", request -> analysis(requestedCluster(request), diagnosis -> true));
+        table.readAsync("replication-analysis/instance/:host/:port", this::instanceAnalysis);
         table.read("replication-analysis-changelog", this::changelog);
     }
 
@@ -48,36 +49,37 @@ public final class AnalysisRoutes {
      * Finds the cluster by alias or exact name. Returns an empty list for an unknown cluster, so that the response has
      * no diagnoses instead of an error.
      */
-    private List<ClusterView> named(ApiRequest request) {
+    private List<ClusterView> requestedCluster(ApiRequest request) {
         String name = request.path("clusterName").strip();
         Optional<ClusterView> cluster =
                 lookup.view().clusterByAlias(name).or(() -> lookup.view().cluster(name));
         return cluster.map(List::of).orElse(List.of());
     }
 
-    private CompletionStage<ApiResponse> ofInstance(ApiRequest request) {
+    private CompletionStage<ApiResponse> instanceAnalysis(ApiRequest request) {
         return lookup.key(request)
-                .thenApply(
-                        key -> analysis(lookup.view().clusters(), d -> d.key().equals(key)));
+                .thenApply(key -> analysis(
+                        lookup.view().clusters(), diagnosis -> diagnosis.key().equals(key)));
     }
 
     private ApiResponse analysis(Collection<ClusterView> clusters, Predicate<Diagnosis> filter) {
-        List<ClusterDiagnosis> clusterDiagnosis = new ArrayList<>();
+        List<ClusterDiagnosis> clusterDiagnoses = new ArrayList<>();
         clusters.forEach(cluster -> cluster.diagnoses().stream()
                 .filter(diagnosis -> !diagnosis.isIgnored())
                 .filter(filter)
-                .forEach(diagnosis -> clusterDiagnosis.add(new ClusterDiagnosis(cluster, diagnosis))));
+                .forEach(diagnosis -> clusterDiagnoses.add(new ClusterDiagnosis(cluster, diagnosis))));
         NodeFacts node = ports.readModel().node();
         DiagnosisJson writer = new DiagnosisJson(node.hostname(), node.token(), lookup.now());
         return ApiResponse.ok(
                 "Analysis",
                 Json.array(
-                        clusterDiagnosis,
-                        (json, f) -> writer.write(
+                        clusterDiagnoses,
+                        (json, entry) -> writer.write(
                                 json,
-                                f.diagnosis(),
-                                topologyRenderer.info(f.cluster()),
-                                f.cluster().refusal(f.diagnosis().key()))));
+                                entry.diagnosis(),
+                                topologyRenderer.info(entry.cluster()),
+                                entry.cluster()
+                                        .recoveryRefusalReason(entry.diagnosis().key()))));
     }
 
     private ApiResponse changelog(ApiRequest request) {
@@ -88,7 +90,7 @@ public final class AnalysisRoutes {
                         .entries()
                         .forEach(entry -> changes.computeIfAbsent(entry.key(), k -> new ArrayList<>())
                                 .add(entry)));
-        return ApiResponse.bare(Json.arrayOrNull(
+        return ApiResponse.withoutEnvelope(Json.arrayOrNull(
                 changes.entrySet(),
                 (json, entry) -> DiagnosisJson.writeChanges(json, entry.getKey(), entry.getValue())));
     }

@@ -20,7 +20,7 @@ public record FenceRoutes(PathLookup lookup, Recoveries recoveries) {
     private CompletionStage<ApiResponse> release(ApiRequest request, InstanceKey key) {
         return recoveries
                 .releaseFence(request, key)
-                .thenApply(fenced ->
-                        ApiResponse.ok(fenced ? "Fence released: " + key : key + " is not fenced", KeyJson.of(key)));
+                .thenApply(wasFenced ->
+                        ApiResponse.ok(wasFenced ? "Fence released: " + key : key + " is not fenced", KeyJson.of(key)));
     }
 }

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 /** Serves the history of detections and recoveries, newest first. */
 public final class RecoveryAuditRoutes {
 
-    private static final Duration RECENT = Duration.ofMinutes(5);
+    private static final Duration RECENT_PERIOD = Duration.ofMinutes(5);
 
     private final Ports ports;
     private final PathLookup lookup;
@@ -41,33 +41,39 @@ public final class RecoveryAuditRoutes {
     }
 
     public void addTo(EndpointTable table) {
-        table.read("audit-recovery", r -> recoveries(r, unacknowledged(r)));
-        table.read("audit-recovery/:page", r -> recoveries(r, unacknowledged(r)));
+        table.read("audit-recovery", request -> recoveries(request, acknowledgementFilter(request)));
+        table.read("audit-recovery/:page", request -> recoveries(request, acknowledgementFilter(request)));
         table.read("audit-recovery/id/:id", this::recoveryById);
-        table.read("audit-recovery/uid/:uid", r -> recoveries(r, x -> x.uid().equals(r.path("uid"))));
+        table.read(
+                "audit-recovery/uid/:uid",
+                request -> recoveries(request, entry -> entry.uid().equals(request.path("uid"))));
         addPaged(
                 table,
                 "audit-recovery/cluster/:clusterName",
-                r -> recoveries(r, x -> x.failure().clusterName().equals(r.path("clusterName"))));
+                request -> recoveries(
+                        request, entry -> entry.failure().clusterName().equals(request.path("clusterName"))));
         addPaged(
                 table,
                 "audit-recovery/alias/:clusterAlias",
-                r -> recoveries(r, x -> x.failure().clusterAlias().equals(r.path("clusterAlias"))));
+                request -> recoveries(
+                        request, entry -> entry.failure().clusterAlias().equals(request.path("clusterAlias"))));
         table.read("audit-recovery-steps/:uid", this::steps);
-        table.read("audit-failure-detection", r -> detections(r, x -> true));
-        table.read("audit-failure-detection/:page", r -> detections(r, x -> true));
+        table.read("audit-failure-detection", request -> detections(request, entry -> true));
+        table.read("audit-failure-detection/:page", request -> detections(request, entry -> true));
         table.read("audit-failure-detection/id/:id", this::detectionById);
         addPaged(
                 table,
                 "audit-failure-detection/alias/:clusterAlias",
-                r -> detections(r, x -> x.failure().clusterAlias().equals(r.path("clusterAlias"))));
-        table.read("active-cluster-recovery/:clusterName", this::active);
-        table.read("recently-active-cluster-recovery/:clusterName", this::recentOfCluster);
-        table.readAsync("recently-active-instance-recovery/:host/:port", this::recentOfInstance);
-        table.read("blocked-recoveries", r -> blocked(b -> true));
+                request -> detections(
+                        request, entry -> entry.failure().clusterAlias().equals(request.path("clusterAlias"))));
+        table.read("active-cluster-recovery/:clusterName", this::activeRecoveries);
+        table.read("recently-active-cluster-recovery/:clusterName", this::recentClusterRecoveries);
+        table.readAsync("recently-active-instance-recovery/:host/:port", this::recentInstanceRecoveries);
+        table.read("blocked-recoveries", request -> blockedRecoveries(blockedRecovery -> true));
         table.read(
                 "blocked-recoveries/cluster/:clusterName",
-                r -> blocked(b -> b.clusterName().equals(r.path("clusterName"))));
+                request -> blockedRecoveries(
+                        blockedRecovery -> blockedRecovery.clusterName().equals(request.path("clusterName"))));
     }
 
     private static void addPaged(EndpointTable table, String pattern, EndpointTable.SyncHandler handler) {
@@ -79,13 +85,13 @@ public final class RecoveryAuditRoutes {
         return ports.log().state().recoveries();
     }
 
-    private static Predicate<RecoveryRecord> unacknowledged(ApiRequest request) {
+    private static Predicate<RecoveryRecord> acknowledgementFilter(ApiRequest request) {
         boolean unacknowledgedOnly = request.query("unacknowledged").equals("true");
         return recovery -> !unacknowledgedOnly || recovery.acknowledgement().isEmpty();
     }
 
     private ApiResponse recoveries(ApiRequest request, Predicate<RecoveryRecord> filter) {
-        return list(page(
+        return listResponse(page(
                 request,
                 history().recoveries().stream()
                         .filter(filter)
@@ -93,9 +99,9 @@ public final class RecoveryAuditRoutes {
                         .toList()));
     }
 
-    private ApiResponse list(List<RecoveryRecord> recoveries) {
+    private ApiResponse listResponse(List<RecoveryRecord> recoveries) {
         RecoveryJson writer = writer();
-        return ApiResponse.bare(Json.array(recoveries, (json, recovery) -> writer.write(json, recovery)));
+        return ApiResponse.withoutEnvelope(Json.array(recoveries, (json, recovery) -> writer.write(json, recovery)));
     }
 
     private RecoveryJson writer() {
@@ -107,12 +113,12 @@ public final class RecoveryAuditRoutes {
         return new RecoveryJson(
                 new RecoveryJson.AutoRecoveryFilter() {
                     @Override
-                    public boolean primary(String clusterName, String clusterAlias) {
+                    public boolean recoversPrimary(String clusterName, String clusterAlias) {
                         return policy(clusterName, clusterAlias).recoversPrimary(clusterName, clusterAlias);
                     }
 
                     @Override
-                    public boolean intermediate(String clusterName, String clusterAlias) {
+                    public boolean recoversIntermediate(String clusterName, String clusterAlias) {
                         return policy(clusterName, clusterAlias).recoversIntermediate(clusterName, clusterAlias);
                     }
 
@@ -131,8 +137,8 @@ public final class RecoveryAuditRoutes {
                 lookup.now());
     }
 
-    private static <T> List<T> page(ApiRequest request, List<T> all) {
-        return all.stream()
+    private static <T> List<T> page(ApiRequest request, List<T> entries) {
+        return entries.stream()
                 .skip(request.page() * ApiRequest.PAGE_SIZE)
                 .limit(ApiRequest.PAGE_SIZE)
                 .toList();
@@ -157,23 +163,24 @@ public final class RecoveryAuditRoutes {
                 .map(RecoveryRecord::uid)
                 .findFirst()
                 .orElse(idOrUid);
-        return ApiResponse.bare(Json.array(history().stepsOf(uid), RecoveryJson::write));
+        return ApiResponse.withoutEnvelope(Json.array(history().stepsOf(uid), RecoveryJson::write));
     }
 
     private ApiResponse detections(ApiRequest request, Predicate<DetectionRecord> filter) {
         RecoveryHistory history = history();
         RecoveryJson writer = writer();
-        List<DetectionRecord> shown = page(
+        List<DetectionRecord> listedEntries = page(
                 request,
                 history.detections().stream()
                         .filter(filter)
                         .sorted(Comparator.comparingLong(DetectionRecord::id).reversed())
                         .toList());
-        return ApiResponse.bare(
-                Json.array(shown, (json, detection) -> writer.write(json, detection, related(history, detection))));
+        return ApiResponse.withoutEnvelope(Json.array(
+                listedEntries,
+                (json, detection) -> writer.write(json, detection, relatedRecoveryId(history, detection))));
     }
 
-    private static long related(RecoveryHistory history, DetectionRecord detection) {
+    private static long relatedRecoveryId(RecoveryHistory history, DetectionRecord detection) {
         return detection
                 .recoveryUid()
                 .flatMap(history::recovery)
@@ -181,16 +188,16 @@ public final class RecoveryAuditRoutes {
                 .orElse(0L);
     }
 
-    private ApiResponse active(ApiRequest request) {
+    private ApiResponse activeRecoveries(ApiRequest request) {
         Instant now = lookup.now();
-        return list(ofCluster(request, recovery -> recovery.isRunning() && recovery.isActiveAt(now)));
+        return listResponse(clusterRecoveries(request, recovery -> recovery.isRunning() && recovery.isActiveAt(now)));
     }
 
-    private ApiResponse recentOfCluster(ApiRequest request) {
-        return list(ofCluster(request, this::endedRecently));
+    private ApiResponse recentClusterRecoveries(ApiRequest request) {
+        return listResponse(clusterRecoveries(request, this::endedRecently));
     }
 
-    private List<RecoveryRecord> ofCluster(ApiRequest request, Predicate<RecoveryRecord> filter) {
+    private List<RecoveryRecord> clusterRecoveries(ApiRequest request, Predicate<RecoveryRecord> filter) {
         String name = request.path("clusterName").strip();
         return history().recoveries().stream()
                 .filter(recovery -> recovery.failure().clusterName().equals(name))
@@ -198,9 +205,9 @@ public final class RecoveryAuditRoutes {
                 .toList();
     }
 
-    private CompletionStage<ApiResponse> recentOfInstance(ApiRequest request) {
+    private CompletionStage<ApiResponse> recentInstanceRecoveries(ApiRequest request) {
         return lookup.key(request)
-                .thenApply(key -> list(history().recoveries().stream()
+                .thenApply(key -> listResponse(history().recoveries().stream()
                         .filter(this::endedRecently)
                         .filter(recovery ->
                                 recovery.successor().map(key::equals).orElse(false))
@@ -208,14 +215,14 @@ public final class RecoveryAuditRoutes {
     }
 
     private boolean endedRecently(RecoveryRecord recovery) {
-        Instant from = lookup.now().minus(RECENT);
-        return recovery.ended().map(at -> at.isAfter(from)).orElse(false);
+        Instant cutoff = lookup.now().minus(RECENT_PERIOD);
+        return recovery.ended().map(endedAt -> endedAt.isAfter(cutoff)).orElse(false);
     }
 
-    private ApiResponse blocked(Predicate<BlockedRecovery> filter) {
-        List<BlockedRecovery> shown = lookup.view().blockedRecoveries(lookup.now()).stream()
+    private ApiResponse blockedRecoveries(Predicate<BlockedRecovery> filter) {
+        List<BlockedRecovery> listedEntries = lookup.view().blockedRecoveries(lookup.now()).stream()
                 .filter(filter)
                 .toList();
-        return ApiResponse.bare(Json.array(shown, BlockedRecoveryJson::write));
+        return ApiResponse.withoutEnvelope(Json.array(listedEntries, BlockedRecoveryJson::write));
     }
 }

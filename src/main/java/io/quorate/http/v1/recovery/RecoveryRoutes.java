@@ -22,13 +22,16 @@ import java.util.concurrent.CompletionStage;
 public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSettings settings) {
 
     public void addTo(EndpointTable table) {
-        table.changeWithDryRun("recover/:host/:port", r -> recover(r, skipsProcesses(r)));
-        table.changeWithDryRun("recover/:host/:port/:candidateHost/:candidatePort", r -> recover(r, skipsProcesses(r)));
-        table.changeWithDryRun("recover-lite/:host/:port", r -> recover(r, true));
-        table.changeWithDryRun("recover-lite/:host/:port/:candidateHost/:candidatePort", r -> recover(r, true));
-        table.change("disable-global-recoveries", r -> disable(r, true));
-        table.change("enable-global-recoveries", r -> disable(r, false));
-        table.read("check-global-recoveries", this::check);
+        table.changeWithDryRun("recover/:host/:port", request -> recover(request, skipsProcesses(request)));
+        table.changeWithDryRun(
+                "recover/:host/:port/:candidateHost/:candidatePort",
+                request -> recover(request, skipsProcesses(request)));
+        table.changeWithDryRun("recover-lite/:host/:port", request -> recover(request, true));
+        table.changeWithDryRun(
+                "recover-lite/:host/:port/:candidateHost/:candidatePort", request -> recover(request, true));
+        table.change("disable-global-recoveries", request -> setRecoveriesDisabled(request, true));
+        table.change("enable-global-recoveries", request -> setRecoveriesDisabled(request, false));
+        table.read("check-global-recoveries", this::globalRecoveriesStatus);
         table.read("automated-recovery-filters", this::filters);
     }
 
@@ -41,17 +44,18 @@ public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
             throw new BadRequest(
                     "A recovery does not accept planId, because its plan is made only after the I/O threads are stopped; nothing was done");
         }
-        CompletionStage<InstanceKey> failed = lookup.key(request);
+        CompletionStage<InstanceKey> failedServer = lookup.key(request);
         if (request.isDryRun()) {
-            return failed.thenCombine(candidate(request), this::preview).thenCompose(apiResponse -> apiResponse);
+            return failedServer.thenCombine(candidate(request), this::preview).thenCompose(apiResponse -> apiResponse);
         }
-        return failed.thenCombine(candidate(request), (key, candidate) -> recover(request, key, candidate, skipHooks))
+        return failedServer
+                .thenCombine(candidate(request), (key, candidate) -> recover(request, key, candidate, skipHooks))
                 .thenCompose(apiResponse -> apiResponse);
     }
 
-    private CompletionStage<ApiResponse> preview(InstanceKey failed, Optional<InstanceKey> candidate) {
+    private CompletionStage<ApiResponse> preview(InstanceKey failedServer, Optional<InstanceKey> candidate) {
         return recoveries
-                .preview(failed, candidate)
+                .preview(failedServer, candidate)
                 .thenApply(outcome -> new TakeoverRoutes(lookup, recoveries, settings).toResponse(outcome, "recover"));
     }
 
@@ -60,34 +64,35 @@ public record RecoveryRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
 
         try {
             return lookup.optionalKey(request, "candidate").exceptionally(failure -> Optional.empty());
-        } catch (BadRequest unreadable) {
+        } catch (BadRequest invalidCandidate) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
     }
 
     private CompletionStage<ApiResponse> recover(
-            ApiRequest request, InstanceKey failed, Optional<InstanceKey> candidate, boolean skipHooks) {
-        return recoveries.recover(request, failed, candidate, skipHooks).handle((done, failure) -> {
+            ApiRequest request, InstanceKey failedServer, Optional<InstanceKey> candidate, boolean skipHooks) {
+        return recoveries.recover(request, failedServer, candidate, skipHooks).handle((outcome, failure) -> {
             if (failure != null) {
                 Failures.rethrowLogFailure(failure);
                 return ApiResponse.error(
-                        "Recovery of " + failed + " failed: " + Failures.messageOf(failure), KeyJson.of(failed));
+                        "Recovery of " + failedServer + " failed: " + Failures.messageOf(failure),
+                        KeyJson.of(failedServer));
             }
-            return done.promoted()
-                    .map(key -> ApiResponse.ok(done.message(), KeyJson.of(key)))
-                    .orElseGet(() -> ApiResponse.error(done.message(), KeyJson.of(failed)));
+            return outcome.promoted()
+                    .map(key -> ApiResponse.ok(outcome.message(), KeyJson.of(key)))
+                    .orElseGet(() -> ApiResponse.error(outcome.message(), KeyJson.of(failedServer)));
         });
     }
 
-    private CompletionStage<ApiResponse> disable(ApiRequest request, boolean disabled) {
+    private CompletionStage<ApiResponse> setRecoveriesDisabled(ApiRequest request, boolean disabled) {
         String status = disabled ? "disabled" : "enabled";
         return recoveries
                 .setEnabled(request, !disabled)
                 .thenApply(state -> ApiResponse.ok("Global recoveries are " + status, Json.string(status)));
     }
 
-    private ApiResponse check(ApiRequest request) {
-        String status = lookup.fleet().state().recoveries().areDisabled() ? "disabled" : "enabled";
+    private ApiResponse globalRecoveriesStatus(ApiRequest request) {
+        String status = lookup.fleet().state().recoveries().areRecoveriesDisabled() ? "disabled" : "enabled";
         return ApiResponse.ok("Global recoveries are " + status, Json.string(status));
     }
 

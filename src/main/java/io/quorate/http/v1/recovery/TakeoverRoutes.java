@@ -26,19 +26,25 @@ import org.jspecify.annotations.Nullable;
 /** Graceful and forced takeovers of a primary that was not diagnosed as dead. Each supports a dry run. */
 public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSettings settings) {
 
-    private static final String BY_HINT = "/:clusterHint";
-    private static final String BY_SERVER = "/:host/:port";
-    private static final String DESIGNATED = "/:designatedHost/:designatedPort";
+    private static final String CLUSTER_HINT_PATH = "/:clusterHint";
+    private static final String SERVER_PATH = "/:host/:port";
+    private static final String DESIGNATED_SERVER_PATH = "/:designatedHost/:designatedPort";
 
     public void addTo(EndpointTable table) {
-        for (String cluster : new String[] {BY_HINT, BY_SERVER}) {
-            table.changeWithDryRun("graceful-master-takeover" + cluster, r -> takeOver(r, false));
-            table.changeWithDryRun("graceful-master-takeover" + cluster + DESIGNATED, r -> takeOver(r, false));
-            table.changeWithDryRun("graceful-master-takeover-auto" + cluster, r -> takeOver(r, true));
-            table.changeWithDryRun("graceful-master-takeover-auto" + cluster + DESIGNATED, r -> takeOver(r, true));
-            table.changeWithDryRun("force-master-failover" + cluster, r -> force(r, "force-master-failover"));
+        for (String clusterPath : new String[] {CLUSTER_HINT_PATH, SERVER_PATH}) {
+            table.changeWithDryRun("graceful-master-takeover" + clusterPath, request -> takeOver(request, false));
             table.changeWithDryRun(
-                    "force-master-takeover" + cluster + DESIGNATED, r -> force(r, "force-master-takeover"));
+                    "graceful-master-takeover" + clusterPath + DESIGNATED_SERVER_PATH,
+                    request -> takeOver(request, false));
+            table.changeWithDryRun("graceful-master-takeover-auto" + clusterPath, request -> takeOver(request, true));
+            table.changeWithDryRun(
+                    "graceful-master-takeover-auto" + clusterPath + DESIGNATED_SERVER_PATH,
+                    request -> takeOver(request, true));
+            table.changeWithDryRun(
+                    "force-master-failover" + clusterPath, request -> forceTakeover(request, "force-master-failover"));
+            table.changeWithDryRun(
+                    "force-master-takeover" + clusterPath + DESIGNATED_SERVER_PATH,
+                    request -> forceTakeover(request, "force-master-takeover"));
         }
     }
 
@@ -52,10 +58,10 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
                         outcome, failure, isAuto ? "graceful-master-takeover-auto" : "graceful-master-takeover"));
     }
 
-    private CompletionStage<ApiResponse> force(ApiRequest request, String command) {
+    private CompletionStage<ApiResponse> forceTakeover(ApiRequest request, String command) {
         ClusterView cluster = lookup.cluster(request);
         return lookup.optionalKey(request, "designated")
-                .thenCompose(target -> recoveries.force(request, cluster, target, request.planId()))
+                .thenCompose(target -> recoveries.forceFailover(request, cluster, target, request.planId()))
                 .handle((outcome, failure) -> toResponse(outcome, failure, command));
     }
 
@@ -82,26 +88,26 @@ public record TakeoverRoutes(PathLookup lookup, Recoveries recoveries, HttpSetti
         }
         if (outcome instanceof Interrupted interrupted) {
             return ApiResponse.error(
-                    command + " was interrupted: " + interrupted.reason(), recovery(interrupted.uid()));
+                    command + " was interrupted: " + interrupted.reason(), recoveryJson(interrupted.uid()));
         }
-        Ended ended = (Ended) outcome;
-        RecoveryRecord.Result result = ended.result();
+        Ended endedTakeover = (Ended) outcome;
+        RecoveryRecord.Result result = endedTakeover.result();
         String errors = String.join("; ", result.errors());
         if (!result.isSuccessful() && result.successor().isPresent()) {
             return ApiResponse.error(
                     command + ": successor promoted: " + result.successor().get() + "; errors: " + errors,
-                    recovery(ended.uid()));
+                    recoveryJson(endedTakeover.uid()));
         }
         return result.successor()
                 .map(key -> ApiResponse.ok(
                         command + ": successor promoted: " + key + (errors.isEmpty() ? "" : "; errors: " + errors),
-                        recovery(ended.uid())))
+                        recoveryJson(endedTakeover.uid())))
                 .orElseGet(() -> ApiResponse.error(
                         command + ": no successor promoted: Recovery attempted yet no replica promoted: " + errors,
-                        recovery(ended.uid())));
+                        recoveryJson(endedTakeover.uid())));
     }
 
-    private Json.Body recovery(String uid) {
+    private Json.Body recoveryJson(String uid) {
         RecoveryJson writer = RecoveryAuditRoutes.writer(settings, lookup);
         return lookup.fleet()
                 .state()

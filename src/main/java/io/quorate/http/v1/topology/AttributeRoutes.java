@@ -25,30 +25,30 @@ import java.util.concurrent.CompletionStage;
 public record AttributeRoutes(PathLookup lookup, InstanceMetadata instances, Clusters clusters) {
 
     public void addTo(EndpointTable table) {
-        table.read("host-attribute/attr/:attr", this::withAttribute);
-        table.change("host-attribute/:host/:attr/:value", this::put);
+        table.read("host-attribute/attr/:attr", this::listHostsWithAttribute);
+        table.change("host-attribute/:host/:attr/:value", this::putAttribute);
         table.change("set-heuristic-domain-instance/:clusterHint", this::setDomainInstance);
         table.read("heuristic-domain-instance/:clusterHint", this::domainInstance);
     }
 
-    private CompletionStage<ApiResponse> put(ApiRequest request) {
+    private CompletionStage<ApiResponse> putAttribute(ApiRequest request) {
         return instances
                 .putAttribute(request, request.path("host"), request.path("attr"), request.path("value"))
-                .thenApply(done -> ApiResponse.bare(json -> json.writeBoolean(true)));
+                .thenApply(done -> ApiResponse.withoutEnvelope(json -> json.writeBoolean(true)));
     }
 
     /** Lists the hosts that have the attribute. With {@code ?valueMatch=}, its value must contain that text. */
-    private ApiResponse withAttribute(ApiRequest request) {
+    private ApiResponse listHostsWithAttribute(ApiRequest request) {
         String name = request.path("attr").strip();
-        String contained = request.query("valueMatch");
-        List<Map.Entry<String, HostAttribute>> found = new ArrayList<>();
+        String valueSubstring = request.query("valueMatch");
+        List<Map.Entry<String, HostAttribute>> matchingAttributes = new ArrayList<>();
         lookup.fleet().state().registrations().hostAttributes().forEach((host, attributes) -> {
             HostAttribute attribute = attributes.get(name);
-            if (attribute != null && attribute.value().contains(contained)) {
-                found.add(Map.entry(host, attribute));
+            if (attribute != null && attribute.value().contains(valueSubstring)) {
+                matchingAttributes.add(Map.entry(host, attribute));
             }
         });
-        return ApiResponse.bare(Json.array(found, RegistrationJson.attributes(name)));
+        return ApiResponse.withoutEnvelope(Json.array(matchingAttributes, RegistrationJson.attributeWriter(name)));
     }
 
     private CompletionStage<ApiResponse> setDomainInstance(ApiRequest request) {

@@ -30,21 +30,22 @@ public final class BulkRoutes {
     }
 
     public void addTo(EndpointTable table) {
-        table.readForWriters("bulk-instances", this::instances);
-        table.readForWriters("bulk-promotion-rules", this::promotionRules);
+        table.privilegedRead("bulk-instances", this::instances);
+        table.privilegedRead("bulk-promotion-rules", this::promotionRules);
     }
 
     private ApiResponse instances(ApiRequest request) {
-        return ApiResponse.bare(Json.arrayOrNull(new TreeSet<>(lookup.view().keys()), KeyJson::write));
+        return ApiResponse.withoutEnvelope(
+                Json.arrayOrNull(new TreeSet<>(lookup.view().serverKeys()), KeyJson::write));
     }
 
     private ApiResponse promotionRules(ApiRequest request) {
-        Instant oldest = lookup.now().minus(settings.registration().candidateExpiry());
+        Instant expiryCutoff = lookup.now().minus(settings.registration().candidateExpiry());
         List<Map.Entry<InstanceKey, ServerMetadata.Candidate>> rules =
-                ports.log().state().notes().candidates().entrySet().stream()
-                        .filter(entry -> entry.getValue().registeredAt().isAfter(oldest))
+                ports.log().state().metadata().candidates().entrySet().stream()
+                        .filter(entry -> entry.getValue().registeredAt().isAfter(expiryCutoff))
                         .toList();
-        return ApiResponse.bare(Json.arrayOrNull(
-                rules, RegistrationJson.candidates(settings.registration().candidateExpiry())));
+        return ApiResponse.withoutEnvelope(Json.arrayOrNull(
+                rules, RegistrationJson.candidateWriter(settings.registration().candidateExpiry())));
     }
 }

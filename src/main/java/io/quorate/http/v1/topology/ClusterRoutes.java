@@ -38,28 +38,29 @@ public record ClusterRoutes(
     private static final long MAX_EPOCH_SECONDS = 100_000_000_000L;
 
     public void addTo(EndpointTable table) {
-        table.change("snapshot-topologies", this::snapshot);
+        table.change("snapshot-topologies", this::takeSnapshot);
         table.read("clusters", this::names);
-        table.read("clusters-info", this::infos);
-        table.read("cluster/:clusterHint", r -> topologyRenderer.members(lookup.cluster(r)));
-        table.read("cluster/alias/:clusterAlias", r -> topologyRenderer.members(lookup.clusterByAlias(r)));
-        table.read("cluster/instance/:host/:port", r -> topologyRenderer.members(lookup.cluster(r)));
-        table.read("cluster-info/:clusterHint", r -> info(lookup.cluster(r)));
-        table.read("cluster-info/alias/:clusterAlias", r -> info(lookup.clusterByAlias(r)));
+        table.read("clusters-info", this::clusterInfos);
+        table.read("cluster/:clusterHint", request -> topologyRenderer.members(lookup.cluster(request)));
+        table.read("cluster/alias/:clusterAlias", request -> topologyRenderer.members(lookup.clusterByAlias(request)));
+        table.read("cluster/instance/:host/:port", request -> topologyRenderer.members(lookup.cluster(request)));
+        table.read("cluster-info/:clusterHint", request -> info(lookup.cluster(request)));
+        table.read("cluster-info/alias/:clusterAlias", request -> info(lookup.clusterByAlias(request)));
         table.read("cluster-osc-replicas/:clusterHint", this::controlReplicas);
         table.read("cluster-osc-slaves/:clusterHint", this::controlReplicas);
-        table.read("cluster-gh-ost-replicas/:clusterHint", this::loggingReplicas);
+        table.read("cluster-gh-ost-replicas/:clusterHint", this::rowLoggingReplicas);
         table.change("set-cluster-alias/:clusterName", this::setAlias);
         table.read("masters", this::primaries);
         table.read("master/:clusterHint", this::primary);
-        addTree(table, "topology", TopologyText::plain);
-        addTree(table, "topology-tabulated", TopologyText::tabulated);
-        addTree(table, "topology-tags", TopologyText::withTags);
+        addTreeRoutes(table, "topology", TopologyText::renderPlain);
+        addTreeRoutes(table, "topology-tabulated", TopologyText::renderTable);
+        addTreeRoutes(table, "topology-tags", TopologyText::renderWithTags);
     }
 
-    private void addTree(EndpointTable table, String name, Function<TopologyText, String> format) {
-        EndpointTable.SyncHandler handler =
-                r -> r.query("at").isEmpty() ? tree(lookup.cluster(r).topology(), format) : recordedTree(r);
+    private void addTreeRoutes(EndpointTable table, String name, Function<TopologyText, String> format) {
+        EndpointTable.SyncHandler handler = request -> request.query("at").isEmpty()
+                ? tree(lookup.cluster(request).topology(), format)
+                : snapshotTree(request);
         table.read(name + "/:clusterHint", handler);
         table.read(name + "/:host/:port", handler);
     }
@@ -70,18 +71,19 @@ public record ClusterRoutes(
     }
 
     /** Draws the latest topology snapshot that was taken at or before {@code ?at=}, a time in Unix seconds. */
-    private ApiResponse recordedTree(ApiRequest request) {
+    private ApiResponse snapshotTree(ApiRequest request) {
         Instant time = request.asInteger(request.query("at"))
                 .filter(seconds -> Math.abs(seconds) < MAX_EPOCH_SECONDS)
                 .map(Instant::ofEpochSecond)
                 .map(WallTime::toNodeTime)
-                .orElseThrow(() -> new BadRequest("Invalid parameter at: '" + request.query("at") + "' is not a Unix timestamp"));
-        String hint = lookup.hint(request);
-        Optional<ClusterView> present = lookup.find(hint);
-        String name = present.map(ClusterView::name).orElse(hint);
+                .orElseThrow(() ->
+                        new BadRequest("Invalid parameter at: '" + request.query("at") + "' is not a Unix timestamp"));
+        String hint = lookup.clusterHint(request);
+        Optional<ClusterView> currentCluster = lookup.findCluster(hint);
+        String name = currentCluster.map(ClusterView::name).orElse(hint);
         List<TopologySnapshot.Placement> servers = lookup.view().state().topologies().at(time).stream()
                 .flatMap(
-                        snapshot -> present
+                        snapshot -> currentCluster
                                 .map(cluster -> snapshot.cluster(cluster.topology()))
                                 .orElseGet(() -> snapshot.cluster(hint))
                                 .stream())
@@ -96,46 +98,46 @@ public record ClusterRoutes(
 
     private ApiResponse controlReplicas(ApiRequest request) {
         ClusterView cluster = lookup.cluster(request);
-        return listResponse(cluster, chooser(cluster).chosen());
+        return listResponse(cluster, controlReplicaSelector(cluster).selectedReplicas());
     }
 
-    private ApiResponse loggingReplicas(ApiRequest request) {
+    private ApiResponse rowLoggingReplicas(ApiRequest request) {
         ClusterView cluster = lookup.cluster(request);
-        return listResponse(cluster, chooser(cluster).rowLoggingReplicas());
+        return listResponse(cluster, controlReplicaSelector(cluster).rowLoggingReplicas());
     }
 
-    private ControlReplicas chooser(ClusterView cluster) {
+    private ControlReplicas controlReplicaSelector(ClusterView cluster) {
         return new ControlReplicas(cluster.topology(), settings.filters().hidesControlReplica());
     }
 
     private ApiResponse listResponse(ClusterView cluster, List<Member> members) {
-        List<TopologyRenderer.ListedServer> listedServer = members.stream()
+        List<TopologyRenderer.ListedServer> listedServers = members.stream()
                 .map(member -> new TopologyRenderer.ListedServer(cluster, member))
                 .toList();
-        return ApiResponse.bare(Json.array(listedServer, topologyRenderer.serverWriter()));
+        return ApiResponse.withoutEnvelope(Json.array(listedServers, topologyRenderer.serverWriter()));
     }
 
     private ApiResponse names(ApiRequest request) {
         List<String> names =
                 lookup.view().clusters().stream().map(ClusterView::name).toList();
-        return ApiResponse.bare(names.isEmpty() ? Json.nullValue() : Json.strings(names));
+        return ApiResponse.withoutEnvelope(names.isEmpty() ? Json.nullValue() : Json.strings(names));
     }
 
-    private ApiResponse infos(ApiRequest request) {
+    private ApiResponse clusterInfos(ApiRequest request) {
         FleetView view = lookup.view();
         return topologyRenderer.clusterInfos(view);
     }
 
     private ApiResponse info(ClusterView cluster) {
-        return ApiResponse.bare(topologyRenderer.info(cluster));
+        return ApiResponse.withoutEnvelope(topologyRenderer.info(cluster));
     }
 
     private CompletionStage<ApiResponse> setAlias(ApiRequest request) {
         String alias = request.query("alias");
 
-        String given = request.path("clusterName").strip();
+        String clusterHint = request.path("clusterName").strip();
         // An alias can be set before its cluster is discovered, but only under the cluster's exact future name.
-        String name = lookup.find(given).map(ClusterView::name).orElse(given);
+        String name = lookup.findCluster(clusterHint).map(ClusterView::name).orElse(clusterHint);
 
         String message = alias.isEmpty()
                 ? "Cluster " + name + " has no alias override now; the detected alias applies"
@@ -150,22 +152,22 @@ public record ClusterRoutes(
                                 .map(primary -> new TopologyRenderer.ListedServer(cluster, primary))
                                 .stream())
                 .toList();
-        return ApiResponse.bare(Json.arrayOrNull(primaries, topologyRenderer.serverWriter()));
+        return ApiResponse.withoutEnvelope(Json.arrayOrNull(primaries, topologyRenderer.serverWriter()));
     }
 
     private ApiResponse primary(ApiRequest request) {
         ClusterView cluster = lookup.cluster(request);
-        return Primaries.current(cluster, lookup.view().state().recoveries().servers())
+        return Primaries.current(cluster, lookup.view().state().recoveries().serverStatuses())
                 .map(primary -> topologyRenderer.instance(cluster, primary))
                 .orElseThrow(() ->
                         new BadRequest("No masters found for " + cluster.name() + ": its primary was never reached"));
     }
 
-    private CompletionStage<ApiResponse> snapshot(ApiRequest request) {
-        Instant begun = lookup.now();
-        return clusters.snapshot(request, begun)
+    private CompletionStage<ApiResponse> takeSnapshot(ApiRequest request) {
+        Instant startedAt = lookup.now();
+        return clusters.recordSnapshot(request, startedAt)
                 .thenApply(servers -> ApiResponse.ok(
                         "Topology Snapshot completed",
-                        Json.string("Took " + GoDuration.format(Duration.between(begun, lookup.now())))));
+                        Json.string("Took " + GoDuration.format(Duration.between(startedAt, lookup.now())))));
     }
 }

@@ -25,44 +25,44 @@ import java.util.concurrent.CompletionStage;
 public record DowntimeRoutes(PathLookup lookup, Downtimes downtimes, InstanceMetadata instances) {
 
     public void addTo(EndpointTable table) {
-        table.change("begin-downtime/:host/:port/:owner/:reason", this::begin);
-        table.change("begin-downtime/:host/:port/:owner/:reason/:duration", this::begin);
+        table.change("begin-downtime/:host/:port/:owner/:reason", this::beginDowntime);
+        table.change("begin-downtime/:host/:port/:owner/:reason/:duration", this::beginDowntime);
         table.change("end-downtime/:host/:port", this::endDowntime);
-        table.change("begin-cluster-downtime/:clusterHint/:owner/:reason", this::beginForCluster);
-        table.change("begin-cluster-downtime/:clusterHint/:owner/:reason/:duration", this::beginForCluster);
-        table.change("end-cluster-downtime/:clusterHint", this::endForCluster);
+        table.change("begin-cluster-downtime/:clusterHint/:owner/:reason", this::beginClusterDowntime);
+        table.change("begin-cluster-downtime/:clusterHint/:owner/:reason/:duration", this::beginClusterDowntime);
+        table.change("end-cluster-downtime/:clusterHint", this::endClusterDowntime);
         table.change("begin-maintenance/:host/:port/:owner/:reason", this::beginMaintenance);
         table.change("begin-maintenance/:host/:port/:owner/:reason/:duration", this::beginMaintenance);
-        table.change("end-maintenance/:host/:port", this::endMaintenanceOf);
-        table.change("end-maintenance/:maintenanceKey", this::endMaintenance);
+        table.change("end-maintenance/:host/:port", this::endMaintenanceByInstance);
+        table.change("end-maintenance/:maintenanceKey", this::endMaintenanceById);
         table.readAsync("in-maintenance/:host/:port", this::isInMaintenance);
-        table.read("maintenance", this::maintenances);
+        table.read("maintenance", this::listMaintenanceLocks);
         table.change("register-candidate/:host/:port/:promotionRule", this::registerCandidate);
     }
 
-    private CompletionStage<ApiResponse> begin(ApiRequest request) {
+    private CompletionStage<ApiResponse> beginDowntime(ApiRequest request) {
         Downtimes.Period period = period(request);
         return lookup.key(request)
                 .thenCompose(key -> downtimes.begin(request, key, period))
-                .thenApply(begun -> ApiResponse.ok(
-                        "Downtime begun: " + begun.key() + " until " + WallTime.text(begun.ends()),
-                        KeyJson.of(begun.key())));
+                .thenApply(downtime -> ApiResponse.ok(
+                        "Downtime begun: " + downtime.key() + " until " + WallTime.text(downtime.ends()),
+                        KeyJson.of(downtime.key())));
     }
 
     private CompletionStage<ApiResponse> endDowntime(ApiRequest request) {
-        return lookup.change(request, key -> downtimes.end(request, key), key -> "Downtime ended: " + key);
+        return lookup.applyChange(request, key -> downtimes.end(request, key), key -> "Downtime ended: " + key);
     }
 
-    private CompletionStage<ApiResponse> beginForCluster(ApiRequest request) {
+    private CompletionStage<ApiResponse> beginClusterDowntime(ApiRequest request) {
         Downtimes.Period period = period(request);
-        return setForCluster(request, Optional.of(period), "begun, until " + WallTime.text(period.ends()));
+        return setClusterDowntime(request, Optional.of(period), "begun, until " + WallTime.text(period.ends()));
     }
 
-    private CompletionStage<ApiResponse> endForCluster(ApiRequest request) {
-        return setForCluster(request, Optional.empty(), "ended");
+    private CompletionStage<ApiResponse> endClusterDowntime(ApiRequest request) {
+        return setClusterDowntime(request, Optional.empty(), "ended");
     }
 
-    private CompletionStage<ApiResponse> setForCluster(
+    private CompletionStage<ApiResponse> setClusterDowntime(
             ApiRequest request, Optional<Downtimes.Period> downtime, String action) {
         ClusterView cluster = lookup.cluster(request);
         String message = "Downtime of the whole cluster " + cluster.alias() + " " + action;
@@ -73,7 +73,7 @@ public record DowntimeRoutes(PathLookup lookup, Downtimes downtimes, InstanceMet
 
     private CompletionStage<ApiResponse> beginMaintenance(ApiRequest request) {
         Downtimes.Period period = period(request);
-        return lookup.change(
+        return lookup.applyChange(
                 request,
                 key -> downtimes.beginMaintenance(request, key, period).exceptionally(failure -> {
                     // As in orchestrator, the details of this error are the number 0, which orchestrator's clients
@@ -88,13 +88,13 @@ public record DowntimeRoutes(PathLookup lookup, Downtimes downtimes, InstanceMet
                 key -> "Maintenance begun: " + key);
     }
 
-    private CompletionStage<ApiResponse> endMaintenanceOf(ApiRequest request) {
-        return lookup.change(
+    private CompletionStage<ApiResponse> endMaintenanceByInstance(ApiRequest request) {
+        return lookup.applyChange(
                 request, key -> downtimes.endMaintenance(request, key), key -> "Maintenance ended: " + key);
     }
 
-    private CompletionStage<ApiResponse> endMaintenance(ApiRequest request) {
-        long id = request.integer("maintenanceKey");
+    private CompletionStage<ApiResponse> endMaintenanceById(ApiRequest request) {
+        long id = request.integerPathParameter("maintenanceKey");
         return downtimes
                 .endMaintenance(request, id)
                 .thenApply(count -> ApiResponse.ok("Maintenance ended: " + id, Json.number(id)));
@@ -102,28 +102,31 @@ public record DowntimeRoutes(PathLookup lookup, Downtimes downtimes, InstanceMet
 
     private CompletionStage<ApiResponse> isInMaintenance(ApiRequest request) {
         return lookup.key(request).thenApply(key -> {
-            boolean active = downtimes.maintenance(lookup.fleet().state(), key).isPresent();
-            return ApiResponse.ok(Boolean.toString(active), Json.string(active ? key.toString() : ""));
+            boolean isLocked =
+                    downtimes.maintenance(lookup.fleet().state(), key).isPresent();
+            return ApiResponse.ok(Boolean.toString(isLocked), Json.string(isLocked ? key.toString() : ""));
         });
     }
 
-    private ApiResponse maintenances(ApiRequest request) {
-        return ApiResponse.bare(Json.array(downtimes.maintenances(), MaintenanceJson.at(lookup.now())));
+    private ApiResponse listMaintenanceLocks(ApiRequest request) {
+        return ApiResponse.withoutEnvelope(
+                Json.array(downtimes.maintenances(), MaintenanceJson.writerAt(lookup.now())));
     }
 
     private CompletionStage<ApiResponse> registerCandidate(ApiRequest request) {
-        String word = request.path("promotionRule").strip();
-        PromotionRule rule = PromotionRule.parse(word).orElseThrow(() -> InstanceMetadata.unsupportedRule(word));
-        return lookup.change(
+        String ruleName = request.path("promotionRule").strip();
+        PromotionRule rule =
+                PromotionRule.parse(ruleName).orElseThrow(() -> InstanceMetadata.unsupportedRule(ruleName));
+        return lookup.applyChange(
                 request,
                 key -> instances.registerRule(request, key, rule),
-                key -> "Registered candidate: " + key + " as " + word);
+                key -> "Registered candidate: " + key + " as " + ruleName);
     }
 
     private Downtimes.Period period(ApiRequest request) {
-        Duration length = request.has("duration")
+        Duration duration = request.hasPathParameter("duration")
                 ? ShortDuration.parse(request.path("duration").strip())
                 : Duration.ZERO;
-        return downtimes.period(request.path("owner"), request.path("reason"), length);
+        return downtimes.period(request.path("owner"), request.path("reason"), duration);
     }
 }

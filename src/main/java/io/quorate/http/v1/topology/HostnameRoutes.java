@@ -21,12 +21,12 @@ public record HostnameRoutes(Ports ports, PathLookup lookup, InstanceMetadata in
 
     public void addTo(EndpointTable table) {
         table.readAsync("resolve/:host/:port", this::resolve);
-        table.readLocal("hostname-resolve-cache", this::cache);
-        table.changeLocal("reset-hostname-resolve-cache", this::clear);
+        table.readLocal("hostname-resolve-cache", this::listCache);
+        table.changeLocal("reset-hostname-resolve-cache", this::clearCache);
         table.change(
                 "register-hostname-unresolve/:host/:port/:virtualname",
-                r -> setAdvertisedHost(r, r.path("virtualname")));
-        table.change("deregister-hostname-unresolve/:host/:port", r -> setAdvertisedHost(r, ""));
+                request -> setAdvertisedHost(request, request.path("virtualname")));
+        table.change("deregister-hostname-unresolve/:host/:port", request -> setAdvertisedHost(request, ""));
     }
 
     private CompletionStage<ApiResponse> resolve(ApiRequest request) {
@@ -41,7 +41,7 @@ public record HostnameRoutes(Ports ports, PathLookup lookup, InstanceMetadata in
                                         "Cannot connect to " + key + ": " + Failures.messageOf(failure)))));
     }
 
-    private ApiResponse cache(ApiRequest request) {
+    private ApiResponse listCache(ApiRequest request) {
         return ApiResponse.ok("Cache retrieved", json -> {
             json.writeStartObject();
             for (Map.Entry<String, String> entry : ports.hostNames().cache().entrySet()) {
@@ -60,19 +60,21 @@ public record HostnameRoutes(Ports ports, PathLookup lookup, InstanceMetadata in
         });
     }
 
-    private static long unixNanos(Instant at) {
-        return at.getEpochSecond() * 1_000_000_000L + at.getNano();
+    private static long unixNanos(Instant instant) {
+        return instant.getEpochSecond() * 1_000_000_000L + instant.getNano();
     }
 
-    private CompletionStage<ApiResponse> clear(ApiRequest request) {
+    private CompletionStage<ApiResponse> clearCache(ApiRequest request) {
         ports.hostNames().clear();
         return CompletableFuture.completedFuture(ApiResponse.ok("Hostname cache cleared", Json.nullValue()));
     }
 
     private CompletionStage<ApiResponse> setAdvertisedHost(ApiRequest request, String name) {
-        return lookup.change(
+        return lookup.applyChange(
                 request,
-                key -> instances.advertise(request, key, name),
-                key -> name.isEmpty() ? "Removed the host name that replicas use for " + key : "Replicas will connect to " + key + " as " + name);
+                key -> instances.setAdvertisedHost(request, key, name),
+                key -> name.isEmpty()
+                        ? "Removed the host name that replicas use for " + key
+                        : "Replicas will connect to " + key + " as " + name);
     }
 }

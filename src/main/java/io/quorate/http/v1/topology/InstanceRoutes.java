@@ -38,19 +38,24 @@ public final class InstanceRoutes {
     public void addTo(EndpointTable table) {
         table.readAsync("instance/:host/:port", this::instance);
         table.readAsync("instance-replicas/:host/:port", this::replicas);
-        table.read("all-instances", this::all);
-        table.read("search", r -> search(r.query("s")));
-        table.read("search/:searchString", r -> search(r.path("searchString").strip()));
-        table.read("problems", r -> problems(name -> true));
-        table.read("problems/:clusterName", r -> problems(SqlLike.matcher(r.path("clusterName"))));
-        table.read("downtimed", r -> downtimed(List.copyOf(lookup.view().clusters())));
-        table.read("downtimed/:clusterHint", r -> downtimed(List.of(lookup.cluster(r))));
+        table.read("all-instances", this::allInstances);
+        table.read("search", request -> search(request.query("s")));
+        table.read(
+                "search/:searchString",
+                request -> search(request.path("searchString").strip()));
+        table.read("problems", request -> problems(name -> true));
+        table.read("problems/:clusterName", request -> problems(SqlLike.matcher(request.path("clusterName"))));
+        table.read(
+                "downtimed",
+                request -> downtimedServers(List.copyOf(lookup.view().clusters())));
+        table.read("downtimed/:clusterHint", request -> downtimedServers(List.of(lookup.cluster(request))));
     }
 
     private CompletionStage<ApiResponse> instance(ApiRequest request) {
         return lookup.key(request).thenApply(key -> {
             Optional<ClusterView> cluster = lookup.view().clusterOf(key);
-            return cluster.flatMap(c -> c.member(key).map(m -> topologyRenderer.instance(c, m)))
+            return cluster.flatMap(clusterView ->
+                            clusterView.member(key).map(member -> topologyRenderer.instance(clusterView, member)))
                     .orElseThrow(() -> new BadRequest("Cannot read instance: " + key + " is not known"));
         });
     }
@@ -60,17 +65,18 @@ public final class InstanceRoutes {
                 .thenApply(key -> lookup.view()
                         .clusterOf(key)
                         .map(cluster -> topologyRenderer.replicas(cluster, key))
-                        .orElseGet(() -> ApiResponse.bare(Json.strings(List.of()))));
+                        .orElseGet(() -> ApiResponse.withoutEnvelope(Json.strings(List.of()))));
     }
 
-    private ApiResponse all(ApiRequest request) {
+    private ApiResponse allInstances(ApiRequest request) {
         FleetView view = lookup.view();
         return topologyRenderer.allInstances(view);
     }
 
     private ApiResponse search(String text) {
-        String wanted = text.toLowerCase(Locale.ROOT);
-        return list(TopologyRenderer.select(lookup.view(), s -> matchesSearch(s, wanted), TopologyRenderer.BY_DEPTH));
+        String searchText = text.toLowerCase(Locale.ROOT);
+        return listResponse(TopologyRenderer.select(
+                lookup.view(), server -> matchesSearch(server, searchText), TopologyRenderer.BY_DEPTH));
     }
 
     private static boolean matchesSearch(TopologyRenderer.ListedServer listedServer, String text) {
@@ -81,32 +87,37 @@ public final class InstanceRoutes {
         return contains.test(key.toString())
                 || contains.test(listedServer.cluster().name())
                 || contains.test(listedServer.cluster().alias())
-                || version.map(v -> contains.test(v.text()) || contains.test(v.comment()))
+                || version.map(serverVersion ->
+                                contains.test(serverVersion.text()) || contains.test(serverVersion.comment()))
                         .orElse(false)
-                || instance.map(i -> Long.toString(i.serverId()).equals(text)).orElse(false);
+                || instance.map(probedInstance ->
+                                Long.toString(probedInstance.serverId()).equals(text))
+                        .orElse(false);
     }
 
-    private ApiResponse problems(Predicate<String> clusterName) {
+    private ApiResponse problems(Predicate<String> clusterNameFilter) {
         Instant now = lookup.now();
-        List<TopologyRenderer.ListedServer> withProblems = TopologyRenderer.select(
+        List<TopologyRenderer.ListedServer> serversWithProblems = TopologyRenderer.select(
                 lookup.view(),
-                s -> clusterName.test(s.cluster().name())
-                        && !s.member().isDowntimedAt(now)
-                        && !settings.filters().hidesProblem().test(s.member().key())
-                        && !Condition.of(s.member(), settings.thresholds(), now)
+                server -> clusterNameFilter.test(server.cluster().name())
+                        && !server.member().isDowntimedAt(now)
+                        && !settings.filters()
+                                .hidesProblem()
+                                .test(server.member().key())
+                        && !Condition.of(server.member(), settings.thresholds(), now)
                                 .problems()
                                 .isEmpty(),
                 TopologyRenderer.BY_CLUSTER_AND_DEPTH);
-        return ApiResponse.bare(Json.arrayOrNull(withProblems, topologyRenderer.serverWriter()));
+        return ApiResponse.withoutEnvelope(Json.arrayOrNull(serversWithProblems, topologyRenderer.serverWriter()));
     }
 
-    private ApiResponse downtimed(List<ClusterView> clusters) {
+    private ApiResponse downtimedServers(List<ClusterView> clusters) {
         Instant now = lookup.now();
-        return list(TopologyRenderer.select(
-                clusters, s -> s.member().isDowntimedAt(now), TopologyRenderer.BY_CLUSTER_AND_DEPTH));
+        return listResponse(TopologyRenderer.select(
+                clusters, server -> server.member().isDowntimedAt(now), TopologyRenderer.BY_CLUSTER_AND_DEPTH));
     }
 
-    private ApiResponse list(List<TopologyRenderer.ListedServer> servers) {
-        return ApiResponse.bare(Json.array(servers, topologyRenderer.serverWriter()));
+    private ApiResponse listResponse(List<TopologyRenderer.ListedServer> servers) {
+        return ApiResponse.withoutEnvelope(Json.array(servers, topologyRenderer.serverWriter()));
     }
 }

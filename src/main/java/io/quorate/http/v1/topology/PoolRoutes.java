@@ -31,11 +31,11 @@ public record PoolRoutes(PathLookup lookup, TopologyRenderer topologyRenderer, P
 
     public void addTo(EndpointTable table) {
         table.change("submit-pool-instances/:pool", this::submit);
-        table.readForWriters("cluster-pool-instances", this::allMembers);
+        table.privilegedRead("cluster-pool-instances", this::allMembers);
         for (String pool : List.of("", "/:pool")) {
-            table.readForWriters("cluster-pool-instances/:clusterName" + pool, this::membersByPool);
-            table.readForWriters("heuristic-cluster-pool-instances/:clusterName" + pool, this::instances);
-            table.readForWriters("heuristic-cluster-pool-lag/:clusterName" + pool, this::lag);
+            table.privilegedRead("cluster-pool-instances/:clusterName" + pool, this::membersByPool);
+            table.privilegedRead("heuristic-cluster-pool-instances/:clusterName" + pool, this::instances);
+            table.privilegedRead("heuristic-cluster-pool-lag/:clusterName" + pool, this::lag);
         }
     }
 
@@ -50,16 +50,17 @@ public record PoolRoutes(PathLookup lookup, TopologyRenderer topologyRenderer, P
                 .toList();
         boolean fuzzy = settings.registration().allowsFuzzyPoolHostnames();
         return pools.submit(request, pool, names, name -> lookup.parseAndResolve(name, fuzzy))
-                .thenApply(done -> ApiResponse.ok(
-                        "Pool " + pool + " has " + done.members().size() + " instances", Json.string(pool)));
+                .thenApply(submittedPool -> ApiResponse.ok(
+                        "Pool " + pool + " has " + submittedPool.members().size() + " instances", Json.string(pool)));
     }
 
     private Stream<Map.Entry<String, Pool>> pools(ApiRequest request) {
 
-        Optional<String> wanted =
-                request.has("pool") ? Optional.of(request.path("pool").strip()) : Optional.empty();
-        return pools.active(lookup.fleet().state()).entrySet().stream()
-                .filter(pool -> wanted.map(pool.getKey()::equals).orElse(true));
+        Optional<String> requestedPool = request.hasPathParameter("pool")
+                ? Optional.of(request.path("pool").strip())
+                : Optional.empty();
+        return pools.activePools(lookup.fleet().state()).entrySet().stream()
+                .filter(pool -> requestedPool.map(pool.getKey()::equals).orElse(true));
     }
 
     /** Lists the members of all pools. Servers that are in no cluster are omitted, as in orchestrator. */
@@ -71,53 +72,55 @@ public record PoolRoutes(PathLookup lookup, TopologyRenderer topologyRenderer, P
                                         cluster.name(), cluster.alias(), pool.getKey(), key))))
                 .sorted(Comparator.comparing(RegistrationJson.PoolMember::cluster))
                 .toList();
-        return ApiResponse.bare(Json.array(members, RegistrationJson::member));
+        return ApiResponse.withoutEnvelope(Json.array(members, RegistrationJson::writePoolMember));
     }
 
     /** Requires the cluster's exact name. An unknown cluster yields an empty result. */
     private ApiResponse membersByPool(ApiRequest request) {
         Optional<ClusterView> cluster =
                 lookup.view().cluster(request.path("clusterName").strip());
-        SortedMap<String, List<InstanceKey>> found = new TreeMap<>();
+        SortedMap<String, List<InstanceKey>> poolMembers = new TreeMap<>();
         pools(request).forEach(pool -> {
             List<InstanceKey> members = pool.getValue().members().stream()
-                    .filter(key -> cluster.flatMap(c -> c.member(key)).isPresent())
+                    .filter(key -> cluster.flatMap(clusterView -> clusterView.member(key))
+                            .isPresent())
                     .toList();
             if (!members.isEmpty()) {
-                found.put(pool.getKey(), members);
+                poolMembers.put(pool.getKey(), members);
             }
         });
         return ApiResponse.ok(
-                "Pool instances of cluster " + request.path("clusterName"), RegistrationJson.pools(found));
+                "Pool instances of cluster " + request.path("clusterName"), RegistrationJson.pools(poolMembers));
     }
 
-    private List<Member> usable(ApiRequest request, ClusterView cluster) {
-        Set<InstanceKey> pooled = new HashSet<>();
-        pools(request).forEach(pool -> pooled.addAll(pool.getValue().members()));
+    private List<Member> usableMembers(ApiRequest request, ClusterView cluster) {
+        Set<InstanceKey> pooledServers = new HashSet<>();
+        pools(request).forEach(pool -> pooledServers.addAll(pool.getValue().members()));
         return cluster.topology().members().stream()
-                .filter(member -> pooled.contains(member.key()))
+                .filter(member -> pooledServers.contains(member.key()))
                 .filter(Member::isLastCheckValid)
-                .filter(member ->
-                        member.instance().map(i -> !i.isBinlogServer()).orElse(false))
+                .filter(member -> member.instance()
+                        .map(instance -> !instance.isBinlogServer())
+                        .orElse(false))
                 .toList();
     }
 
     private ApiResponse instances(ApiRequest request) {
         ClusterView cluster = lookup.cluster(request);
-        List<TopologyRenderer.ListedServer> listedServer = usable(request, cluster).stream()
+        List<TopologyRenderer.ListedServer> listedServers = usableMembers(request, cluster).stream()
                 .map(member -> new TopologyRenderer.ListedServer(cluster, member))
                 .toList();
         return ApiResponse.ok(
                 "Heuristic pool instances of cluster " + cluster.name(),
-                Json.array(listedServer, topologyRenderer.serverWriter()));
+                Json.array(listedServers, topologyRenderer.serverWriter()));
     }
 
     private ApiResponse lag(ApiRequest request) {
         ClusterView cluster = lookup.cluster(request);
-        long maxLag = Pools.lag(usable(request, cluster).stream())
+        long maxLag = Pools.maxLag(usableMembers(request, cluster).stream())
                 .orElseThrow(() -> new BadRequest(
                         "No instances found in GetInstancesMaxLag: no pool member in cluster " + cluster.name()
-                                + (request.has("pool") ? " and pool " + request.path("pool") : "")
+                                + (request.hasPathParameter("pool") ? " and pool " + request.path("pool") : "")
                                 + " has a known lag"));
         return ApiResponse.ok(
                 "Heuristic pool lag of cluster " + cluster.name() + ": " + maxLag + "s", Json.number(maxLag));

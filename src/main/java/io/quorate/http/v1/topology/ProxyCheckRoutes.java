@@ -17,16 +17,18 @@ import java.util.function.BiFunction;
 public record ProxyCheckRoutes(Ports ports, PathLookup lookup) {
 
     public void addTo(EndpointTable table) {
-        table.readAsync("primary-check/:clusterHint/:host/:port", request -> answer(request, ProxyCheck::primary));
+        table.readAsync(
+                "primary-check/:clusterHint/:host/:port", request -> respond(request, ProxyCheck::checkPrimary));
         table.readAsync("replica-check/:clusterHint/:host/:port/:seconds", request -> {
             long seconds = request.asInteger(request.path("seconds"))
                     .filter(value -> value >= 0)
-                    .orElseThrow(() -> new BadRequest("Invalid lag limit: expected a non-negative whole number of seconds"));
-            return answer(request, (check, key) -> check.replica(key, Duration.ofSeconds(seconds)));
+                    .orElseThrow(
+                            () -> new BadRequest("Invalid lag limit: expected a non-negative whole number of seconds"));
+            return respond(request, (check, key) -> check.checkReplica(key, Duration.ofSeconds(seconds)));
         });
     }
 
-    private CompletionStage<ApiResponse> answer(
+    private CompletionStage<ApiResponse> respond(
             ApiRequest request, BiFunction<ProxyCheck, InstanceKey, ProxyCheck.Verdict> evaluate) {
         return lookup.key(request).thenApply(key -> {
             boolean hasQuorum = ports.localMember()
@@ -35,7 +37,7 @@ public record ProxyCheckRoutes(Ports ports, PathLookup lookup) {
             ProxyCheck.Verdict verdict = evaluate.apply(
                     new ProxyCheck(
                             lookup.cluster(request).topology(),
-                            ports.log().state().recoveries().servers(),
+                            ports.log().state().recoveries().serverStatuses(),
                             hasQuorum,
                             lookup.now()),
                     key);

@@ -26,8 +26,8 @@ public record PublicationRoutes(PathLookup lookup, Publication publication) {
     private CompletionStage<ApiResponse> submit(ApiRequest request, Supplier<Collection<ClusterView>> clusters) {
         return publication
                 .publish(request, clusters)
-                .thenApply(done -> ApiResponse.ok(
-                        "Submitted " + done.primaries() + " masters",
-                        Json.arrayOrNull(done.pairs().entrySet(), RegistrationJson::pair)));
+                .thenApply(result -> ApiResponse.ok(
+                        "Submitted " + result.primaryCount() + " masters",
+                        Json.arrayOrNull(result.pairs().entrySet(), RegistrationJson::writeKeyValuePair)));
     }
 }

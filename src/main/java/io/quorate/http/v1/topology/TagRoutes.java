@@ -20,29 +20,29 @@ public record TagRoutes(PathLookup lookup, Tags tags) {
 
     public void addTo(EndpointTable table) {
         table.readAsync("tags/:host/:port", this::list);
-        table.readAsync("tag-value/:host/:port", r -> value(r, queried(r)));
+        table.readAsync("tag-value/:host/:port", r -> value(r, tagFromQuery(r)));
         table.readAsync("tag-value/:host/:port/:tagName", r -> value(r, TagSelector.parse(r.path("tagName"))));
-        table.change("tag/:host/:port", r -> put(r, queried(r)));
-        table.change("tag/:host/:port/:tagName/:tagValue", r -> put(r, inPath(r)));
-        table.change("untag/:host/:port", r -> remove(r, queried(r)));
+        table.change("tag/:host/:port", r -> put(r, tagFromQuery(r)));
+        table.change("tag/:host/:port/:tagName/:tagValue", r -> put(r, tagFromPath(r)));
+        table.change("untag/:host/:port", r -> remove(r, tagFromQuery(r)));
         table.change("untag/:host/:port/:tagName", r -> remove(r, TagSelector.parse(r.path("tagName"))));
-        table.change("untag-all", r -> removeEverywhere(r, queried(r)));
-        table.change("untag-all/:tagName/:tagValue", r -> removeEverywhere(r, inPath(r)));
-        table.read("tagged", this::tagged);
+        table.change("untag-all", r -> removeEverywhere(r, tagFromQuery(r)));
+        table.change("untag-all/:tagName/:tagValue", r -> removeEverywhere(r, tagFromPath(r)));
+        table.read("tagged", this::listTaggedInstances);
     }
 
-    private static TagSelector queried(ApiRequest request) {
+    private static TagSelector tagFromQuery(ApiRequest request) {
         return TagSelector.parse(request.query("tag"));
     }
 
-    private static TagSelector inPath(ApiRequest request) {
+    private static TagSelector tagFromPath(ApiRequest request) {
         return new TagSelector(
                 request.path("tagName").strip(), request.path("tagValue").strip(), true, false);
     }
 
     private CompletionStage<ApiResponse> list(ApiRequest request) {
         return lookup.key(request)
-                .thenApply(key -> ApiResponse.bare(Json.strings(tags.of(key).entrySet().stream()
+                .thenApply(key -> ApiResponse.withoutEnvelope(Json.strings(tags.of(key).entrySet().stream()
                         .map(tag -> tag.getKey() + "=" + tag.getValue())
                         .toList())));
     }
@@ -53,12 +53,12 @@ public record TagRoutes(PathLookup lookup, Tags tags) {
             if (value == null) {
                 throw new BadRequest("tag " + tag.name() + " not found for " + key);
             }
-            return ApiResponse.bare(Json.string(value));
+            return ApiResponse.withoutEnvelope(Json.string(value));
         });
     }
 
     private CompletionStage<ApiResponse> put(ApiRequest request, TagSelector tag) {
-        return lookup.change(
+        return lookup.applyChange(
                 request, key -> tags.put(request, key, tag.name(), tag.value()), key -> key + " tagged with " + tag);
     }
 
@@ -75,11 +75,11 @@ public record TagRoutes(PathLookup lookup, Tags tags) {
         return untag(request, tag, key -> true);
     }
 
-    private ApiResponse tagged(ApiRequest request) {
+    private ApiResponse listTaggedInstances(ApiRequest request) {
         List<TagSelector> selectors = Arrays.stream(request.query("tag").split(",", -1))
                 .map(TagSelector::parse)
                 .toList();
-        return ApiResponse.bare(Json.array(tags.matching(selectors), KeyJson::write));
+        return ApiResponse.withoutEnvelope(Json.array(tags.matching(selectors), KeyJson::write));
     }
 
     private CompletionStage<ApiResponse> untag(ApiRequest request, TagSelector tag, Predicate<InstanceKey> scope) {

@@ -44,30 +44,30 @@ public final class BackupRoutes {
 
     private final ActorSystem<?> system;
     private final Ports ports;
-    private final String primaryPrefix;
+    private final String primaryKeyPrefix;
 
     /** Allows one restore at a time, because each restore holds a second copy of the replicated state in memory. */
-    private final Semaphore restoring = new Semaphore(1);
+    private final Semaphore restorePermit = new Semaphore(1);
 
     public BackupRoutes(ActorSystem<?> system, Ports ports, HttpSettings settings) {
         this.system = system;
         this.ports = ports;
-        this.primaryPrefix = settings.forServices().keyPrefix();
+        this.primaryKeyPrefix = settings.serviceOptions().keyPrefix();
     }
 
     public void addTo(EndpointTable table) {
         table.addV2(
                 HttpMethods.GET,
                 "v2/backup",
-                EndpointTable.Effect.READS_FOR_WRITERS,
+                EndpointTable.Effect.PRIVILEGED_READ,
                 EndpointTable.Routing.LOCAL,
                 this::backup);
         table.addV2(
                 HttpMethods.POST,
                 "v2/restore",
-                EndpointTable.Effect.CHANGES,
+                EndpointTable.Effect.CHANGE,
                 EndpointTable.Routing.LEADER,
-                request -> CompletableFuture.supplyAsync(() -> restore(request), HttpThreads.blocking(system)));
+                request -> CompletableFuture.supplyAsync(() -> restore(request), HttpThreads.blockingExecutor(system)));
     }
 
     private static Call validatedCall(Endpoint endpoint, ApiRequest request) {
@@ -81,7 +81,7 @@ public final class BackupRoutes {
                 request.id());
     }
 
-    private CompletionStage<Void> caughtUp() {
+    private CompletionStage<Void> awaitCatchUp() {
         return ports.localMember()
                 .map(localMember -> localMember.nodeCluster().readBarrier())
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
@@ -89,11 +89,11 @@ public final class BackupRoutes {
 
     private CompletionStage<ApiResponse> backup(ApiRequest request) {
         boolean mayBeStale = validatedCall(ExternalEndpoints.BACKUP, request).isSet("stale");
-        return (mayBeStale ? CompletableFuture.<Void>completedFuture(null) : caughtUp()).thenApply(done -> {
+        return (mayBeStale ? CompletableFuture.<Void>completedFuture(null) : awaitCatchUp()).thenApply(ignored -> {
             Backup backup = Backup.of(ports.log().state(), ports.clock().instant());
             Source<ByteString, ?> bytes = StreamConverters.asOutputStream(STALL_TIMEOUT)
-                    .mapMaterializedValue(
-                            out -> CompletableFuture.runAsync(() -> send(backup, out), HttpThreads.blocking(system)));
+                    .mapMaterializedValue(out ->
+                            CompletableFuture.runAsync(() -> send(backup, out), HttpThreads.blockingExecutor(system)));
             return ApiResponse.raw(HttpResponse.create()
                     .addHeader(RawHeader.create("Cache-Control", "no-store"))
                     .withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_OCTET_STREAM, bytes)));
@@ -109,7 +109,7 @@ public final class BackupRoutes {
     }
 
     private ApiResponse restore(ApiRequest request) {
-        boolean hasPermit = restoring.tryAcquire();
+        boolean hasPermit = restorePermit.tryAcquire();
         try (InputStream body = request.http()
                 .entity()
                 .withoutSizeLimit()
@@ -120,7 +120,7 @@ public final class BackupRoutes {
                     throw new Rejected(ProblemCode.REFUSED_BY_STATE, "another restore is running; wait for it to end");
                 }
                 return restore(validatedCall(ExternalEndpoints.RESTORE, request), Backup.read(body));
-            } catch (Backup.Unreadable | Rejected e) {
+            } catch (Backup.UnreadableException | Rejected e) {
                 // Read the rest of the body first. Closing an unread body would reset the connection before the client
                 // has received the error.
                 body.transferTo(OutputStream.nullOutputStream());
@@ -133,14 +133,15 @@ public final class BackupRoutes {
                     "Send an undamaged file that 'quorate backup' created.");
         } finally {
             if (hasPermit) {
-                restoring.release();
+                restorePermit.release();
             }
         }
     }
 
     private ApiResponse restore(Call call, Backup backup) {
-        caughtUp().toCompletableFuture().join();
-        Restore restore = new Restore(ports.log(), ports.operations().queries()::probe, primaryPrefix, ports.clock());
+        awaitCatchUp().toCompletableFuture().join();
+        Restore restore =
+                new Restore(ports.log(), ports.operations().queries()::probe, primaryKeyPrefix, ports.clock());
         RestoreDocument report = call.isDryRun()
                 ? restore.preview(backup, call.isSet("replace"))
                 : restore.run(backup, call.isSet("replace"));

@@ -50,35 +50,35 @@ public final class EventStream implements FleetEvent.Listener {
     /** The last event sent for each cluster, used to suppress duplicates. */
     private final Map<String, SentCluster> lastSent = new ConcurrentHashMap<>();
 
-    private record SentCluster(ClusterView cluster, ByteString text) {}
+    private record SentCluster(ClusterView cluster, ByteString json) {}
 
-    public EventStream(HttpSettings settings, Ports ports, Executor threads) {
-        this.buffers = new EventBuffers(BUFFER_BYTES, threads);
+    public EventStream(HttpSettings settings, Ports ports, Executor executor) {
+        this.buffers = new EventBuffers(BUFFER_BYTES, executor);
         this.settings = settings;
         this.ports = ports;
     }
 
     /** Takes effect with the next event. */
-    public void updateSettings(HttpSettings changed) {
-        settings = changed;
+    public void updateSettings(HttpSettings newSettings) {
+        settings = newSettings;
     }
 
     /** Subscribes to the read model. */
     public ReadModel.Subscription start() {
-        return ports.readModel().subscribe(this::on);
+        return ports.readModel().subscribe(this::onFleetEvent);
     }
 
     public void addTo(EndpointTable table) {
         table.addV2(
                 HttpMethods.GET,
                 "v2/events",
-                EndpointTable.Effect.READS,
+                EndpointTable.Effect.READ,
                 EndpointTable.Routing.LOCAL,
                 request -> CompletableFuture.completedFuture(open()));
     }
 
     private ApiResponse open() {
-        if (buffers.connections() >= MAX_CLIENTS) {
+        if (buffers.connectionCount() >= MAX_CLIENTS) {
             throw new Rejected(ProblemCode.TOO_MANY_WATCHERS, MAX_CLIENTS + " clients are already watching events");
         }
         return ApiResponse.raw(buffers.open(GREETING, this::heartbeat, clients::add, clients::remove));
@@ -89,13 +89,13 @@ public final class EventStream implements FleetEvent.Listener {
      * scripts.
      */
     private ByteString heartbeat() {
-        return block(
+        return formatEvent(
                 "heartbeat",
                 ByteString.fromArrayUnsafe(Json.bytes(
                         singleField("now", WallTime.of(ports.clock().instant()).toString()))));
     }
 
-    private void on(FleetEvent event) {
+    private void onFleetEvent(FleetEvent event) {
         if (clients.isEmpty()) {
             lastSent.clear();
         } else {
@@ -109,7 +109,7 @@ public final class EventStream implements FleetEvent.Listener {
     }
 
     @Override
-    public void clusterGone(String clusterName) {
+    public void clusterRemoved(String clusterName) {
         lastSent.remove(clusterName);
         send("cluster-gone", singleField("name", clusterName));
     }
@@ -136,7 +136,7 @@ public final class EventStream implements FleetEvent.Listener {
     }
 
     @Override
-    public void notesChanged() {
+    public void metadataChanged() {
         ports.readModel().view().clusters().stream().filter(this::hasChanged).forEach(this::sendCluster);
     }
 
@@ -147,8 +147,8 @@ public final class EventStream implements FleetEvent.Listener {
      */
     @SuppressWarnings("ReferenceEquality")
     private boolean hasChanged(ClusterView cluster) {
-        SentCluster before = lastSent.get(cluster.name());
-        return before == null || before.cluster() != cluster;
+        SentCluster previous = lastSent.get(cluster.name());
+        return previous == null || previous.cluster() != cluster;
     }
 
     @Override
@@ -159,8 +159,8 @@ public final class EventStream implements FleetEvent.Listener {
     private void sendCluster(ClusterView cluster) {
         ByteString json =
                 render(FleetRoutes.documents(settings, ports.clock().instant()).cluster(cluster));
-        SentCluster before = lastSent.put(cluster.name(), new SentCluster(cluster, json));
-        if (before == null || !before.text().equals(json)) {
+        SentCluster previous = lastSent.put(cluster.name(), new SentCluster(cluster, json));
+        if (previous == null || !previous.json().equals(json)) {
             send("cluster", json);
         }
     }
@@ -182,12 +182,12 @@ public final class EventStream implements FleetEvent.Listener {
     }
 
     private void send(String event, ByteString data) {
-        ByteString block = block(event, data);
-        Object key = new Object();
-        clients.removeIf(client -> !client.offer(key, block.size(), () -> block));
+        ByteString eventBytes = formatEvent(event, data);
+        Object uniqueKey = new Object();
+        clients.removeIf(client -> !client.offer(uniqueKey, eventBytes.size(), () -> eventBytes));
     }
 
-    private static ByteString block(String event, ByteString data) {
+    private static ByteString formatEvent(String event, ByteString data) {
         return ByteString.fromString("event: " + event + "\ndata: ")
                 .concat(data)
                 .concat(ByteString.fromString("\n\n", StandardCharsets.UTF_8));

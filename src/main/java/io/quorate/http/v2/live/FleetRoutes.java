@@ -38,27 +38,27 @@ public final class FleetRoutes {
     public void addTo(EndpointTable table) {
         // Never forwarded: the fleet document describes the receiving node, and the web UI gets its later updates from
         // the same node's event stream.
-        read(table, "v2/fleet", EndpointTable.Routing.LOCAL, this::fleet);
-        read(table, "v2/cluster/:clusterHint", EndpointTable.Routing.LOCAL_AFTER_STARTUP, this::cluster);
-        read(table, "v2/recovery/:uid", EndpointTable.Routing.LOCAL, this::recovery);
+        addGetRoute(table, "v2/fleet", EndpointTable.Routing.LOCAL, this::fleet);
+        addGetRoute(table, "v2/cluster/:clusterHint", EndpointTable.Routing.LOCAL_AFTER_STARTUP, this::cluster);
+        addGetRoute(table, "v2/recovery/:uid", EndpointTable.Routing.LOCAL, this::recovery);
     }
 
-    private static void read(
+    private static void addGetRoute(
             EndpointTable table, String pattern, EndpointTable.Routing routing, EndpointTable.SyncHandler handler) {
         table.addV2(
                 HttpMethods.GET,
                 pattern,
-                EndpointTable.Effect.READS,
+                EndpointTable.Effect.READ,
                 routing,
                 request -> CompletableFuture.completedFuture(handler.handle(request)));
     }
 
     private ApiResponse cluster(ApiRequest request) {
-        String hint = lookup.hint(request);
-        ClusterView cluster = lookup.find(hint)
+        String hint = lookup.clusterHint(request);
+        ClusterView cluster = lookup.findCluster(hint)
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.UNKNOWN_CLUSTER, "no cluster, alias or known server is called '" + hint + "'"));
-        return ApiResponse.bare(
+        return ApiResponse.withoutEnvelope(
                 DocumentCodec.toBody(documents(settings, lookup.now()).cluster(cluster)));
     }
 
@@ -79,7 +79,8 @@ public final class FleetRoutes {
     private ApiResponse recovery(ApiRequest request) {
         RecoveryHistory history = ports.log().state().recoveries();
         return history.byUidOrNumber(request.path("uid"))
-                .map(r -> ApiResponse.bare(DocumentCodec.toBody(ProgressDocument.of(r, history.stepsOf(r.uid())))))
+                .map(r -> ApiResponse.withoutEnvelope(
+                        DocumentCodec.toBody(ProgressDocument.of(r, history.stepsOf(r.uid())))))
                 .orElseThrow(() -> new Rejected(
                         ProblemCode.UNKNOWN_RECOVERY, "no recovery has the uid '" + request.path("uid") + "'"));
     }

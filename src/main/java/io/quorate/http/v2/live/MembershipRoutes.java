@@ -8,8 +8,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.quorate.api.RaftStatusJson;
 import io.quorate.api.v2.DocumentCodec;
-import io.quorate.api.v2.NodeGroupDocument.GroupChanged;
 import io.quorate.api.v2.ProblemCode;
+import io.quorate.api.v2.RaftClusterDocument.RaftChangeDocument;
 import io.quorate.http.ApiRequest;
 import io.quorate.http.ApiResponse;
 import io.quorate.http.BadRequest;
@@ -34,7 +34,7 @@ import java.util.function.Function;
  * The Raft status and membership endpoints of API v2, for {@code bin/quorate raft} and scripts. Any node accepts them.
  */
 public record MembershipRoutes(
-        LocalMember localMember, ReadModel readModel, LeaderChangeTracker leaderSince, ActorSystem<?> system) {
+        LocalMember localMember, ReadModel readModel, LeaderChangeTracker leaderChangeTracker, ActorSystem<?> system) {
 
     private static final int MAX_BODY_BYTES = 16 * 1024;
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -44,43 +44,49 @@ public record MembershipRoutes(
 
     public void addTo(EndpointTable table) {
         NodeCluster nodeCluster = localMember.nodeCluster();
-        Membership members = new Membership(localMember);
+        Membership membership = new Membership(localMember);
         table.addV2(
                 HttpMethods.GET,
                 "v2/raft",
-                EndpointTable.Effect.READS,
+                EndpointTable.Effect.READ,
                 Routing.LOCAL,
-                r -> CompletableFuture.completedFuture(ApiResponse.bare(RaftStatusJson.v2(
+                r -> CompletableFuture.completedFuture(ApiResponse.withoutEnvelope(RaftStatusJson.v2(
                         nodeCluster.status(),
                         readModel.node(),
-                        localMember.bind(),
-                        localMember.advertise(),
-                        leaderSince.since()))));
-        change(table, HttpMethods.POST, "v2/raft/members", this::add);
-        change(table, HttpMethods.DELETE, "v2/raft/members/:id", r -> changed(member(r), members::remove, "removed"));
-        change(
+                        localMember.bindAddress(),
+                        localMember.advertisedAddress(),
+                        leaderChangeTracker.leaderSince()))));
+        addChangeRoute(table, HttpMethods.POST, "v2/raft/members", this::addMember);
+        addChangeRoute(
+                table,
+                HttpMethods.DELETE,
+                "v2/raft/members/:id",
+                r -> changeMember(memberId(r), membership::remove, "removed"));
+        addChangeRoute(
                 table,
                 HttpMethods.POST,
                 "v2/raft/members/:id/promote",
-                r -> changed(member(r), members::promote, "made a voter"));
-        change(table, HttpMethods.POST, "v2/raft/members/:id/priority/:priority", r -> {
-            long priority = r.integer("priority");
-            return changed(member(r), id -> members.setPriority(id, priority), "given priority " + priority);
+                r -> changeMember(memberId(r), membership::promote, "made a voter"));
+        addChangeRoute(table, HttpMethods.POST, "v2/raft/members/:id/priority/:priority", r -> {
+            long priority = r.integerPathParameter("priority");
+            return changeMember(memberId(r), id -> membership.setPriority(id, priority), "given priority " + priority);
         });
-        change(table, HttpMethods.POST, "v2/raft/transfer", r -> transfer(Optional.empty()));
-        change(table, HttpMethods.POST, "v2/raft/transfer/:id", r -> transfer(Optional.of(member(r))));
-        change(
+        addChangeRoute(table, HttpMethods.POST, "v2/raft/transfer", r -> transferLeadership(Optional.empty()));
+        addChangeRoute(
+                table, HttpMethods.POST, "v2/raft/transfer/:id", r -> transferLeadership(Optional.of(memberId(r))));
+        addChangeRoute(
                 table,
                 HttpMethods.POST,
                 "v2/raft/snapshot",
                 r -> nodeCluster
-                        .snapshot()
+                        .takeSnapshot()
                         .thenApply(index -> changeResponse(
                                 "Snapshot taken at index " + index, Optional.empty(), Optional.of(index))));
     }
 
-    private void change(EndpointTable table, HttpMethod method, String pattern, EndpointTable.AsyncHandler handler) {
-        table.addV2(method, pattern, EndpointTable.Effect.CHANGES, Routing.LOCAL, request -> {
+    private void addChangeRoute(
+            EndpointTable table, HttpMethod method, String pattern, EndpointTable.AsyncHandler handler) {
+        table.addV2(method, pattern, EndpointTable.Effect.CHANGE, Routing.LOCAL, request -> {
             refuseParameters(request);
             return handler.handle(request);
         });
@@ -102,27 +108,27 @@ public record MembershipRoutes(
     }
 
     private static ApiResponse changeResponse(String message, Optional<String> member, Optional<Long> index) {
-        return ApiResponse.json(DocumentCodec.toBytes(new GroupChanged(message, member, index)), message);
+        return ApiResponse.json(DocumentCodec.toBytes(new RaftChangeDocument(message, member, index)), message);
     }
 
-    private CompletionStage<ApiResponse> transfer(Optional<String> to) {
+    private CompletionStage<ApiResponse> transferLeadership(Optional<String> targetId) {
         return new Membership(localMember)
-                .transfer(to)
+                .transferLeadership(targetId)
                 .thenApply(id -> changeResponse("Leader is " + id, Optional.of(id), Optional.empty()));
     }
 
     /** Returns the ID of the member in the path, which may be given as an ID or as an address with an optional port. */
-    private String member(ApiRequest request) {
-        return new Membership(localMember).id(request.path("id"));
+    private String memberId(ApiRequest request) {
+        return new Membership(localMember).resolveId(request.path("id"));
     }
 
-    private static CompletionStage<ApiResponse> changed(
+    private static CompletionStage<ApiResponse> changeMember(
             String id, Function<String, CompletionStage<Void>> change, String action) {
         return change.apply(id)
-                .thenApply(done -> changeResponse("Member " + id + " " + action, Optional.of(id), Optional.empty()));
+                .thenApply(ignored -> changeResponse("Member " + id + " " + action, Optional.of(id), Optional.empty()));
     }
 
-    private CompletionStage<ApiResponse> add(ApiRequest request) {
+    private CompletionStage<ApiResponse> addMember(ApiRequest request) {
         return RequestBodies.read(request.http(), MAX_BODY_BYTES, system).thenCompose(body -> {
             Map<String, String> fields = parseStringFields(body.toArray());
             String address = required(fields, "address");

@@ -5,7 +5,7 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_RECOVERY;
 
 import io.quorate.api.v2.RecoveryDocument;
-import io.quorate.api.v2.SettingRequests.Acknowledged;
+import io.quorate.api.v2.SettingRequests.AcknowledgedCount;
 import io.quorate.api.v2.SettingRequests.AcknowledgementRequest;
 import io.quorate.api.v2.SettingRequests.AcknowledgementsRequest;
 import io.quorate.api.v2.SettingRequests.RecoverySettings;
@@ -28,62 +28,64 @@ record AcknowledgementResource(FleetLookup fleet, Acknowledgements acknowledgeme
     List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.get("recoveries/settings", "The global recovery switch")
-                        .answers(RecoverySettings.class)
+                        .returns(RecoverySettings.class)
                         .handledBy(call -> Reply.of(settings(fleet.state()))),
                 Endpoint.put("recoveries/settings", "Turns automatic recoveries off or on, everywhere")
                         .takes(RecoverySettings.class)
-                        .answers(RecoverySettings.class)
+                        .returns(RecoverySettings.class)
                         .supportsDryRun()
                         .conditional()
-                        .handledAsyncBy(this::set),
+                        .handledAsyncBy(this::updateSettings),
                 Endpoint.put("recoveries/:uid/acknowledgement", "Acknowledges a recovery")
                         .takes(AcknowledgementRequest.class)
-                        .answers(RecoveryDocument.class)
-                        .mayFail(UNKNOWN_RECOVERY, REFUSED_BY_STATE)
+                        .returns(RecoveryDocument.class)
+                        .mayFailWith(UNKNOWN_RECOVERY, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .handledAsyncBy(this::acknowledge),
                 Endpoint.post("acknowledgements", "Acknowledges several recoveries")
                         .takes(AcknowledgementsRequest.class)
-                        .answers(Acknowledged.class)
-                        .mayFail(UNKNOWN_CLUSTER)
+                        .returns(AcknowledgedCount.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .supportsDryRun()
                         .handledAsyncBy(this::acknowledgeAll));
     }
 
     private static RecoverySettings settings(ReplicatedState state) {
-        return new RecoverySettings(!state.recoveries().areDisabled());
+        return new RecoverySettings(!state.recoveries().areRecoveriesDisabled());
     }
 
-    private CompletionStage<Reply> set(Call call) {
-        RecoverySettings wanted = call.body(RecoverySettings.class);
+    private CompletionStage<Reply> updateSettings(Call call) {
+        RecoverySettings requestedSettings = call.body(RecoverySettings.class);
         call.requireUnchanged(Optional.of(settings(fleet.state())));
-        return recoveries.setEnabled(call, wanted.isEnabled()).thenApply(state -> Reply.of(settings(state)));
+        return recoveries.setEnabled(call, requestedSettings.isEnabled()).thenApply(state -> Reply.of(settings(state)));
     }
 
     private CompletionStage<Reply> acknowledge(Call call) {
         AcknowledgementRequest request = call.body(AcknowledgementRequest.class);
         return acknowledgements
-                .recovery(call, call.path("uid"), note(call, request.owner(), request.comment()))
+                .acknowledgeRecovery(call, call.path("uid"), note(call, request.owner(), request.comment()))
                 .thenApply(recovery -> Reply.of(RecoveryDocument.of(recovery)));
     }
 
     private CompletionStage<Reply> acknowledgeAll(Call call) {
         AcknowledgementsRequest request = call.body(AcknowledgementsRequest.class);
-        boolean all = request.all().orElse(false);
-        long scopeCount = (all ? 1 : 0)
+        boolean isAllSelected = request.all().orElse(false);
+        long scopeCount = (isAllSelected ? 1 : 0)
                 + request.cluster().stream().count()
                 + request.instance().stream().count();
         if (scopeCount != 1) {
-            throw Rejected.field(
-                    "all", "or 'cluster' or 'instance' is required; expected exactly one of them, but got " + scopeCount);
+            throw Rejected.invalidField(
+                    "all",
+                    "or 'cluster' or 'instance' is required; expected exactly one of them, but got " + scopeCount);
         }
         Acknowledgements.Note note = note(call, request.owner(), request.comment());
         return request.cluster()
-                .map(hint -> acknowledgements.cluster(call, hint, note))
+                .map(clusterHint -> acknowledgements.acknowledgeCluster(call, clusterHint, note))
                 .or(() -> request.instance()
-                        .map(text -> acknowledgements.instance(call, fleet.parseKey("instance", text), note)))
-                .orElseGet(() -> acknowledgements.all(call, note))
-                .thenApply(count -> Reply.of(new Acknowledged(count)));
+                        .map(text ->
+                                acknowledgements.acknowledgeInstance(call, fleet.parseKey("instance", text), note)))
+                .orElseGet(() -> acknowledgements.acknowledgeAll(call, note))
+                .thenApply(count -> Reply.of(new AcknowledgedCount(count)));
     }
 
     private Acknowledgements.Note note(Call call, Optional<String> owner, String comment) {

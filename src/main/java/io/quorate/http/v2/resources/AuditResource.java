@@ -30,17 +30,17 @@ final class AuditResource {
     List<Endpoint> endpoints() {
         return List.of(Endpoint.get("audit", "The audit log, newest first")
                 .takes(INSTANCE, TYPE)
-                .answersPage(AuditDocument.class)
-                .handledBy(this::audit));
+                .returnsPage(AuditDocument.class)
+                .handledBy(this::listEntries));
     }
 
-    private Reply audit(Call call) {
+    private Reply listEntries(Call call) {
         Optional<InstanceKey> instance = call.query(INSTANCE.name()).map(text -> fleet.parseKey(INSTANCE.name(), text));
         Optional<String> type = call.query(TYPE.name());
-        List<AuditRecord> found = log.state().audits().records().stream()
+        List<AuditRecord> matchingRecords = log.state().audits().records().stream()
                 .filter(record -> instance.isEmpty() || record.key().equals(instance))
                 .filter(record -> type.isEmpty() || record.type().equals(type.get()))
                 .toList();
-        return Paging.newestFirst(call, found, AuditRecord::id, AuditDocument::of);
+        return Paging.newestFirst(call, matchingRecords, AuditRecord::id, AuditDocument::of);
     }
 }

@@ -5,7 +5,7 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.QueryDocuments.LoggedEventDocument;
-import io.quorate.api.v2.QueryDocuments.Told;
+import io.quorate.api.v2.QueryDocuments.QueryResultDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Query;
@@ -29,7 +29,7 @@ import java.util.function.Function;
 final class BinlogResource {
 
     private static final Query TEXT = Query.text("text", "The whole text of the event.");
-    private static final Query OTHER = Query.text("with", "host:port of the other server.");
+    private static final Query OTHER_SERVER = Query.text("with", "host:port of the other server.");
     private static final Query FILE = Query.text("file", "A log file; the end of the log if omitted.");
     private static final Query POSITION = Query.number("position", "A position in that file.");
     private static final Query RELAY = Query.flag("relay", "Correlates the relay logs of two replicas of one source.");
@@ -42,36 +42,39 @@ final class BinlogResource {
         this.ports = ports;
     }
 
-    private LogQueries logs() {
+    private LogQueries logQueries() {
         return ports.operations().queries().logs();
     }
 
     List<Endpoint> endpoints() {
         return List.of(
-                event("last-marker", "A server's last Pseudo-GTID entry", (call, key) -> logs().lastPseudoGtid(key)),
-                event(
+                eventEndpoint(
+                        "last-marker",
+                        "A server's last Pseudo-GTID entry",
+                        (call, key) -> logQueries().lastPseudoGtid(key)),
+                eventEndpoint(
                                 "log-event",
                                 "The newest binlog event with exactly this text",
-                                (call, key) -> logs().find(key, required(call, TEXT)))
+                                (call, key) -> logQueries().find(key, required(call, TEXT)))
                         .takes(TEXT),
-                event(
+                eventEndpoint(
                         "last-executed-event",
                         "A replica's last executed relay log event",
-                        (call, key) -> logs().lastExecuted(key)),
+                        (call, key) -> logQueries().lastExecutedEvent(key)),
                 Endpoint.get("instances/:instance/same-position", "Finds the equivalent coordinates on another server")
-                        .takes(OTHER, FILE, POSITION, RELAY)
-                        .answers(Told.class)
-                        .forWriters()
-                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
+                        .takes(OTHER_SERVER, FILE, POSITION, RELAY)
+                        .returns(QueryResultDocument.class)
+                        .requiringWriteAccess()
+                        .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
                         .handledAsyncBy(this::correlate));
     }
 
-    private Endpoint event(
+    private Endpoint eventEndpoint(
             String pathElement, String summary, BiFunction<Call, InstanceKey, CompletionStage<Checked<Entry>>> query) {
         return Endpoint.get("instances/:instance/" + pathElement, summary)
-                .answers(LoggedEventDocument.class)
-                .forWriters()
-                .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
+                .returns(LoggedEventDocument.class)
+                .requiringWriteAccess()
+                .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
                 .handledAsyncBy(call -> fleet.instance(call.path("instance")).thenCompose(knownServer -> {
                     InstanceKey key = knownServer.member().key();
                     return query.apply(call, key).thenApply(orReject(entry -> Reply.of(document(key, entry))));
@@ -81,43 +84,48 @@ final class BinlogResource {
     private static LoggedEventDocument document(InstanceKey key, Entry entry) {
         return new LoggedEventDocument(
                 key.toString(),
-                entry.at().file(),
-                entry.at().position(),
+                entry.coordinates().file(),
+                entry.coordinates().position(),
                 entry.text(),
                 entry.next().map(BinlogCoordinates::toString));
     }
 
     private static String required(Call call, Query query) {
-        return call.query(query.name()).orElseThrow(() -> Rejected.parameter(query.name(), "", "a non-empty value"));
+        return call.query(query.name())
+                .orElseThrow(() -> Rejected.invalidParameter(query.name(), "", "a non-empty value"));
     }
 
     private CompletionStage<Reply> correlate(Call call) {
         boolean isRelay = call.isSet(RELAY.name());
-        Optional<BinlogCoordinates> at = call.query(FILE.name())
+        Optional<BinlogCoordinates> sourceCoordinates = call.query(FILE.name())
                 .map(file -> new BinlogCoordinates(
                         file,
                         call.number(POSITION.name())
-                                .orElseThrow(() -> Rejected.parameter(POSITION.name(), "", "a whole number")),
+                                .orElseThrow(() -> Rejected.invalidParameter(POSITION.name(), "", "a whole number")),
                         isRelay ? Kind.RELAY_LOG : Kind.BINARY_LOG));
         return fleet.instance(call.path("instance"))
-                .thenCombine(fleet.key(OTHER.name(), required(call, OTHER)), (knownServer, other) -> {
-                    InstanceKey instance = knownServer.member().key();
-                    return (isRelay
-                                    ? logs().correlateRelayLogs(instance, other, at)
-                                    : logs().correlate(instance, other, at).thenApply(c -> c.map(List::of)))
-                            .thenApply(orReject(coordinates -> Reply.of(new Told(
-                                    other.toString(),
-                                    coordinates.stream()
-                                            .map(BinlogCoordinates::toString)
-                                            .toList()))));
-                })
-                .thenCompose(answer -> answer);
+                .thenCombine(
+                        fleet.resolveKey(OTHER_SERVER.name(), required(call, OTHER_SERVER)),
+                        (knownServer, otherKey) -> {
+                            InstanceKey instance = knownServer.member().key();
+                            return (isRelay
+                                            ? logQueries().correlateRelayLogs(instance, otherKey, sourceCoordinates)
+                                            : logQueries()
+                                                    .correlate(instance, otherKey, sourceCoordinates)
+                                                    .thenApply(correlation -> correlation.map(List::of)))
+                                    .thenApply(orReject(coordinates -> Reply.of(new QueryResultDocument(
+                                            otherKey.toString(),
+                                            coordinates.stream()
+                                                    .map(BinlogCoordinates::toString)
+                                                    .toList()))));
+                        })
+                .thenCompose(replyStage -> replyStage);
     }
 
     private static <T> Function<Checked<T>, Reply> orReject(Function<T, Reply> render) {
-        return checked -> checked.value()
+        return result -> result.value()
                 .map(render)
-                .orElseThrow(() -> checked.refusal()
+                .orElseThrow(() -> result.refusal()
                         .map(Rejected::of)
                         .orElseGet(() -> new Rejected(REFUSED, "the log query returned no result")));
     }

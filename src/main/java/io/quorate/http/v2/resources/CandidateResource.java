@@ -6,7 +6,7 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.InstanceDocument;
-import io.quorate.api.v2.OperationDocument.Left;
+import io.quorate.api.v2.OperationDocument.ServerReason;
 import io.quorate.api.v2.SettingRequests.AdvertisedHostDocument;
 import io.quorate.api.v2.SettingRequests.CandidateDocument;
 import io.quorate.api.v2.SubmissionDocuments.BestCandidate;
@@ -60,30 +60,30 @@ final class CandidateResource {
     List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.get("instances/:instance/best-candidate", "The best candidate among a server's replicas")
-                        .answers(BestCandidate.class)
-                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
-                        .handledAsyncBy(this::candidate),
+                        .returns(BestCandidate.class)
+                        .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
+                        .handledAsyncBy(this::bestCandidate),
                 Endpoint.get(
                                 "instances/:instance/executed-position",
                                 "Waits until a replica has executed up to the given coordinates")
                         .takes(FILE, POSITION, SECONDS)
-                        .answers(ExecutedPosition.class)
-                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
-                        .handledAsyncBy(this::await),
+                        .returns(ExecutedPosition.class)
+                        .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
+                        .handledAsyncBy(this::awaitPosition),
                 Endpoint.get("clusters/:cluster/control-replicas", "Control replicas for online schema changes")
                         .takes(PURPOSE)
-                        .answersPage(InstanceDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
+                        .returnsPage(InstanceDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(this::controlReplicas),
                 Endpoint.get("candidates", "All active promotion rules, by server")
-                        .answersPage(CandidateDocument.class)
+                        .returnsPage(CandidateDocument.class)
                         .handledBy(this::rules),
                 Endpoint.get("advertised-hosts", "All advertised host names, by server")
-                        .answersPage(AdvertisedHostDocument.class)
+                        .returnsPage(AdvertisedHostDocument.class)
                         .handledBy(this::hosts));
     }
 
-    private CompletionStage<Reply> candidate(Call call) {
+    private CompletionStage<Reply> bestCandidate(Call call) {
         return fleet.instance(call.path("instance")).thenApply(knownServer -> {
             InstanceKey key = knownServer.member().key();
             Candidates candidates = Candidates.of(fleet.planContext(key), key);
@@ -91,15 +91,15 @@ final class CandidateResource {
                     key.toString(),
                     candidates.best().map(best -> best.key().toString()),
                     candidates.ranked().stream().map(InstanceKey::toString).toList(),
-                    Left.of(candidates.unreachable())));
+                    ServerReason.of(candidates.unreachable())));
         });
     }
 
-    private CompletionStage<Reply> await(Call call) {
-        String file =
-                call.query(FILE.name()).orElseThrow(() -> Rejected.parameter(FILE.name(), "", "the name of a file"));
+    private CompletionStage<Reply> awaitPosition(Call call) {
+        String file = call.query(FILE.name())
+                .orElseThrow(() -> Rejected.invalidParameter(FILE.name(), "", "the name of a file"));
         long position = call.number(POSITION.name())
-                .orElseThrow(() -> Rejected.parameter(POSITION.name(), "", "a whole number"));
+                .orElseThrow(() -> Rejected.invalidParameter(POSITION.name(), "", "a whole number"));
         long seconds = Math.min(call.number(SECONDS.name()).orElse(DEFAULT_TIMEOUT_SECONDS), MAX_TIMEOUT_SECONDS);
         return fleet.instance(call.path("instance")).thenCompose(knownServer -> {
             InstanceKey key = knownServer.member().key();
@@ -107,7 +107,8 @@ final class CandidateResource {
                     .queries()
                     .awaitPosition(key, BinlogCoordinates.binary(file, position), Duration.ofSeconds(seconds))
                     .thenApply(Rejected::unwrap)
-                    .thenApply(at -> Reply.of(new ExecutedPosition(key.toString(), at.file(), at.position())));
+                    .thenApply(coordinates ->
+                            Reply.of(new ExecutedPosition(key.toString(), coordinates.file(), coordinates.position())));
         });
     }
 
@@ -116,20 +117,20 @@ final class CandidateResource {
         ControlReplicas replicas =
                 new ControlReplicas(cluster.topology(), settings.filters().hidesControlReplica());
         boolean isForRows = call.query(PURPOSE.name()).filter("rows"::equals).isPresent();
-        List<InstanceKey> chosen = (isForRows ? replicas.rowLoggingReplicas() : replicas.chosen())
+        List<InstanceKey> selectedKeys = (isForRows ? replicas.rowLoggingReplicas() : replicas.selectedReplicas())
                 .stream().map(Member::key).collect(Collectors.toUnmodifiableList());
         return InstanceResource.list(
                 call,
                 settings,
                 fleet.now(),
                 List.of(cluster),
-                knownServer -> chosen.contains(knownServer.member().key()));
+                knownServer -> selectedKeys.contains(knownServer.member().key()));
     }
 
     private Reply rules(Call call) {
         Instant now = fleet.now();
         Duration lifetime = settings.registration().candidateExpiry();
-        List<CandidateDocument> rules = ports.log().state().notes().candidates().entrySet().stream()
+        List<CandidateDocument> rules = ports.log().state().metadata().candidates().entrySet().stream()
                 .map(entry -> CandidateDocument.of(entry.getKey(), entry.getValue(), lifetime))
                 .filter(rule -> now.isBefore(rule.expiresAt()))
                 .toList();
@@ -137,7 +138,7 @@ final class CandidateResource {
     }
 
     private Reply hosts(Call call) {
-        List<AdvertisedHostDocument> hosts = ports.log().state().notes().unresolved().entrySet().stream()
+        List<AdvertisedHostDocument> hosts = ports.log().state().metadata().hostnameOverrides().entrySet().stream()
                 .map(entry -> new AdvertisedHostDocument(entry.getKey().toString(), entry.getValue()))
                 .toList();
         return Paging.byName(call, hosts, AdvertisedHostDocument::instance, host -> host);

@@ -5,7 +5,7 @@ import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 
 import io.quorate.api.v2.DowntimeRequest;
-import io.quorate.api.v2.NotesDocument.ClusterDowntimeDocument;
+import io.quorate.api.v2.ServerMetadataDocument.ClusterDowntimeDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;
@@ -24,22 +24,22 @@ import java.util.concurrent.CompletionStage;
 record ClusterDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
 
     List<Endpoint> endpoints() {
-        String downtime = "clusters/:cluster/downtime";
+        String downtimePath = "clusters/:cluster/downtime";
         return List.of(
-                Endpoint.get(downtime, "A cluster's downtime")
-                        .answers(ClusterDowntimeDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER, NOT_SET)
+                Endpoint.get(downtimePath, "A cluster's downtime")
+                        .returns(ClusterDowntimeDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, NOT_SET)
                         .handledBy(this::get),
-                Endpoint.put(downtime, "Begins a cluster downtime, which suppresses automatic recoveries")
+                Endpoint.put(downtimePath, "Begins a cluster downtime, which suppresses automatic recoveries")
                         .takes(DowntimeRequest.class)
-                        .answers(ClusterDowntimeDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
+                        .returns(ClusterDowntimeDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(call -> set(call, Optional.of(RequestFields.period(call, fleet)))),
-                Endpoint.delete(downtime, "Ends a cluster downtime; server downtimes are kept")
-                        .answersNothing()
-                        .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
+                Endpoint.delete(downtimePath, "Ends a cluster downtime; server downtimes are kept")
+                        .returnsNoContent()
+                        .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(call -> set(call, Optional.empty())));

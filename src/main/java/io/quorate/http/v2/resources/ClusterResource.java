@@ -34,7 +34,7 @@ final class ClusterResource {
     private static final Query HEALTH =
             Query.oneOf("health", "Only clusters with this health.", "healthy", "degraded", "failing");
 
-    private static final Query AT = Query.text(
+    private static final Query SNAPSHOT_TIME = Query.text(
             "at",
             "Returns the latest snapshot up to this time, such as 2026-05-01T10:00:00Z, instead of the live topology.");
 
@@ -50,62 +50,63 @@ final class ClusterResource {
         return List.of(
                 Endpoint.get("clusters", "All clusters, by name")
                         .takes(HEALTH)
-                        .answersPage(ClusterDocument.class)
+                        .returnsPage(ClusterDocument.class)
                         .handledBy(this::clusters),
                 Endpoint.get("clusters/:cluster", "One cluster with its diagnoses")
-                        .answers(ClusterDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
+                        .returns(ClusterDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(call -> Reply.of(document(fleet.cluster(call.path("cluster"))))),
                 Endpoint.get("clusters/:cluster/instances", "A cluster's servers, sorted by host and port")
                         .takes(InstanceFilter.TAG, InstanceFilter.STATE, InstanceFilter.TEXT)
-                        .answersPage(InstanceDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
+                        .returnsPage(InstanceDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(this::instances),
                 Endpoint.get(
                                 "clusters/:cluster/topology",
                                 "A cluster's live or recorded topology, as text and as replication links")
-                        .takes(AT)
-                        .answers(TopologyDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER, NOT_RECORDED)
-                        .handledBy(call -> Reply.of(tree(call))),
+                        .takes(SNAPSHOT_TIME)
+                        .returns(TopologyDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, NOT_RECORDED)
+                        .handledBy(call -> Reply.of(topologyDocument(call))),
                 Endpoint.get("clusters/:cluster/problems", "A cluster's servers that have a problem and no downtime")
-                        .answersPage(InstanceDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
+                        .returnsPage(InstanceDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(this::problems),
                 Endpoint.get("clusters/:cluster/analysis", "A cluster's diagnoses")
-                        .answersPage(DiagnosisDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
+                        .returnsPage(DiagnosisDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(call -> diagnoses(call, List.of(fleet.cluster(call.path("cluster"))))),
                 Endpoint.get("analysis", "The diagnoses of all clusters")
-                        .answersPage(DiagnosisDocument.class)
+                        .returnsPage(DiagnosisDocument.class)
                         .handledBy(
                                 call -> diagnoses(call, List.copyOf(fleet.view().clusters()))),
                 Endpoint.get("analysis/changes", "This node's history of diagnoses")
-                        .answersPage(DiagnosisChange.class)
-                        .handledBy(this::changes),
+                        .returnsPage(DiagnosisChange.class)
+                        .handledBy(this::diagnosisChanges),
                 Endpoint.get("recoveries/filters", "The automatic recovery filters")
-                        .answers(RecoveryFilters.class)
+                        .returns(RecoveryFilters.class)
                         .handledBy(call -> Reply.of(filters())));
     }
 
     private ClusterDocument document(ClusterView cluster) {
         return ClusterDocument.of(
                 cluster,
-                new ClusterDocument.Recovers(settings.recoversPrimary(cluster), settings.recoversIntermediate(cluster)),
+                new ClusterDocument.AutoRecovery(
+                        settings.recoversPrimary(cluster), settings.recoversIntermediate(cluster)),
                 settings.thresholds(),
                 fleet.now());
     }
 
     private Reply clusters(Call call) {
-        Predicate<ClusterDocument> wanted = call.query(HEALTH.name())
+        Predicate<ClusterDocument> healthFilter = call.query(HEALTH.name())
                 .<Predicate<ClusterDocument>>map(
                         health -> cluster -> cluster.health().equals(health))
                 .orElse(cluster -> true);
-        List<ClusterDocument> found = fleet.view().clusters().stream()
+        List<ClusterDocument> documents = fleet.view().clusters().stream()
                 .map(this::document)
-                .filter(wanted)
+                .filter(healthFilter)
                 .toList();
-        return Paging.byName(call, found, ClusterDocument::name, cluster -> cluster);
+        return Paging.byName(call, documents, ClusterDocument::name, cluster -> cluster);
     }
 
     private Reply instances(Call call) {
@@ -114,7 +115,7 @@ final class ClusterResource {
                 settings,
                 fleet.now(),
                 List.of(fleet.cluster(call.path("cluster"))),
-                new InstanceFilter(settings, fleet.now()).of(call));
+                new InstanceFilter(settings, fleet.now()).predicateFor(call));
     }
 
     private Reply problems(Call call) {
@@ -129,11 +130,11 @@ final class ClusterResource {
                                 .test(knownServer.member().key()));
     }
 
-    private Reply changes(Call call) {
-        List<AnalysisChangelog.Entry> all = fleet.view().clusters().stream()
+    private Reply diagnosisChanges(Call call) {
+        List<AnalysisChangelog.Entry> entries = fleet.view().clusters().stream()
                 .flatMap(cluster -> cluster.changelog().entries().stream())
                 .toList();
-        return Paging.byName(call, all, entry -> entry.at() + " " + entry.key(), DiagnosisChange::of);
+        return Paging.byName(call, entries, entry -> entry.at() + " " + entry.key(), DiagnosisChange::of);
     }
 
     private RecoveryFilters filters() {
@@ -144,41 +145,41 @@ final class ClusterResource {
                 filters.recoveryIgnoreHosts());
     }
 
-    private TopologyDocument tree(Call call) {
+    private TopologyDocument topologyDocument(Call call) {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
-        return call.query(AT.name())
-                .map(text -> recordedTree(cluster, time(text)))
-                .orElseGet(() -> tree(cluster));
+        return call.query(SNAPSHOT_TIME.name())
+                .map(text -> recordedTopology(cluster, parseTime(text)))
+                .orElseGet(() -> topologyDocument(cluster));
     }
 
-    private static Instant time(String text) {
+    private static Instant parseTime(String text) {
         try {
             return WallTime.toNodeTime(OffsetDateTime.parse(text).toInstant());
         } catch (DateTimeParseException e) {
-            throw Rejected.parameter(AT.name(), text, "a time such as 2026-05-01T10:00:00Z");
+            throw Rejected.invalidParameter(SNAPSHOT_TIME.name(), text, "a time such as 2026-05-01T10:00:00Z");
         }
     }
 
-    private TopologyDocument recordedTree(ClusterView cluster, Instant time) {
+    private TopologyDocument recordedTopology(ClusterView cluster, Instant time) {
         return fleet.view().state().topologies().at(time).stream()
                 .map(snapshot -> TopologyDocument.ofSnapshot(
                         cluster.name(), snapshot.at(), snapshot.cluster(cluster.topology())))
                 .filter(document -> !document.links().isEmpty())
                 .findFirst()
-                .orElseThrow(() ->
-                        new Rejected(NOT_RECORDED, "no topology of " + cluster.name() + " was recorded at or before " + time));
+                .orElseThrow(() -> new Rejected(
+                        NOT_RECORDED, "no topology of " + cluster.name() + " was recorded at or before " + time));
     }
 
-    private TopologyDocument tree(ClusterView cluster) {
-        String text = new TopologyText(cluster.topology(), settings.thresholds(), fleet.now()).plain();
+    private TopologyDocument topologyDocument(ClusterView cluster) {
+        String text = new TopologyText(cluster.topology(), settings.thresholds(), fleet.now()).renderPlain();
         return TopologyDocument.of(cluster, text.lines().toList());
     }
 
     private static Reply diagnoses(Call call, List<ClusterView> clusters) {
-        List<DiagnosisDocument> found = clusters.stream()
+        List<DiagnosisDocument> documents = clusters.stream()
                 .flatMap(cluster ->
                         ClusterDocument.visibleDiagnoses(cluster).stream().map(d -> DiagnosisDocument.of(cluster, d)))
                 .toList();
-        return Paging.byName(call, found, DiagnosisDocument::instance, diagnosis -> diagnosis);
+        return Paging.byName(call, documents, DiagnosisDocument::instance, diagnosis -> diagnosis);
     }
 }

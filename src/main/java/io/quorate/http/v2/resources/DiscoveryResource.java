@@ -6,9 +6,9 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
+import io.quorate.api.v2.DiscoveredServerDocument;
 import io.quorate.api.v2.InstanceDocument;
 import io.quorate.api.v2.SettingRequests.DiscoveryRequest;
-import io.quorate.api.v2.Watched;
 import io.quorate.http.HttpSettings;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -29,24 +29,24 @@ record DiscoveryResource(FleetLookup fleet, Discovery discovery, HttpSettings se
         return List.of(
                 Endpoint.post("instances", "Discovers a server")
                         .takes(DiscoveryRequest.class)
-                        .answers(200, Watched.class)
-                        .answers(201, Watched.class)
-                        .answers(202, Watched.class)
-                        .mayFail(SERVER_UNREACHABLE, IGNORED_BY_FILTER, UNRESOLVABLE_NAME)
+                        .returns(200, DiscoveredServerDocument.class)
+                        .returns(201, DiscoveredServerDocument.class)
+                        .returns(202, DiscoveredServerDocument.class)
+                        .mayFailWith(SERVER_UNREACHABLE, IGNORED_BY_FILTER, UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .handledAsyncBy(this::discover),
                 Endpoint.delete("instances/:instance", "Forgets a server")
-                        .answersNothing()
-                        .mayFail(UNKNOWN_INSTANCE)
+                        .returnsNoContent()
+                        .mayFailWith(UNKNOWN_INSTANCE)
                         .supportsDryRun()
                         .handledAsyncBy(this::forget),
                 Endpoint.post("instances/:instance/refresh", "Probes a server now")
-                        .answers(InstanceDocument.class)
-                        .mayFail(UNKNOWN_INSTANCE, SERVER_UNREACHABLE, UNRESOLVABLE_NAME)
+                        .returns(InstanceDocument.class)
+                        .mayFailWith(UNKNOWN_INSTANCE, SERVER_UNREACHABLE, UNRESOLVABLE_NAME)
                         .handledAsyncBy(this::refresh),
                 Endpoint.delete("clusters/:cluster", "Forgets all servers of a cluster")
-                        .answersNothing()
-                        .mayFail(UNKNOWN_CLUSTER)
+                        .returnsNoContent()
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .supportsDryRun()
                         .handledAsyncBy(this::forgetCluster));
     }
@@ -57,38 +57,43 @@ record DiscoveryResource(FleetLookup fleet, Discovery discovery, HttpSettings se
 
     private CompletionStage<Reply> discover(Call call) {
         DiscoveryRequest request = call.body(DiscoveryRequest.class);
-        return fleet.key(request.instance()).thenCompose(key -> {
-            FleetView before = fleet.view();
+        return fleet.resolveKey(request.instance()).thenCompose(key -> {
+            FleetView viewBeforeDiscovery = fleet.view();
             if (request.isAsynchronous().orElse(false)) {
                 discovery.discoverInBackground(call, key);
-                return CompletableFuture.completedFuture(Reply.of(new Watched(key.toString(), isKnown(before, key)))
-                        .withStatus(202));
+                return CompletableFuture.completedFuture(
+                        Reply.of(new DiscoveredServerDocument(key.toString(), isKnown(viewBeforeDiscovery, key)))
+                                .withStatus(202));
             }
-            return discovery.discover(call, key).thenApply(seen -> {
-                InstanceKey found = seen.map(Observation::key).orElse(key);
-                boolean known = isKnown(before, found);
-                return Reply.of(new Watched(found.toString(), known)).withStatus(known ? 200 : 201);
+            return discovery.discover(call, key).thenApply(observation -> {
+                InstanceKey discoveredKey = observation.map(Observation::key).orElse(key);
+                boolean wasKnown = isKnown(viewBeforeDiscovery, discoveredKey);
+                return Reply.of(new DiscoveredServerDocument(discoveredKey.toString(), wasKnown))
+                        .withStatus(wasKnown ? 200 : 201);
             });
         });
     }
 
     private CompletionStage<Reply> refresh(Call call) {
-        return fleet.key(call.path("instance"))
-                .thenApply(fleet::known)
+        return fleet.resolveKey(call.path("instance"))
+                .thenApply(fleet::requireKnownServer)
                 .thenCompose(knownServer -> discovery
                         .probe(knownServer.member().key())
-                        .thenApply(seen -> fleet.known(seen.key()))
-                        .thenApply(now -> Reply.of(
-                                InstanceDocument.of(now.cluster(), now.member(), settings.thresholds(), fleet.now()))));
+                        .thenApply(observation -> fleet.requireKnownServer(observation.key()))
+                        .thenApply(refreshedServer -> Reply.of(InstanceDocument.of(
+                                refreshedServer.cluster(),
+                                refreshedServer.member(),
+                                settings.thresholds(),
+                                fleet.now()))));
     }
 
     private CompletionStage<Reply> forget(Call call) {
         return discovery
                 .forget(call, fleet.parseKey("instance", call.path("instance")))
-                .thenApply(done -> Reply.noContent());
+                .thenApply(ignored -> Reply.noContent());
     }
 
     private CompletionStage<Reply> forgetCluster(Call call) {
-        return discovery.forget(call, fleet.cluster(call.path("cluster"))).thenApply(done -> Reply.noContent());
+        return discovery.forget(call, fleet.cluster(call.path("cluster"))).thenApply(ignored -> Reply.noContent());
     }
 }

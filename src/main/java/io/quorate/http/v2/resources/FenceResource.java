@@ -18,11 +18,11 @@ record FenceResource(FleetLookup fleet, Recoveries recoveries) {
     List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.get("fences", "Servers that are kept read-only after a failover")
-                        .answersPage(FenceDocument.class)
+                        .returnsPage(FenceDocument.class)
                         .handledBy(this::list),
                 Endpoint.delete("instances/:instance/fence", "Releases the fence, if any; does not change the server")
-                        .answersNothing()
-                        .mayFail(
+                        .returnsNoContent()
+                        .mayFailWith(
                                 ProblemCode.UNKNOWN_INSTANCE,
                                 ProblemCode.UNRESOLVABLE_NAME,
                                 ProblemCode.REFUSED_BY_STATE)
@@ -31,7 +31,7 @@ record FenceResource(FleetLookup fleet, Recoveries recoveries) {
     }
 
     private Reply list(Call call) {
-        List<FenceDocument> fences = fleet.state().recoveries().servers().all().stream()
+        List<FenceDocument> fences = fleet.state().recoveries().serverStatuses().all().stream()
                 .filter(ServerStatus::isFenced)
                 .map(FenceDocument::of)
                 .toList();
@@ -39,8 +39,8 @@ record FenceResource(FleetLookup fleet, Recoveries recoveries) {
     }
 
     private CompletionStage<Reply> release(Call call) {
-        return fleet.key(call.path("instance"))
+        return fleet.resolveKey(call.path("instance"))
                 .thenCompose(key -> recoveries.releaseFence(call, key))
-                .thenApply(done -> Reply.noContent());
+                .thenApply(ignored -> Reply.noContent());
     }
 }

@@ -23,25 +23,25 @@ record HostnameResource(Ports ports, FleetLookup fleet) {
     List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.get("names", "This node's host name cache")
-                        .answersPage(ResolvedHost.class)
+                        .returnsPage(ResolvedHost.class)
                         .servedLocally()
-                        .handledBy(this::names),
+                        .handledBy(this::listCachedNames),
                 Endpoint.get("names/:host", "Resolves a host name")
-                        .answers(ResolvedHost.class)
-                        .mayFail(UNRESOLVABLE_NAME)
-                        .handledAsyncBy(this::name),
+                        .returns(ResolvedHost.class)
+                        .mayFailWith(UNRESOLVABLE_NAME)
+                        .handledAsyncBy(this::resolveName),
                 Endpoint.delete("names", "Clears this node's host name cache")
-                        .answersNothing()
+                        .returnsNoContent()
                         .servedLocally()
-                        .handledAsyncBy(this::clear),
+                        .handledAsyncBy(this::clearCache),
                 Endpoint.get("instances/:instance/connection", "Tests the connection from this node to a server")
-                        .answers(Reachability.class)
+                        .returns(Reachability.class)
                         .servedLocally()
-                        .mayFail(UNRESOLVABLE_NAME)
-                        .handledAsyncBy(this::connect));
+                        .mayFailWith(UNRESOLVABLE_NAME)
+                        .handledAsyncBy(this::testConnection));
     }
 
-    private Reply names(Call call) {
+    private Reply listCachedNames(Call call) {
         return Paging.byName(
                 call,
                 List.copyOf(ports.hostNames().cache().entrySet()),
@@ -49,21 +49,21 @@ record HostnameResource(Ports ports, FleetLookup fleet) {
                 entry -> new ResolvedHost(entry.getKey(), entry.getValue()));
     }
 
-    private CompletionStage<Reply> name(Call call) {
+    private CompletionStage<Reply> resolveName(Call call) {
         String name = call.path("host");
-        return fleet.host(name).thenApply(host -> Reply.of(new ResolvedHost(name, host)));
+        return fleet.resolveHost(name).thenApply(host -> Reply.of(new ResolvedHost(name, host)));
     }
 
-    private CompletionStage<Reply> clear(Call call) {
+    private CompletionStage<Reply> clearCache(Call call) {
         ports.hostNames().clear();
         return CompletableFuture.completedFuture(Reply.noContent());
     }
 
-    private CompletionStage<Reply> connect(Call call) {
-        return fleet.key(call.path("instance"))
+    private CompletionStage<Reply> testConnection(Call call) {
+        return fleet.resolveKey(call.path("instance"))
                 .thenCompose(key -> ports.hostNames()
                         .connect(key)
-                        .handle((done, failure) -> Reply.of(new Reachability(
+                        .handle((ignored, failure) -> Reply.of(new Reachability(
                                 key.toString(),
                                 failure == null,
                                 Optional.ofNullable(failure).map(Failures::messageOf)))));

@@ -33,8 +33,8 @@ final class ImportResource {
         return List.of(Endpoint.post("imports", "Imports the state of orchestrator or ham4db")
                 .takes(ImportRequest.class)
                 .takes(Query.flag("replace", "Overwrites stored entries that differ from the imported ones."))
-                .answers(ImportReport.class)
-                .mayFail(ProblemCode.REFUSED_BY_STATE)
+                .returns(ImportReport.class)
+                .mayFailWith(ProblemCode.REFUSED_BY_STATE)
                 .supportsDryRun()
                 .handledAsyncBy(this::post));
     }

@@ -5,8 +5,8 @@ import static io.quorate.api.v2.ProblemCode.REFUSED_BY_STATE;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
 import io.quorate.api.v2.DowntimeRequest;
-import io.quorate.api.v2.NotesDocument.DowntimeDocument;
-import io.quorate.api.v2.NotesDocument.MaintenanceDocument;
+import io.quorate.api.v2.ServerMetadataDocument.DowntimeDocument;
+import io.quorate.api.v2.ServerMetadataDocument.MaintenanceDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
@@ -25,55 +25,57 @@ import java.util.function.Function;
 record InstanceDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
 
     List<Endpoint> endpoints() {
-        String downtime = "instances/:instance/downtime";
-        String maintenance = "instances/:instance/maintenance";
+        String downtimePath = "instances/:instance/downtime";
+        String maintenancePath = "instances/:instance/maintenance";
         return List.of(
-                Endpoint.get(downtime, "A server's downtime")
-                        .answers(DowntimeDocument.class)
-                        .mayFail(NOT_SET, UNRESOLVABLE_NAME)
+                Endpoint.get(downtimePath, "A server's downtime")
+                        .returns(DowntimeDocument.class)
+                        .mayFailWith(NOT_SET, UNRESOLVABLE_NAME)
                         .handledAsyncBy(call -> get(call, this::downtime)),
-                Endpoint.put(downtime, "Begins a server's downtime, which suppresses its automatic recovery")
+                Endpoint.put(downtimePath, "Begins a server's downtime, which suppresses its automatic recovery")
                         .takes(DowntimeRequest.class)
-                        .answers(DowntimeDocument.class)
-                        .mayFail(UNRESOLVABLE_NAME)
+                        .returns(DowntimeDocument.class)
+                        .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::beginDowntime),
-                Endpoint.delete(downtime, "Ends a server's downtime, if any")
-                        .answersNothing()
-                        .mayFail(UNRESOLVABLE_NAME)
+                Endpoint.delete(downtimePath, "Ends a server's downtime, if any")
+                        .returnsNoContent()
+                        .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::endDowntime),
-                Endpoint.get(maintenance, "A server's maintenance lock")
-                        .answers(MaintenanceDocument.class)
-                        .mayFail(NOT_SET, UNRESOLVABLE_NAME)
+                Endpoint.get(maintenancePath, "A server's maintenance lock")
+                        .returns(MaintenanceDocument.class)
+                        .mayFailWith(NOT_SET, UNRESOLVABLE_NAME)
                         .handledAsyncBy(call -> get(call, this::maintenance)),
                 Endpoint.put(
-                                maintenance,
+                                maintenancePath,
                                 "Locks a server for maintenance, which excludes it from analysis and operations")
                         .takes(DowntimeRequest.class)
-                        .answers(MaintenanceDocument.class)
-                        .mayFail(REFUSED_BY_STATE, UNRESOLVABLE_NAME)
+                        .returns(MaintenanceDocument.class)
+                        .mayFailWith(REFUSED_BY_STATE, UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::beginMaintenance),
-                Endpoint.delete(maintenance, "Ends a server's maintenance, if any")
-                        .answersNothing()
-                        .mayFail(REFUSED_BY_STATE, UNRESOLVABLE_NAME)
+                Endpoint.delete(maintenancePath, "Ends a server's maintenance, if any")
+                        .returnsNoContent()
+                        .mayFailWith(REFUSED_BY_STATE, UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::endMaintenance),
                 Endpoint.get("maintenances", "All active maintenance locks")
-                        .answersPage(MaintenanceDocument.class)
-                        .handledBy(this::maintenances));
+                        .returnsPage(MaintenanceDocument.class)
+                        .handledBy(this::listMaintenanceLocks));
     }
 
-    private <T> CompletionStage<Reply> get(Call call, Function<InstanceKey, Optional<T>> current) {
-        return fleet.key(call.path("instance"))
-                .thenApply(key -> current.apply(key)
+    private <T> CompletionStage<Reply> get(Call call, Function<InstanceKey, Optional<T>> findDocument) {
+        return fleet.resolveKey(call.path("instance"))
+                .thenApply(key -> findDocument
+                        .apply(key)
                         .map(Reply::of)
-                        .orElseThrow(() -> new Rejected(NOT_SET, "the requested downtime or maintenance lock is not set on " + key)));
+                        .orElseThrow(() -> new Rejected(
+                                NOT_SET, "the requested downtime or maintenance lock is not set on " + key)));
     }
 
     private Optional<DowntimeDocument> downtime(InstanceKey key) {
@@ -86,31 +88,31 @@ record InstanceDowntimeResource(FleetLookup fleet, Downtimes downtimes) {
 
     private CompletionStage<Reply> beginDowntime(Call call) {
         Downtimes.Period period = RequestFields.period(call, fleet);
-        return call.unchangedInstance(fleet, this::downtime)
+        return call.resolveInstanceIfUnchanged(fleet, this::downtime)
                 .thenCompose(key -> downtimes.begin(call, key, period))
-                .thenApply(begun -> Reply.of(DowntimeDocument.of(begun)));
+                .thenApply(result -> Reply.of(DowntimeDocument.of(result)));
     }
 
     private CompletionStage<Reply> endDowntime(Call call) {
-        return call.unchangedInstance(fleet, this::downtime)
+        return call.resolveInstanceIfUnchanged(fleet, this::downtime)
                 .thenCompose(key -> downtimes.end(call, key))
-                .thenApply(done -> Reply.noContent());
+                .thenApply(ignored -> Reply.noContent());
     }
 
     private CompletionStage<Reply> beginMaintenance(Call call) {
         Downtimes.Period period = RequestFields.period(call, fleet);
-        return call.unchangedInstance(fleet, this::maintenance)
+        return call.resolveInstanceIfUnchanged(fleet, this::maintenance)
                 .thenCompose(key -> downtimes.beginMaintenance(call, key, period))
-                .thenApply(begun -> Reply.of(MaintenanceDocument.of(begun)));
+                .thenApply(result -> Reply.of(MaintenanceDocument.of(result)));
     }
 
     private CompletionStage<Reply> endMaintenance(Call call) {
-        return call.unchangedInstance(fleet, this::maintenance)
+        return call.resolveInstanceIfUnchanged(fleet, this::maintenance)
                 .thenCompose(key -> downtimes.endMaintenance(call, key))
-                .thenApply(done -> Reply.noContent());
+                .thenApply(ignored -> Reply.noContent());
     }
 
-    private Reply maintenances(Call call) {
+    private Reply listMaintenanceLocks(Call call) {
         return Paging.byName(call, downtimes.maintenances(), lock -> lock.key().toString(), MaintenanceDocument::of);
     }
 }

@@ -43,16 +43,16 @@ final class InstanceResource {
         return List.of(
                 Endpoint.get("instances", "Servers, sorted by host and port")
                         .takes(CLUSTER, InstanceFilter.TAG, InstanceFilter.STATE, InstanceFilter.TEXT)
-                        .answersPage(InstanceDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
+                        .returnsPage(InstanceDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(this::instances),
                 Endpoint.get("instances/:instance", "One server")
-                        .answers(InstanceDocument.class)
-                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
+                        .returns(InstanceDocument.class)
+                        .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
                         .handledAsyncBy(this::instance),
                 Endpoint.get("instances/:instance/replicas", "A server's direct replicas")
-                        .answersPage(InstanceDocument.class)
-                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
+                        .returnsPage(InstanceDocument.class)
+                        .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
                         .handledAsyncBy(this::replicas));
     }
 
@@ -60,7 +60,8 @@ final class InstanceResource {
         Optional<ClusterView> cluster = call.query(CLUSTER.name()).map(fleet::cluster);
         Collection<ClusterView> clusters = cluster.<Collection<ClusterView>>map(List::of)
                 .orElseGet(() -> fleet.view().clusters());
-        return list(call, settings, fleet.now(), clusters, new InstanceFilter(settings, fleet.now()).of(call));
+        return list(
+                call, settings, fleet.now(), clusters, new InstanceFilter(settings, fleet.now()).predicateFor(call));
     }
 
     /** Returns a page of the servers that match the filter. A server in several clusters is listed once. */
@@ -70,21 +71,21 @@ final class InstanceResource {
             Instant now,
             Collection<ClusterView> clusters,
             Predicate<FleetLookup.KnownServer> filter) {
-        Set<InstanceKey> listed = new HashSet<>();
+        Set<InstanceKey> listedKeys = new HashSet<>();
         List<FleetLookup.KnownServer> servers = clusters.stream()
                 .flatMap(InstanceResource::members)
                 .filter(filter)
                 .sorted(Comparator.comparing((FleetLookup.KnownServer server) ->
                                 server.member().key())
-                        .thenComparing(server -> !server.member().observation().isHome()))
-                .filter(server -> listed.add(server.member().key()))
+                        .thenComparing(server -> !server.member().observation().isHomeCluster()))
+                .filter(server -> listedKeys.add(server.member().key()))
                 .toList();
         return Paging.page(
                 call,
                 servers,
                 server -> server.member().key(),
                 Comparator.naturalOrder(),
-                InstanceResource::ofCursor,
+                InstanceResource::parseCursor,
                 server -> InstanceDocument.of(server.cluster(), server.member(), settings.thresholds(), now));
     }
 
@@ -96,7 +97,7 @@ final class InstanceResource {
      * Parses the {@code host:port} in a paging cursor. The port follows the last colon, because an IPv6 host contains
      * colons too.
      */
-    private static Optional<InstanceKey> ofCursor(String text) {
+    private static Optional<InstanceKey> parseCursor(String text) {
         int colon = text.lastIndexOf(':');
         return colon > 0 && text.substring(colon + 1).matches("\\d{1,5}")
                 ? Optional.of(new InstanceKey(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1))))

@@ -32,97 +32,97 @@ import java.util.concurrent.CompletionStage;
 record NamingResource(FleetLookup fleet, InstanceMetadata instances, Clusters clusters, Duration ruleLifetime) {
 
     List<Endpoint> endpoints() {
-        String candidate = "instances/:instance/candidate";
-        String host = "instances/:instance/advertised-host";
-        String alias = "clusters/:cluster/alias";
+        String candidatePath = "instances/:instance/candidate";
+        String hostPath = "instances/:instance/advertised-host";
+        String aliasPath = "clusters/:cluster/alias";
         return List.of(
-                Endpoint.get(candidate, "A server's registered promotion rule")
-                        .answers(CandidateDocument.class)
-                        .mayFail(NOT_SET, UNRESOLVABLE_NAME)
+                Endpoint.get(candidatePath, "A server's registered promotion rule")
+                        .returns(CandidateDocument.class)
+                        .mayFailWith(NOT_SET, UNRESOLVABLE_NAME)
                         .handledAsyncBy(this::candidate),
-                Endpoint.put(candidate, "Registers or renews a promotion rule")
+                Endpoint.put(candidatePath, "Registers or renews a promotion rule")
                         .takes(CandidateRequest.class)
-                        .answers(CandidateDocument.class)
-                        .mayFail(UNRESOLVABLE_NAME)
+                        .returns(CandidateDocument.class)
+                        .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .conditional()
-                        .handledAsyncBy(this::register),
-                Endpoint.delete(candidate, "Withdraws the registered rule; DetectPromotionRuleQuery applies again")
-                        .answersNothing()
-                        .mayFail(UNRESOLVABLE_NAME)
+                        .handledAsyncBy(this::registerRule),
+                Endpoint.delete(candidatePath, "Withdraws the registered rule; DetectPromotionRuleQuery applies again")
+                        .returnsNoContent()
+                        .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .conditional()
-                        .handledAsyncBy(this::withdraw),
-                Endpoint.get(host, "The host name that replicas use for this source")
-                        .answers(AdvertisedHostDocument.class)
-                        .mayFail(NOT_SET, UNRESOLVABLE_NAME)
-                        .handledAsyncBy(this::host),
-                Endpoint.put(host, "Sets the host name that replicas use for this source")
+                        .handledAsyncBy(this::withdrawRule),
+                Endpoint.get(hostPath, "The host name that replicas use for this source")
+                        .returns(AdvertisedHostDocument.class)
+                        .mayFailWith(NOT_SET, UNRESOLVABLE_NAME)
+                        .handledAsyncBy(this::advertisedHost),
+                Endpoint.put(hostPath, "Sets the host name that replicas use for this source")
                         .takes(AdvertisedHostRequest.class)
-                        .answers(AdvertisedHostDocument.class)
-                        .mayFail(UNRESOLVABLE_NAME)
+                        .returns(AdvertisedHostDocument.class)
+                        .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::setAdvertisedHost),
-                Endpoint.delete(host, "Removes the advertised host name")
-                        .answersNothing()
-                        .mayFail(UNRESOLVABLE_NAME)
+                Endpoint.delete(hostPath, "Removes the advertised host name")
+                        .returnsNoContent()
+                        .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::removeAdvertisedHost),
-                Endpoint.get(alias, "A cluster's alias")
-                        .answers(AliasDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
+                Endpoint.get(aliasPath, "A cluster's alias")
+                        .returns(AliasDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(call -> Reply.of(alias(fleet.state(), fleet.cluster(call.path("cluster"))))),
-                Endpoint.put(alias, "Overrides a cluster's detected alias")
+                Endpoint.put(aliasPath, "Overrides a cluster's detected alias")
                         .takes(AliasRequest.class)
-                        .answers(AliasDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
+                        .returns(AliasDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::setAlias),
-                Endpoint.delete(alias, "Removes the alias override")
-                        .answersNothing()
-                        .mayFail(UNKNOWN_CLUSTER)
+                Endpoint.delete(aliasPath, "Removes the alias override")
+                        .returnsNoContent()
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::removeAlias));
     }
 
     private Optional<CandidateDocument> candidate(InstanceKey key) {
-        return Optional.ofNullable(fleet.state().notes().candidates().get(key))
+        return Optional.ofNullable(fleet.state().metadata().candidates().get(key))
                 .map(candidate -> CandidateDocument.of(key, candidate, ruleLifetime));
     }
 
     private CompletionStage<Reply> candidate(Call call) {
-        return fleet.key(call.path("instance"))
+        return fleet.resolveKey(call.path("instance"))
                 .thenApply(key -> candidate(key)
                         .map(Reply::of)
                         .orElseThrow(() -> new Rejected(NOT_SET, "no rule is registered for " + key)));
     }
 
-    private CompletionStage<Reply> register(Call call) {
+    private CompletionStage<Reply> registerRule(Call call) {
         PromotionRule rule = call.body(CandidateRequest.class).promotionRule();
-        return call.unchangedInstance(fleet, this::candidate)
+        return call.resolveInstanceIfUnchanged(fleet, this::candidate)
                 .thenCompose(key -> instances
                         .registerRule(call, key, rule)
-                        .thenApply(registered -> Reply.of(CandidateDocument.of(key, registered, ruleLifetime))));
+                        .thenApply(registration -> Reply.of(CandidateDocument.of(key, registration, ruleLifetime))));
     }
 
-    private CompletionStage<Reply> withdraw(Call call) {
-        return call.unchangedInstance(fleet, this::candidate)
+    private CompletionStage<Reply> withdrawRule(Call call) {
+        return call.resolveInstanceIfUnchanged(fleet, this::candidate)
                 .thenCompose(key -> instances.withdrawRule(call, key))
-                .thenApply(done -> Reply.noContent());
+                .thenApply(ignored -> Reply.noContent());
     }
 
-    private Optional<AdvertisedHostDocument> host(InstanceKey key) {
-        return Optional.ofNullable(fleet.state().notes().unresolved().get(key))
+    private Optional<AdvertisedHostDocument> advertisedHost(InstanceKey key) {
+        return Optional.ofNullable(fleet.state().metadata().hostnameOverrides().get(key))
                 .map(host -> new AdvertisedHostDocument(key.toString(), host));
     }
 
-    private CompletionStage<Reply> host(Call call) {
-        return fleet.key(call.path("instance"))
-                .thenApply(key -> host(key)
+    private CompletionStage<Reply> advertisedHost(Call call) {
+        return fleet.resolveKey(call.path("instance"))
+                .thenApply(key -> advertisedHost(key)
                         .map(Reply::of)
                         .orElseThrow(() -> new Rejected(NOT_SET, key + " has no advertised host name")));
     }
@@ -130,20 +130,20 @@ record NamingResource(FleetLookup fleet, InstanceMetadata instances, Clusters cl
     private CompletionStage<Reply> setAdvertisedHost(Call call) {
         String host = RequestFields.required(
                 "host", call.body(AdvertisedHostRequest.class).host());
-        return call.unchangedInstance(fleet, this::host)
+        return call.resolveInstanceIfUnchanged(fleet, this::advertisedHost)
                 .thenCompose(key -> instances
-                        .advertise(call, key, host)
+                        .setAdvertisedHost(call, key, host)
                         .thenApply(state -> Reply.of(new AdvertisedHostDocument(key.toString(), host))));
     }
 
     private CompletionStage<Reply> removeAdvertisedHost(Call call) {
-        return call.unchangedInstance(fleet, this::host)
-                .thenCompose(key -> instances.advertise(call, key, ""))
-                .thenApply(done -> Reply.noContent());
+        return call.resolveInstanceIfUnchanged(fleet, this::advertisedHost)
+                .thenCompose(key -> instances.setAdvertisedHost(call, key, ""))
+                .thenApply(ignored -> Reply.noContent());
     }
 
     private static AliasDocument alias(ReplicatedState state, ClusterView cluster) {
-        String override = state.notes().aliasOverrides().getOrDefault(cluster.name(), "");
+        String override = state.metadata().aliasOverrides().getOrDefault(cluster.name(), "");
         return override.isEmpty()
                 ? new AliasDocument(cluster.name(), cluster.alias(), false)
                 : new AliasDocument(cluster.name(), override, true);

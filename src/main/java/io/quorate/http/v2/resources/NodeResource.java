@@ -29,13 +29,13 @@ final class NodeResource {
     List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.get("node", "The responding node and the leader; 503 if the node is unhealthy")
-                        .answers(NodeDocument.class)
-                        .answers(503, NodeDocument.class)
+                        .returns(NodeDocument.class)
+                        .returns(503, NodeDocument.class)
                         .servedLocally()
                         .handledBy(call -> node()),
                 Endpoint.get("probes", "How long this node's probes took, oldest first")
                         .takes(SECONDS)
-                        .answersPage(ProbeDocument.class)
+                        .returnsPage(ProbeDocument.class)
                         .servedLocally()
                         .handledBy(this::probes));
     }
@@ -45,7 +45,7 @@ final class NodeResource {
         return Paging.byName(
                 call,
                 ports.readModel().probes().since(fleet.now().minusSeconds(seconds)),
-                sample -> sample.at() + " " + sample.key(),
+                sample -> sample.endedAt() + " " + sample.key(),
                 ProbeDocument::of);
     }
 

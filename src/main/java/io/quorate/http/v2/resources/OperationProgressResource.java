@@ -16,7 +16,7 @@ record OperationProgressResource(OperationCommands operations) {
         return List.of(Endpoint.get(
                         "operations/:id/progress",
                         "The finished steps of the operation with this request ID; use consistency=leader")
-                .answers(OperationProgressDocument.class)
+                .returns(OperationProgressDocument.class)
                 .handledAsyncBy(call -> operations
                         .progress(call.path("id"))
                         .thenApply(steps -> Reply.of(new OperationProgressDocument(steps.stream()
@@ -28,7 +28,7 @@ record OperationProgressResource(OperationCommands operations) {
         return new FinishedStep(
                 report.step().key().toString(),
                 report.step().describe(),
-                report.took().toMillis(),
+                report.duration().toMillis(),
                 report.outcome().isDone()
                         ? Optional.empty()
                         : Optional.of(report.outcome().reason()));

@@ -24,39 +24,40 @@ import java.util.concurrent.CompletionStage;
 record PolicyResource(FleetLookup fleet, Clusters clusters) {
 
     List<Endpoint> endpoints() {
-        String policy = "clusters/:cluster/policy";
+        String policyPath = "clusters/:cluster/policy";
         return List.of(
-                Endpoint.get(policy, "A cluster's effective settings and their origins")
-                        .answers(PolicyDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
+                Endpoint.get(policyPath, "A cluster's effective settings and their origins")
+                        .returns(PolicyDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
                         .handledBy(call -> Reply.of(document(fleet.state(), fleet.cluster(call.path("cluster"))))),
-                Endpoint.put(policy, "Replaces a cluster's overrides")
+                Endpoint.put(policyPath, "Replaces a cluster's overrides")
                         .takes(PolicyRequest.class)
-                        .answers(PolicyDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
+                        .returns(PolicyDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .conditional()
-                        .handledAsyncBy(call ->
-                                set(call, true, call.body(PolicyRequest.class).settings())),
-                Endpoint.patch(policy, "Changes some of a cluster's overrides")
+                        .handledAsyncBy(call -> setOverrides(
+                                call, true, call.body(PolicyRequest.class).settings())),
+                Endpoint.patch(policyPath, "Changes some of a cluster's overrides")
                         .takes(PolicyChange.class)
-                        .answers(PolicyDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
+                        .returns(PolicyDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .conditional()
-                        .handledAsyncBy(call -> set(call, false, values(call.body(PolicyChange.class)))),
-                Endpoint.delete(policy, "Removes all of a cluster's overrides")
-                        .answersNothing()
-                        .mayFail(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
+                        .handledAsyncBy(call -> setOverrides(call, false, values(call.body(PolicyChange.class)))),
+                Endpoint.delete(policyPath, "Removes all of a cluster's overrides")
+                        .returnsNoContent()
+                        .mayFailWith(UNKNOWN_CLUSTER, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .conditional()
-                        .handledAsyncBy(call -> set(call, true, Map.of()).thenApply(done -> Reply.noContent())));
+                        .handledAsyncBy(
+                                call -> setOverrides(call, true, Map.of()).thenApply(ignored -> Reply.noContent())));
     }
 
     private PolicyDocument document(ReplicatedState state, ClusterView cluster) {
         return PolicyDocument.of(
                 cluster,
-                clusters.configured(),
+                clusters.configuredPolicy(),
                 state.clusters()
                         .of(cluster.name())
                         .map(ClusterRegistry.Entry::settings)
@@ -70,10 +71,10 @@ record PolicyResource(FleetLookup fleet, Clusters clusters) {
         return values;
     }
 
-    private CompletionStage<Reply> set(Call call, boolean replace, Map<String, String> settings) {
+    private CompletionStage<Reply> setOverrides(Call call, boolean replaceAll, Map<String, String> settings) {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         call.requireUnchanged(Optional.of(document(fleet.state(), cluster)));
-        return clusters.setPolicy(call, cluster, replace, settings)
+        return clusters.setPolicy(call, cluster, replaceAll, settings)
                 .thenApply(state -> Reply.of(document(state, cluster)));
     }
 }

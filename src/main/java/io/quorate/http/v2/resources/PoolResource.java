@@ -29,48 +29,48 @@ import java.util.function.Predicate;
 record PoolResource(FleetLookup fleet, Pools pools) {
 
     List<Endpoint> endpoints() {
-        String pool = "pools/:pool";
+        String poolPath = "pools/:pool";
         return List.of(
                 Endpoint.get("pools", "All pools, by name")
-                        .answersPage(PoolDocument.class)
+                        .returnsPage(PoolDocument.class)
                         .handledBy(call -> list(call, key -> true)),
-                Endpoint.get(pool, "One pool")
-                        .answers(PoolDocument.class)
-                        .mayFail(NOT_SET)
+                Endpoint.get(poolPath, "One pool")
+                        .returns(PoolDocument.class)
+                        .mayFailWith(NOT_SET)
                         .handledBy(call -> Reply.of(pool(fleet.state(), call.path("pool"))
                                 .orElseThrow(
                                         () -> new Rejected(NOT_SET, "there is no pool '" + call.path("pool") + "'")))),
-                Endpoint.put(pool, "Sets or renews the members of a pool")
+                Endpoint.put(poolPath, "Sets or renews the members of a pool")
                         .takes(PoolRequest.class)
-                        .answers(PoolDocument.class)
-                        .mayFail(UNRESOLVABLE_NAME)
+                        .returns(PoolDocument.class)
+                        .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .handledAsyncBy(this::put),
-                Endpoint.delete(pool, "Removes a pool, if it exists")
-                        .answersNothing()
+                Endpoint.delete(poolPath, "Removes a pool, if it exists")
+                        .returnsNoContent()
                         .supportsDryRun()
                         .handledAsyncBy(this::remove),
                 Endpoint.get("clusters/:cluster/pools", "Pools, limited to the servers of one cluster")
-                        .answersPage(PoolDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
-                        .handledBy(this::ofCluster));
+                        .returnsPage(PoolDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
+                        .handledBy(this::listForCluster));
     }
 
-    private Reply ofCluster(Call call) {
+    private Reply listForCluster(Call call) {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         return list(call, key -> cluster.member(key).isPresent());
     }
 
     private Reply list(Call call, Predicate<InstanceKey> filter) {
-        List<PoolDocument> found = pools.active(fleet.state()).entrySet().stream()
+        List<PoolDocument> documents = pools.activePools(fleet.state()).entrySet().stream()
                 .map(pool -> document(pool, filter))
                 .filter(pool -> !pool.instances().isEmpty())
                 .toList();
-        return Paging.byName(call, found, PoolDocument::name, pool -> pool);
+        return Paging.byName(call, documents, PoolDocument::name, pool -> pool);
     }
 
     private Optional<PoolDocument> pool(ReplicatedState state, String name) {
-        return Optional.ofNullable(pools.active(state).get(name))
+        return Optional.ofNullable(pools.activePools(state).get(name))
                 .map(pool -> document(Map.entry(name, pool), key -> true));
     }
 
@@ -82,23 +82,24 @@ record PoolResource(FleetLookup fleet, Pools pools) {
                 members.stream().map(InstanceKey::toString).toList(),
                 pool.getValue().registeredAt(),
                 pool.getValue().expiresAt(),
-                Pools.lag(members.stream().flatMap(key -> fleet.view().member(key).stream())));
+                Pools.maxLag(members.stream().flatMap(key -> fleet.view().member(key).stream())));
     }
 
     private CompletionStage<Reply> put(Call call) {
         String name = RequestFields.required("pool", call.path("pool"));
-        List<String> given = call.body(PoolRequest.class).instances();
-        if (given.isEmpty()) {
-            throw Rejected.field("instances", "is empty; expected at least one server");
+        List<String> instanceNames = call.body(PoolRequest.class).instances();
+        if (instanceNames.isEmpty()) {
+            throw Rejected.invalidField("instances", "is empty; expected at least one server");
         }
-        if (given.stream().anyMatch(Objects::isNull)) {
-            throw Rejected.field("instances", "has an element that is null; expected host:port");
+        if (instanceNames.stream().anyMatch(Objects::isNull)) {
+            throw Rejected.invalidField("instances", "has an element that is null; expected host:port");
         }
-        return pools.submit(call, name, given, text -> fleet.key("instances", text))
+        return pools.submit(call, name, instanceNames, text -> fleet.resolveKey("instances", text))
                 .thenApply(pool -> Reply.of(document(Map.entry(name, pool), key -> true)));
     }
 
     private CompletionStage<Reply> remove(Call call) {
-        return pools.submit(call, call.path("pool"), List.of(), fleet::key).thenApply(done -> Reply.noContent());
+        return pools.submit(call, call.path("pool"), List.of(), fleet::resolveKey)
+                .thenApply(ignored -> Reply.noContent());
     }
 }

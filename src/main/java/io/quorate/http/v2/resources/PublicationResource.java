@@ -23,13 +23,13 @@ record PublicationResource(FleetLookup fleet, Publication publication) {
     List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.post("publications", "Writes the primaries of all clusters to the key-value store")
-                        .answers(Published.class)
-                        .mayFail(REFUSED)
+                        .returns(Published.class)
+                        .mayFailWith(REFUSED)
                         .supportsDryRun()
                         .handledAsyncBy(call -> publish(call, () -> fleet.view().clusters())),
                 Endpoint.post("clusters/:cluster/publication", "Writes a cluster's primary to the key-value store")
-                        .answers(Published.class)
-                        .mayFail(UNKNOWN_CLUSTER, REFUSED)
+                        .returns(Published.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, REFUSED)
                         .supportsDryRun()
                         .handledAsyncBy(call -> publish(call, () -> List.of(fleet.cluster(call.path("cluster"))))));
     }
@@ -37,7 +37,7 @@ record PublicationResource(FleetLookup fleet, Publication publication) {
     private CompletionStage<Reply> publish(Call call, Supplier<Collection<ClusterView>> clusters) {
         return publication
                 .publish(call, clusters)
-                .thenApply(done -> Reply.of(new Published(new TreeMap<>(done.pairs())
+                .thenApply(result -> Reply.of(new Published(new TreeMap<>(result.pairs())
                         .entrySet().stream()
                                 .map(pair -> new PublishedPair(pair.getKey(), pair.getValue()))
                                 .toList())));

@@ -4,7 +4,7 @@ import static io.quorate.api.v2.ProblemCode.REFUSED;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.OwnTransactionDocument;
+import io.quorate.api.v2.ErrantTransactionDocument;
 import io.quorate.api.v2.QuarantinedDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
@@ -39,25 +39,25 @@ final class QuarantineResource {
     List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.get("quarantined", "Servers that returned with errant transactions")
-                        .answersPage(QuarantinedDocument.class)
-                        .handledBy(this::quarantined),
+                        .returnsPage(QuarantinedDocument.class)
+                        .handledBy(this::listQuarantined),
                 Endpoint.get(
                                 "instances/:instance/own-transactions",
                                 "A server's errant transactions, from its binary log")
-                        .answersPage(OwnTransactionDocument.class)
-                        .forWriters()
-                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
-                        .handledAsyncBy(this::transactions));
+                        .returnsPage(ErrantTransactionDocument.class)
+                        .requiringWriteAccess()
+                        .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
+                        .handledAsyncBy(this::exportErrantTransactions));
     }
 
-    private Reply quarantined(Call call) {
-        List<QuarantinedDocument> found = QuarantinedServer.of(fleet.view()).stream()
+    private Reply listQuarantined(Call call) {
+        List<QuarantinedDocument> documents = QuarantinedServer.of(fleet.view()).stream()
                 .map(QuarantinedDocument::of)
                 .toList();
-        return Paging.byName(call, found, QuarantinedDocument::instance, document -> document);
+        return Paging.byName(call, documents, QuarantinedDocument::instance, document -> document);
     }
 
-    private CompletionStage<Reply> transactions(Call call) {
+    private CompletionStage<Reply> exportErrantTransactions(Call call) {
         int limit = Paging.limit(call);
         Optional<BinlogCoordinates> from = Paging.cursor(call, QuarantineResource::parseCoordinates);
         return fleet.instance(call.path("instance")).thenCompose(knownServer -> {
@@ -75,7 +75,7 @@ final class QuarantineResource {
     private static Reply reply(Call call, Scripts scripts, long total) {
         return Paging.pageOf(
                 call,
-                scripts.scripts().stream().map(OwnTransactionDocument::of).toList(),
+                scripts.scripts().stream().map(ErrantTransactionDocument::of).toList(),
                 total,
                 scripts.next().map(BinlogCoordinates::toString));
     }
@@ -86,15 +86,15 @@ final class QuarantineResource {
      */
     private OracleGtidSet errantGtids(Member member) {
         return QuarantinedServer.of(fleet.view()).stream()
-                .filter(q -> q.key().equals(member.key()))
+                .filter(server -> server.key().equals(member.key()))
                 .map(QuarantinedServer::errantGtids)
                 .findFirst()
                 .or(() -> member.instance().map(Instance::gtid).flatMap(gtid -> gtid.errant()))
-                .map(QuarantineResource::oracle)
+                .map(QuarantineResource::requireOracleGtidSet)
                 .orElseGet(OracleGtidSet::empty);
     }
 
-    private static OracleGtidSet oracle(GtidSet set) {
+    private static OracleGtidSet requireOracleGtidSet(GtidSet set) {
         return set.fold(oracle -> oracle, mariaDb -> {
             throw new Rejected(REFUSED, "Extracting transactions is not supported on MariaDB; use mysqlbinlog");
         });

@@ -5,8 +5,8 @@ import static io.quorate.api.v2.ProblemCode.UNKNOWN_CLUSTER;
 import io.quorate.api.v2.NodesDocument;
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.FleetReadiness;
+import io.quorate.api.v2.RecoveryExplanationDocument;
 import io.quorate.api.v2.VotesDocument;
-import io.quorate.api.v2.WhyDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Reply;
@@ -33,31 +33,32 @@ final class ReadinessResource {
     List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.get("readiness", "The failover readiness of every cluster, worst first")
-                        .answers(FleetReadiness.class)
+                        .returns(FleetReadiness.class)
                         .handledBy(call ->
                                 Reply.of(ports.recovery().readinessQueries().readiness(fleet.view()))),
                 Endpoint.get("clusters/:cluster/readiness", "What would happen if a cluster's primary failed now")
-                        .answers(ReadinessDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
-                        .handledBy(call -> of(call, ReadinessQueries::readiness)),
+                        .returns(ReadinessDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
+                        .handledBy(call -> queryCluster(call, ReadinessQueries::readiness)),
                 Endpoint.get("clusters/:cluster/why", "Why a cluster is, or is not, being recovered")
-                        .answers(WhyDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
-                        .handledBy(call -> of(call, ReadinessQueries::why)),
+                        .returns(RecoveryExplanationDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
+                        .handledBy(call -> queryCluster(call, ReadinessQueries::explainRecovery)),
                 Endpoint.get("nodes", "Each node's status and share of the probed servers")
-                        .answers(NodesDocument.class)
+                        .returns(NodesDocument.class)
                         .handledBy(call -> Reply.of(NodesDocument.of(
                                 ports.recovery().readinessQueries().nodes()))),
                 Endpoint.get("votes", "The nodes' votes on unreachable sources")
-                        .answers(VotesDocument.class)
+                        .returns(VotesDocument.class)
                         .handledBy(call -> Reply.of(VotesDocument.of(
                                 ports.recovery().readinessQueries().nodes()))));
     }
 
-    private Reply of(Call call, BiFunction<ReadinessQueries, ClusterView, Optional<?>> query) {
+    private Reply queryCluster(Call call, BiFunction<ReadinessQueries, ClusterView, Optional<?>> query) {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         return query.apply(ports.recovery().readinessQueries(), cluster)
                 .map(Reply::of)
-                .orElseThrow(() -> new Rejected(UNKNOWN_CLUSTER, "this node runs as 'quorate kv' and monitors no servers"));
+                .orElseThrow(
+                        () -> new Rejected(UNKNOWN_CLUSTER, "this node runs as 'quorate kv' and monitors no servers"));
     }
 }

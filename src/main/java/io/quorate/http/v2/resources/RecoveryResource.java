@@ -10,8 +10,8 @@ import io.quorate.api.v2.RecoveryDocument;
 import io.quorate.api.v2.RecoveryDocument.BlockedDocument;
 import io.quorate.api.v2.RecoveryDocument.DetectionDocument;
 import io.quorate.api.v2.RecoveryDocument.StepDocument;
-import io.quorate.api.v2.SettingRequests.Recovered;
 import io.quorate.api.v2.SettingRequests.RecoveryRequest;
+import io.quorate.api.v2.SettingRequests.RecoveryResponse;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Paging;
@@ -54,36 +54,36 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
         return List.of(
                 Endpoint.get("recoveries", "Recoveries, newest first")
                         .takes(CLUSTER, INSTANCE, STATE, ACKNOWLEDGED)
-                        .answersPage(RecoveryDocument.class)
+                        .returnsPage(RecoveryDocument.class)
                         .handledBy(this::recoveries),
                 Endpoint.post("recoveries", "Recovers a failed server and waits for the result")
                         .takes(RecoveryRequest.class)
-                        .answers(Recovered.class)
-                        .mayFail(NOT_RECOVERED, UNRESOLVABLE_NAME)
+                        .returns(RecoveryResponse.class)
+                        .mayFailWith(NOT_RECOVERED, UNRESOLVABLE_NAME)
                         .handledAsyncBy(this::recover),
                 Endpoint.get("recoveries/blocked", "Recoveries that are blocked on this node")
-                        .answersPage(BlockedDocument.class)
-                        .handledBy(this::blocked),
+                        .returnsPage(BlockedDocument.class)
+                        .handledBy(this::listBlocked),
                 Endpoint.get("recoveries/:uid", "One recovery")
-                        .answers(RecoveryDocument.class)
-                        .mayFail(UNKNOWN_RECOVERY)
+                        .returns(RecoveryDocument.class)
+                        .mayFailWith(UNKNOWN_RECOVERY)
                         .handledBy(call -> Reply.of(RecoveryDocument.of(recovery(call)))),
                 Endpoint.get("recoveries/:uid/steps", "A recovery's steps, oldest first")
-                        .answersPage(StepDocument.class)
-                        .mayFail(UNKNOWN_RECOVERY)
+                        .returnsPage(StepDocument.class)
+                        .mayFailWith(UNKNOWN_RECOVERY)
                         .handledBy(this::steps),
                 Endpoint.get("clusters/:cluster/recoveries", "A cluster's recoveries, newest first")
                         .takes(STATE, ACKNOWLEDGED)
-                        .answersPage(RecoveryDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER)
-                        .handledBy(this::ofCluster),
+                        .returnsPage(RecoveryDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER)
+                        .handledBy(this::listForCluster),
                 Endpoint.get("detections", "Failures that were registered, newest first")
                         .takes(CLUSTER, INSTANCE)
-                        .answersPage(DetectionDocument.class)
+                        .returnsPage(DetectionDocument.class)
                         .handledBy(this::detections),
                 Endpoint.get("detections/:id", "One detected failure")
-                        .answers(DetectionDocument.class)
-                        .mayFail(UNKNOWN_DETECTION)
+                        .returns(DetectionDocument.class)
+                        .mayFailWith(UNKNOWN_DETECTION)
                         .handledBy(this::detection));
     }
 
@@ -100,24 +100,24 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
         return list(call, recovery -> failureFilter.matches(recovery.id(), recovery.failure(), recovery.successor()));
     }
 
-    private Reply ofCluster(Call call) {
+    private Reply listForCluster(Call call) {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         ClusterRecoveries clusterRecoveries = ClusterRecoveries.of(
                 cluster.topology(), cluster.alias(), history().recoveries());
         return list(call, recovery -> clusterRecoveries.includes(recovery.id(), recovery.failure()));
     }
 
-    private Reply list(Call call, Predicate<RecoveryRecord> wanted) {
+    private Reply list(Call call, Predicate<RecoveryRecord> filter) {
         Instant now = fleet.now();
         Optional<String> state = call.query(STATE.name());
         Optional<Boolean> acknowledged = call.query(ACKNOWLEDGED.name()).map("true"::equals);
-        List<RecoveryRecord> found = history().recoveries().stream()
-                .filter(wanted)
+        List<RecoveryRecord> matchingRecords = history().recoveries().stream()
+                .filter(filter)
                 .filter(recovery -> state.isEmpty() || isInState(recovery, state.get(), now))
                 .filter(recovery -> acknowledged.isEmpty()
                         || acknowledged.get() == recovery.acknowledgement().isPresent())
                 .toList();
-        return Paging.newestFirst(call, found, RecoveryRecord::id, RecoveryDocument::of);
+        return Paging.newestFirst(call, matchingRecords, RecoveryRecord::id, RecoveryDocument::of);
     }
 
     private static boolean isInState(RecoveryRecord recovery, String state, Instant now) {
@@ -138,22 +138,23 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
 
     private FailureFilter failureFilter(Call call) {
         Optional<String> cluster = call.query(CLUSTER.name());
-        Optional<ClusterRecoveries> present = cluster.flatMap(fleet::find)
+        Optional<ClusterRecoveries> currentClusterRecoveries = cluster.flatMap(fleet::findCluster)
                 .map(view -> ClusterRecoveries.of(
                         view.topology(), view.alias(), history().recoveries()));
         Optional<InstanceKey> instance = call.query(INSTANCE.name()).map(text -> fleet.parseKey(INSTANCE.name(), text));
         return (id, failure, successor) -> {
-            boolean isOfCluster = cluster.isEmpty()
-                    || hadName(failure, cluster.get())
-                    || present.filter(clusterRecoveries -> clusterRecoveries.includes(id, failure))
+            boolean matchesCluster = cluster.isEmpty()
+                    || matchesClusterNameOrAlias(failure, cluster.get())
+                    || currentClusterRecoveries
+                            .filter(clusterRecoveries -> clusterRecoveries.includes(id, failure))
                             .isPresent();
-            boolean isOfInstance =
+            boolean matchesInstance =
                     instance.isEmpty() || instance.get().equals(failure.key()) || instance.equals(successor);
-            return isOfCluster && isOfInstance;
+            return matchesCluster && matchesInstance;
         };
     }
 
-    private static boolean hadName(FailureSummary failure, String name) {
+    private static boolean matchesClusterNameOrAlias(FailureSummary failure, String name) {
         return failure.clusterName().equals(name) || failure.clusterAlias().equals(name);
     }
 
@@ -166,20 +167,20 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
                 step -> StepDocument.of(recovery.startedAt(), step));
     }
 
-    private Reply blocked(Call call) {
+    private Reply listBlocked(Call call) {
         return Paging.byName(
                 call,
                 fleet.view().blockedRecoveries(fleet.now()),
-                (BlockedRecovery blocked) -> blocked.failed().toString(),
+                (BlockedRecovery blocked) -> blocked.failedServer().toString(),
                 BlockedDocument::of);
     }
 
     private Reply detections(Call call) {
         FailureFilter failureFilter = failureFilter(call);
-        List<DetectionRecord> found = history().detections().stream()
+        List<DetectionRecord> matchingRecords = history().detections().stream()
                 .filter(detection -> failureFilter.matches(detection.id(), detection.failure(), Optional.empty()))
                 .toList();
-        return Paging.newestFirst(call, found, DetectionRecord::id, DetectionDocument::of);
+        return Paging.newestFirst(call, matchingRecords, DetectionRecord::id, DetectionDocument::of);
     }
 
     private Reply detection(Call call) {
@@ -193,15 +194,18 @@ record RecoveryResource(FleetLookup fleet, Recoveries recoveries) {
 
     private CompletionStage<Reply> recover(Call call) {
         RecoveryRequest request = call.body(RecoveryRequest.class);
-        CompletionStage<Optional<InstanceKey>> candidate = fleet.optionalKey("candidate", request.candidate());
-        return fleet.key("instance", request.instance())
+        CompletionStage<Optional<InstanceKey>> candidate = fleet.resolveOptionalKey("candidate", request.candidate());
+        return fleet.resolveKey("instance", request.instance())
                 .thenCombine(
                         candidate,
-                        (failed, promoted) -> recoveries.recover(
-                                call, failed, promoted, request.skipHooks().orElse(false)))
+                        (failedKey, candidateKey) -> recoveries.recover(
+                                call,
+                                failedKey,
+                                candidateKey,
+                                request.skipHooks().orElse(false)))
                 .thenCompose(stage -> stage)
-                .thenApply(done -> done.promoted()
-                        .map(key -> Reply.of(new Recovered(key.toString(), done.message())))
-                        .orElseThrow(() -> new Rejected(NOT_RECOVERED, done.message())));
+                .thenApply(outcome -> outcome.promoted()
+                        .map(key -> Reply.of(new RecoveryResponse(key.toString(), outcome.message())))
+                        .orElseThrow(() -> new Rejected(NOT_RECOVERED, outcome.message())));
     }
 }

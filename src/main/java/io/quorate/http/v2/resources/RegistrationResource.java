@@ -38,53 +38,53 @@ record RegistrationResource(FleetLookup fleet, Services services, TokenGenerator
     private static final Query CONTAINS = Query.text("contains", "Only attributes whose value contains this text.");
 
     List<Endpoint> endpoints() {
-        String domain = "clusters/:cluster/domain-instance";
+        String domainPath = "clusters/:cluster/domain-instance";
         return List.of(
                 Endpoint.get("host-attributes", "All host attributes, by host and name")
                         .takes(NAME, CONTAINS)
-                        .answersPage(HostAttributeDocument.class)
+                        .returnsPage(HostAttributeDocument.class)
                         .handledBy(call -> attributes(call, host -> true)),
                 Endpoint.get("hosts/:host/attributes", "A host's attributes, by name")
-                        .answersPage(HostAttributeDocument.class)
+                        .returnsPage(HostAttributeDocument.class)
                         .handledBy(call -> attributes(call, call.path("host")::equals)),
                 Endpoint.put("hosts/:host/attributes/:attribute", "Sets a host attribute")
                         .takes(HostAttributeRequest.class)
-                        .answers(HostAttributeDocument.class)
+                        .returns(HostAttributeDocument.class)
                         .supportsDryRun()
                         .handledAsyncBy(this::putAttribute),
-                Endpoint.get(domain, "The server recorded for a cluster's domain")
-                        .answers(DomainInstance.class)
-                        .mayFail(UNKNOWN_CLUSTER, NOT_SET, REFUSED)
+                Endpoint.get(domainPath, "The server recorded for a cluster's domain")
+                        .returns(DomainInstance.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, NOT_SET, REFUSED)
                         .handledBy(this::domainInstance),
-                Endpoint.put(domain, "Records the writable primary for a cluster's domain")
-                        .answers(DomainInstance.class)
-                        .mayFail(UNKNOWN_CLUSTER, REFUSED, REFUSED_BY_STATE)
+                Endpoint.put(domainPath, "Records the writable primary for a cluster's domain")
+                        .returns(DomainInstance.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, REFUSED, REFUSED_BY_STATE)
                         .supportsDryRun()
                         .handledAsyncBy(this::setDomainInstance),
                 Endpoint.post("access-tokens", "Creates an access token for the web UI")
                         .takes(AccessTokenRequest.class)
-                        .answers(201, AccessTokenDocument.class)
+                        .returns(201, AccessTokenDocument.class)
                         .supportsDryRun()
                         .handledAsyncBy(this::createToken),
                 Endpoint.post("topology-snapshots", "Records all topologies as they are now")
-                        .answers(201, TopologySnapshotDocument.class)
+                        .returns(201, TopologySnapshotDocument.class)
                         .supportsDryRun()
                         .handledAsyncBy(this::takeSnapshot));
     }
 
-    private Reply attributes(Call call, Predicate<String> hosts) {
+    private Reply attributes(Call call, Predicate<String> hostFilter) {
         Optional<String> name = call.query(NAME.name());
-        String contained = call.query(CONTAINS.name()).orElse("");
-        List<HostAttributeDocument> found = new ArrayList<>();
-        fleet.state().registrations().hostAttributes().forEach((host, all) -> {
-            if (hosts.test(host)) {
-                all.forEach((attribute, value) -> found.add(document(host, attribute, value)));
+        String valueSubstring = call.query(CONTAINS.name()).orElse("");
+        List<HostAttributeDocument> documents = new ArrayList<>();
+        fleet.state().registrations().hostAttributes().forEach((host, hostAttributes) -> {
+            if (hostFilter.test(host)) {
+                hostAttributes.forEach((attribute, value) -> documents.add(document(host, attribute, value)));
             }
         });
-        found.removeIf(
-                item -> name.filter(wanted -> !wanted.equals(item.name())).isPresent()
-                        || !item.value().contains(contained));
-        return Paging.byName(call, found, item -> item.host() + " " + item.name(), item -> item);
+        documents.removeIf(item ->
+                name.filter(requestedName -> !requestedName.equals(item.name())).isPresent()
+                        || !item.value().contains(valueSubstring));
+        return Paging.byName(call, documents, item -> item.host() + " " + item.name(), item -> item);
     }
 
     private static HostAttributeDocument document(String host, String name, HostAttribute attribute) {
@@ -120,11 +120,11 @@ record RegistrationResource(FleetLookup fleet, Services services, TokenGenerator
         AccessTokenRequest request = call.body(AccessTokenRequest.class);
         String owner = RequestFields.required("owner", request.owner());
         if (owner.length() > TokenGenerator.MAX_OWNER_LENGTH) {
-            throw Rejected.field(
+            throw Rejected.invalidField(
                     "owner", "has " + owner.length() + " characters; expected 1 to " + TokenGenerator.MAX_OWNER_LENGTH);
         }
         GenerateAccessToken token =
-                tokenGenerator.of(owner, request.isReentrant().orElse(false), fleet.now());
+                tokenGenerator.newToken(owner, request.isReentrant().orElse(false), fleet.now());
         return services.changes()
                 .proposeWithoutRequestId(call, token)
                 .thenApply(id -> Reply.of(new AccessTokenDocument(
@@ -138,8 +138,8 @@ record RegistrationResource(FleetLookup fleet, Services services, TokenGenerator
     private CompletionStage<Reply> takeSnapshot(Call call) {
         Instant now = fleet.now();
         return services.clusters()
-                .snapshot(call, now)
-                .thenApply(servers ->
-                        Reply.of(new TopologySnapshotDocument(now, servers)).withStatus(201));
+                .recordSnapshot(call, now)
+                .thenApply(serverCount ->
+                        Reply.of(new TopologySnapshotDocument(now, serverCount)).withStatus(201));
     }
 }

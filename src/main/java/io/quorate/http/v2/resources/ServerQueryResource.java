@@ -4,8 +4,8 @@ import static io.quorate.api.v2.ProblemCode.REFUSED;
 import static io.quorate.api.v2.ProblemCode.UNKNOWN_INSTANCE;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.QueryDocuments.Compatible;
-import io.quorate.api.v2.QueryDocuments.Told;
+import io.quorate.api.v2.QueryDocuments.CompatibilityDocument;
+import io.quorate.api.v2.QueryDocuments.QueryResultDocument;
 import io.quorate.http.v2.Call;
 import io.quorate.http.v2.Endpoint;
 import io.quorate.http.v2.Query;
@@ -42,24 +42,25 @@ final class ServerQueryResource {
         return List.of(
                 Endpoint.get("instances/:instance/compatibility", "Whether a server can replicate from another")
                         .takes(SOURCE, BY_GTID)
-                        .answers(Compatible.class)
-                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
+                        .returns(CompatibilityDocument.class)
+                        .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME)
                         .handledAsyncBy(this::compatibility),
                 Endpoint.get("instances/:instance/errant-logs", "The binary logs that contain errant transactions")
-                        .answers(Told.class)
-                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
+                        .returns(QueryResultDocument.class)
+                        .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
                         .handledAsyncBy(call -> fleet.instance(call.path("instance"))
                                 .thenCompose(knownServer -> linesReply(
                                         knownServer,
                                         ports.operations()
                                                 .queries()
-                                                .errantLogs(knownServer.member().key())))),
+                                                .logsWithErrantTransactions(
+                                                        knownServer.member().key())))),
                 Endpoint.get(
                                 "instances/:instance/restart-statements",
                                 "The SQL that stops replication, runs a statement and restarts replication")
                         .takes(STATEMENT)
-                        .answers(Told.class)
-                        .mayFail(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
+                        .returns(QueryResultDocument.class)
+                        .mayFailWith(UNKNOWN_INSTANCE, UNRESOLVABLE_NAME, REFUSED)
                         .handledAsyncBy(call -> fleet.instance(call.path("instance"))
                                 .thenCompose(knownServer -> linesReply(
                                         knownServer,
@@ -72,26 +73,30 @@ final class ServerQueryResource {
     }
 
     private static CompletionStage<Reply> linesReply(
-            FleetLookup.KnownServer knownServer, CompletionStage<Checked<List<String>>> answer) {
-        return answer.thenApply(Rejected::unwrap)
-                .thenApply(lines -> Reply.of(new Told(knownServer.member().key().toString(), lines)));
+            FleetLookup.KnownServer knownServer, CompletionStage<Checked<List<String>>> queryResult) {
+        return queryResult
+                .thenApply(Rejected::unwrap)
+                .thenApply(lines -> Reply.of(
+                        new QueryResultDocument(knownServer.member().key().toString(), lines)));
     }
 
     private CompletionStage<Reply> compatibility(Call call) {
-        String source = call.query(SOURCE.name()).orElseThrow(() -> Rejected.parameter(SOURCE.name(), "", "host:port"));
+        String source =
+                call.query(SOURCE.name()).orElseThrow(() -> Rejected.invalidParameter(SOURCE.name(), "", "host:port"));
         return fleet.instance(call.path("instance"))
-                .thenCombine(fleet.key(SOURCE.name(), source), (knownServer, key) -> {
+                .thenCombine(fleet.resolveKey(SOURCE.name(), source), (knownServer, sourceKey) -> {
                     InstanceKey instance = knownServer.member().key();
                     PlanContext planContext = fleet.planContext(
-                            instance, fleet.known(key).member().key());
-                    Optional<Refusal> objection =
-                            Compatibility.check(planContext, instance, key, call.isSet(BY_GTID.name()));
-                    return Reply.of(new Compatible(
+                            instance,
+                            fleet.requireKnownServer(sourceKey).member().key());
+                    Optional<Refusal> incompatibility =
+                            Compatibility.check(planContext, instance, sourceKey, call.isSet(BY_GTID.name()));
+                    return Reply.of(new CompatibilityDocument(
                             instance.toString(),
-                            key.toString(),
-                            objection.isEmpty(),
-                            objection.map(refusal -> refusal.code().apiName()),
-                            objection.map(Refusal::message)));
+                            sourceKey.toString(),
+                            incompatibility.isEmpty(),
+                            incompatibility.map(refusal -> refusal.code().apiName()),
+                            incompatibility.map(Refusal::message)));
                 });
     }
 }

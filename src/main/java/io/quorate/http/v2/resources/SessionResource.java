@@ -9,17 +9,17 @@ import io.quorate.service.port.Ports;
 import java.util.List;
 
 /** The caller's permissions and the display settings, for the web UI. */
-record SessionResource(HttpSettings.WebUi display, Ports ports) {
+record SessionResource(HttpSettings.WebUi webUiSettings, Ports ports) {
 
     List<Endpoint> endpoints() {
         return List.of(Endpoint.get("session", "The caller's permissions and this node's display settings")
-                .answers(SessionDocument.class)
+                .returns(SessionDocument.class)
                 .servedLocally()
                 .handledBy(call -> Reply.of(new SessionDocument(
                         call.user(),
                         call.mayWrite(),
                         ports.localMember().filter(LocalMember::isRaft).isPresent(),
-                        display.message(),
-                        display.hiddenHostText()))));
+                        webUiSettings.message(),
+                        webUiSettings.hiddenHostText()))));
     }
 }

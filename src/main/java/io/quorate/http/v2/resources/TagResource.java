@@ -3,7 +3,7 @@ package io.quorate.http.v2.resources;
 import static io.quorate.api.v2.ProblemCode.NOT_SET;
 import static io.quorate.api.v2.ProblemCode.UNRESOLVABLE_NAME;
 
-import io.quorate.api.v2.SettingRequests.Affected;
+import io.quorate.api.v2.SettingRequests.AffectedServers;
 import io.quorate.api.v2.SettingRequests.TagDocument;
 import io.quorate.api.v2.SettingRequests.TagRequest;
 import io.quorate.http.v2.Call;
@@ -33,29 +33,29 @@ record TagResource(FleetLookup fleet, Tags tags) {
         String path = "instances/:instance/tags";
         return List.of(
                 Endpoint.get(path, "A server's tags, by name")
-                        .answersPage(TagDocument.class)
-                        .mayFail(UNRESOLVABLE_NAME)
+                        .returnsPage(TagDocument.class)
+                        .mayFailWith(UNRESOLVABLE_NAME)
                         .handledAsyncBy(this::list),
                 Endpoint.get(path + "/:tag", "One tag of a server")
-                        .answers(TagDocument.class)
-                        .mayFail(NOT_SET, UNRESOLVABLE_NAME)
+                        .returns(TagDocument.class)
+                        .mayFailWith(NOT_SET, UNRESOLVABLE_NAME)
                         .handledAsyncBy(this::tag),
                 Endpoint.put(path + "/:tag", "Sets or replaces a tag")
                         .takes(TagRequest.class)
-                        .answers(TagDocument.class)
-                        .mayFail(UNRESOLVABLE_NAME)
+                        .returns(TagDocument.class)
+                        .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::put),
                 Endpoint.delete(path + "/:tag", "Removes a tag, if it exists")
-                        .answersNothing()
-                        .mayFail(UNRESOLVABLE_NAME)
+                        .returnsNoContent()
+                        .mayFailWith(UNRESOLVABLE_NAME)
                         .supportsDryRun()
                         .conditional()
                         .handledAsyncBy(this::remove),
                 Endpoint.delete("tags/:tag", "Removes a tag from all servers that have it")
                         .takes(VALUE)
-                        .answers(Affected.class)
+                        .returns(AffectedServers.class)
                         .supportsDryRun()
                         .handledAsyncBy(this::removeEverywhere));
     }
@@ -65,17 +65,17 @@ record TagResource(FleetLookup fleet, Tags tags) {
     }
 
     private CompletionStage<Reply> list(Call call) {
-        return fleet.key(call.path("instance")).thenApply(key -> {
-            List<TagDocument> all = tags.of(key).entrySet().stream()
+        return fleet.resolveKey(call.path("instance")).thenApply(key -> {
+            List<TagDocument> documents = tags.of(key).entrySet().stream()
                     .map(tag -> new TagDocument(key.toString(), tag.getKey(), tag.getValue()))
                     .toList();
-            return Paging.byName(call, all, TagDocument::name, tag -> tag);
+            return Paging.byName(call, documents, TagDocument::name, tag -> tag);
         });
     }
 
     private CompletionStage<Reply> tag(Call call) {
         String name = call.path("tag");
-        return fleet.key(call.path("instance"))
+        return fleet.resolveKey(call.path("instance"))
                 .thenApply(key -> tag(key, name)
                         .map(Reply::of)
                         .orElseThrow(() -> new Rejected(NOT_SET, key + " has no tag '" + name + "'")));
@@ -84,13 +84,13 @@ record TagResource(FleetLookup fleet, Tags tags) {
     private CompletionStage<Reply> put(Call call) {
         String name = call.path("tag");
         if (!NAME.matcher(name).matches()) {
-            throw Rejected.parameter("tag", name, "1 to 128 characters, excluding whitespace and = , ~ !");
+            throw Rejected.invalidParameter("tag", name, "1 to 128 characters, excluding whitespace and = , ~ !");
         }
         String value = call.body(TagRequest.class).value().strip();
         if (value.length() > 1_024) {
-            throw Rejected.field("value", "has " + value.length() + " characters; expected at most 1024");
+            throw Rejected.invalidField("value", "has " + value.length() + " characters; expected at most 1024");
         }
-        return fleet.key(call.path("instance")).thenCompose(key -> {
+        return fleet.resolveKey(call.path("instance")).thenCompose(key -> {
             call.requireUnchanged(tag(key, name));
             return tags.put(call, key, name, value)
                     .thenApply(state -> Reply.of(new TagDocument(key.toString(), name, value)));
@@ -99,9 +99,9 @@ record TagResource(FleetLookup fleet, Tags tags) {
 
     private CompletionStage<Reply> remove(Call call) {
         String name = call.path("tag");
-        return call.unchangedInstance(fleet, key -> tag(key, name))
+        return call.resolveInstanceIfUnchanged(fleet, key -> tag(key, name))
                 .thenCompose(key -> tags.remove(call, key, name))
-                .thenApply(done -> Reply.noContent());
+                .thenApply(ignored -> Reply.noContent());
     }
 
     private CompletionStage<Reply> removeEverywhere(Call call) {
@@ -109,7 +109,7 @@ record TagResource(FleetLookup fleet, Tags tags) {
         Optional<String> value = call.query(VALUE.name());
         TagSelector tag = new TagSelector(name, value.orElse(""), value.isPresent(), false);
         return tags.removeMatching(call, tag, key -> true)
-                .thenApply(servers -> Reply.of(
-                        new Affected(servers.stream().map(InstanceKey::toString).toList())));
+                .thenApply(servers -> Reply.of(new AffectedServers(
+                        servers.stream().map(InstanceKey::toString).toList())));
     }
 }

@@ -38,16 +38,16 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
         return List.of(
                 Endpoint.post("clusters/:cluster/takeover", "Gracefully replaces a healthy primary with a replica")
                         .takes(TakeoverRequest.class)
-                        .answers(TakeoverDocument.class)
-                        .answers(PlanDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER, UNRESOLVABLE_NAME, REFUSED, REFUSED_BY_STATE, NOT_RECOVERED)
+                        .returns(TakeoverDocument.class)
+                        .returns(PlanDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, UNRESOLVABLE_NAME, REFUSED, REFUSED_BY_STATE, NOT_RECOVERED)
                         .supportsDryRun()
                         .handledAsyncBy(this::takeOver),
                 Endpoint.post("clusters/:cluster/failover", "Replaces the primary as if it were dead")
                         .takes(FailoverRequest.class)
-                        .answers(TakeoverDocument.class)
-                        .answers(PlanDocument.class)
-                        .mayFail(UNKNOWN_CLUSTER, UNRESOLVABLE_NAME, REFUSED, REFUSED_BY_STATE, NOT_RECOVERED)
+                        .returns(TakeoverDocument.class)
+                        .returns(PlanDocument.class)
+                        .mayFailWith(UNKNOWN_CLUSTER, UNRESOLVABLE_NAME, REFUSED, REFUSED_BY_STATE, NOT_RECOVERED)
                         .supportsDryRun()
                         .handledAsyncBy(this::failOver));
     }
@@ -55,7 +55,7 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
     private CompletionStage<Reply> takeOver(Call call) {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         TakeoverRequest request = call.body(TakeoverRequest.class);
-        return fleet.optionalKey("target", request.target())
+        return fleet.resolveOptionalKey("target", request.target())
                 .thenCompose(target -> recoveries.takeOver(
                         call,
                         new PlannedRequest(
@@ -72,14 +72,14 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
         ClusterView cluster = fleet.cluster(call.path("cluster"));
         FailoverRequest request = call.body(FailoverRequest.class);
 
-        return fleet.optionalKey("target", request.target())
-                .thenCompose(target -> recoveries.force(call, cluster, target, request.planId()))
+        return fleet.resolveOptionalKey("target", request.target())
+                .thenCompose(target -> recoveries.forceFailover(call, cluster, target, request.planId()))
                 .thenApply(TakeoverResource::reply);
     }
 
     static Reply reply(TakeoverOutcome outcome) {
         if (outcome instanceof Refused refused) {
-            throw rejected(refused);
+            throw toRejection(refused);
         }
         if (outcome instanceof Previewed previewed) {
             return Reply.of(PlanDocument.of(previewed.preview()));
@@ -89,33 +89,35 @@ record TakeoverResource(FleetLookup fleet, Recoveries recoveries) {
         }
         Ended ended = (Ended) outcome;
         if (!ended.result().isSuccessful()) {
-            String promoted = ended.result()
+            String promotionPrefix = ended.result()
                     .successor()
                     .map(key -> key + " is the new primary, but: ")
                     .orElse("");
             throw new Rejected(
-                    NOT_RECOVERED, promoted + String.join("; ", ended.result().errors()));
+                    NOT_RECOVERED,
+                    promotionPrefix + String.join("; ", ended.result().errors()));
         }
         return Reply.of(TakeoverDocument.of(ended.uid(), ended.result()));
     }
 
     /** Reports all refusals with their remedies. The first refusal determines the problem code. */
-    private static Rejected rejected(Refused refused) {
-        Refusal first = refused.obstacles().get(0);
+    private static Rejected toRejection(Refused refused) {
+        Refusal firstRefusal = refused.obstacles().get(0);
         String remedies = refused.obstacles().stream()
                 .map(Refusal::remedy)
                 .filter(text -> !text.isEmpty())
                 .distinct()
                 .collect(Collectors.joining("; "));
         String reasons = refused.obstacles().stream().map(Refusal::reason).collect(Collectors.joining("; "));
-        ProblemCode code = code(first.code());
-        return new Rejected(code, first.code().apiName(), reasons, remedies.isEmpty() ? code.remedy() : remedies);
+        ProblemCode code = problemCode(firstRefusal.code());
+        return new Rejected(
+                code, firstRefusal.code().apiName(), reasons, remedies.isEmpty() ? code.remedy() : remedies);
     }
 
-    private static ProblemCode code(RefusalCode code) {
+    private static ProblemCode problemCode(RefusalCode code) {
         return switch (code) {
             case LOCKED, RECOVERY_RUNNING, TOPOLOGY_CHANGED -> REFUSED_BY_STATE;
-            case NOT_LEADING -> NO_LEADER;
+            case NOT_LEADER -> NO_LEADER;
             default -> REFUSED;
         };
     }

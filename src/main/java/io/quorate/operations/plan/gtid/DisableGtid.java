@@ -66,15 +66,15 @@ public record DisableGtid(InstanceKey key) implements Operation {
 
     private PlanningResult disable(Replica replica, PlanContext planContext) {
         List<Step> steps = new ArrayList<>();
-        steps.add(replica.stop());
+        steps.add(replica.stopStep());
         steps.add(new Step.ReadPositions(key));
         steps.add(replica.changeSource(replica.source(), replica.executedPosition()));
-        steps.addAll(replica.restart());
+        steps.addAll(replica.restartSteps());
         if (replica.channel().isReplicating()) {
             steps.add(Step.AwaitReplicating.withSettleTime(
                     key, replica.channel().name(), planContext.policy().replicaTimeout()));
         }
-        PlanningResult plan = SingleServerPlans.ready("Switch GTID off for " + key, key, steps, replica.restart());
-        return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);
+        PlanningResult plan = SingleServerPlans.ready("Switch GTID off for " + key, key, steps, replica.restartSteps());
+        return RelayLogLossCheck.refuseIfDataLoss(planContext.topology(), replica, steps, plan);
     }
 }

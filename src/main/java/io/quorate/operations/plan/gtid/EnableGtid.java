@@ -40,9 +40,10 @@ public record EnableGtid(InstanceKey key) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
+    public OperationScope scope(Topology knownTopology) {
         return OperationScope.changing(namedServers())
-                .alsoProbing(known.sourceOf(key).map(Member::key).stream().toList());
+                .alsoProbing(
+                        knownTopology.sourceOf(key).map(Member::key).stream().toList());
     }
 
     @Override
@@ -105,7 +106,7 @@ public record EnableGtid(InstanceKey key) implements Operation {
         Positioning positioning =
                 replica.instance().version().isMariaDb() ? Positioning.MARIADB_GTID : Positioning.ORACLE_GTID;
         List<Step> steps = new ArrayList<>();
-        steps.add(replica.stop());
+        steps.add(replica.stopStep());
         if (positioning == Positioning.MARIADB_GTID) {
             steps.add(new Step.Perform(
                     key,
@@ -113,11 +114,11 @@ public record EnableGtid(InstanceKey key) implements Operation {
                             replica.channel().name(), replica.source())));
         }
         steps.add(replica.changeSource(replica.source(), positioning));
-        steps.addAll(replica.restart());
+        steps.addAll(replica.restartSteps());
         if (replica.channel().isReplicating()) {
             steps.add(Step.AwaitReplicating.withSettleTime(
                     key, replica.channel().name(), planContext.policy().replicaTimeout()));
         }
-        return SingleServerPlans.ready("Switch GTID on for " + key, key, steps, replica.restart());
+        return SingleServerPlans.ready("Switch GTID on for " + key, key, steps, replica.restartSteps());
     }
 }

@@ -27,9 +27,9 @@ import java.util.UUID;
 public record ErrantTransactions(Instance instance, OracleGtidSet errant) {
 
     /** The server and its source. */
-    static List<InstanceKey> serversToProbe(Topology known, InstanceKey key) {
+    static List<InstanceKey> serversToProbe(Topology knownTopology, InstanceKey key) {
         List<InstanceKey> keys = new ArrayList<>(List.of(key));
-        known.sourceOf(key).map(Member::key).ifPresent(keys::add);
+        knownTopology.sourceOf(key).map(Member::key).ifPresent(keys::add);
         return keys;
     }
 
@@ -52,7 +52,7 @@ public record ErrantTransactions(Instance instance, OracleGtidSet errant) {
                                         ? " is a MariaDB server; errant transactions are located and repaired only on MySQL"
                                         : " does not use GTIDs (gtid_mode is '"
                                                 + instance.gtid().mode() + "')"))
-                .because(List.of(Cause.NO_ERRANT.of(instance.key()), Cause.NO_MYSQL_GTID.of(instance.key()))));
+                .because(List.of(Cause.NO_ERRANT_GTIDS.of(instance.key()), Cause.NO_MYSQL_GTID.of(instance.key()))));
     }
 
     private static Checked<ErrantTransactions> of(PlanContext planContext, Instance instance) {
@@ -61,7 +61,7 @@ public record ErrantTransactions(Instance instance, OracleGtidSet errant) {
             return Checked.refused(Refusal.of(
                             RefusalCode.NOT_A_REPLICA,
                             instance.key() + " has no source to compare with for errant transactions")
-                    .because(Cause.NO_ERRANT.of(instance.key())));
+                    .because(Cause.NO_ERRANT_GTIDS.of(instance.key())));
         }
         return planContext
                 .requireReachable(sourceKey.get())
@@ -76,8 +76,8 @@ public record ErrantTransactions(Instance instance, OracleGtidSet errant) {
                 : ErrantGtids.confirmed(
                                 replicaExecuted.get(),
                                 sourceExecuted.get(),
-                                lineage(topology, instance),
-                                members(topology),
+                                ancestorUuids(topology, instance),
+                                memberUuids(topology),
                                 instance.gtid().errant())
                         .flatMap(set -> set.fold(Optional::of, mariaDb -> Optional.empty()));
         if (errant.isEmpty()) {
@@ -94,7 +94,7 @@ public record ErrantTransactions(Instance instance, OracleGtidSet errant) {
                                                 ? "it has executed none"
                                                 : source.key() + " has all of "
                                                         + replicaExecuted.get().toLine()))
-                        .because(Cause.NO_ERRANT.of(instance.key())))
+                        .because(Cause.NO_ERRANT_GTIDS.of(instance.key())))
                 : Checked.of(new ErrantTransactions(instance, errant.get()));
     }
 
@@ -103,7 +103,7 @@ public record ErrantTransactions(Instance instance, OracleGtidSet errant) {
      * count as errant: the server and its source are probed at different times, so the server can appear to be ahead of
      * its source.
      */
-    private static Lineage lineage(Topology topology, Instance instance) {
+    private static Lineage ancestorUuids(Topology topology, Instance instance) {
         List<UUID> uuids = new ArrayList<>();
         Set<InstanceKey> visited = new HashSet<>();
         Optional<Member> current = topology.sourceOf(instance.key());
@@ -118,7 +118,7 @@ public record ErrantTransactions(Instance instance, OracleGtidSet errant) {
         return Lineage.none().withUuids(uuids);
     }
 
-    private static Lineage members(Topology topology) {
+    private static Lineage memberUuids(Topology topology) {
         return Lineage.none()
                 .withUuids(topology.members().stream()
                         .flatMap(member -> member.instance().stream())

@@ -31,7 +31,7 @@ import java.util.TreeSet;
 public record ForgetErrant(InstanceKey key) implements Operation {
 
     /** The tag that stores the GTIDs to keep, from before the reset until {@code gtid_purged} has been restored. */
-    public static final String KEPT_GTIDS_TAG = "gtid-kept";
+    public static final String RETAINED_GTIDS_TAG = "gtid-kept";
 
     @Override
     public String name() {
@@ -49,19 +49,20 @@ public record ForgetErrant(InstanceKey key) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return OperationScope.changing(namedServers()).alsoProbing(ErrantTransactions.serversToProbe(known, key));
+    public OperationScope scope(Topology knownTopology) {
+        return OperationScope.changing(namedServers())
+                .alsoProbing(ErrantTransactions.serversToProbe(knownTopology, key));
     }
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
-        return keptGtidsIfInterrupted(planContext)
-                .<PlanningResult>map(kept -> new RestoreHistory(key, kept).plan(planContext))
+        return retainedGtidsIfInterrupted(planContext)
+                .<PlanningResult>map(retainedGtids -> new RestoreHistory(key, retainedGtids).plan(planContext))
                 .orElseGet(() -> planReset(planContext));
     }
 
     /** Returns the saved GTIDs if {@code gtid_executed} is empty, which shows that an earlier reset was interrupted. */
-    private Optional<OracleGtidSet> keptGtidsIfInterrupted(PlanContext planContext) {
+    private Optional<OracleGtidSet> retainedGtidsIfInterrupted(PlanContext planContext) {
         boolean isExecutedSetEmpty = planContext
                 .requireReachable(key)
                 .value()
@@ -71,7 +72,7 @@ public record ForgetErrant(InstanceKey key) implements Operation {
         return isExecutedSetEmpty
                 ? planContext
                         .member(key)
-                        .map(member -> member.annotations().tags().getOrDefault(KEPT_GTIDS_TAG, ""))
+                        .map(member -> member.annotations().tags().getOrDefault(RETAINED_GTIDS_TAG, ""))
                         .filter(text -> !text.isEmpty())
                         .flatMap(OracleGtidSet::tryParse)
                 : Optional.empty();
@@ -124,11 +125,11 @@ public record ForgetErrant(InstanceKey key) implements Operation {
     }
 
     private PlanningResult reset(Replica replica, ErrantTransactions errantTransactions) {
-        Optional<Threads> running = replica.runningThreads();
+        Optional<Threads> runningThreads = replica.runningThreads();
         List<Step> steps = new ArrayList<>();
-        running.ifPresent(threads -> steps.add(replica.stop()));
+        runningThreads.ifPresent(threads -> steps.add(replica.stopStep()));
         steps.add(new Step.Perform(key, new ServerAction.RemoveErrantGtids(errantTransactions.errant())));
-        steps.addAll(replica.restart());
+        steps.addAll(replica.restartSteps());
         PlanningResult.Ready ready = SingleServerPlans.ready("Reset the errant GTIDs of " + key, key, steps, List.of());
         return new PlanningResult.Ready(
                 ready.plan(),

@@ -8,7 +8,7 @@ import java.util.List;
 public final class GtidLogLocator {
 
     /** A binary log file and its {@code Previous_gtids}. */
-    public record LogStart(String file, OracleGtidSet previous) {}
+    public record LogStart(String file, OracleGtidSet previousGtids) {}
 
     private GtidLogLocator() {}
 
@@ -16,21 +16,22 @@ public final class GtidLogLocator {
      * Returns the files that contain any of the wanted transactions, in order.
      *
      * @param logs all binary log files, oldest first
-     * @param wanted transactions older than the first file are ignored
+     * @param wantedGtids transactions older than the first file are ignored
      */
-    public static List<String> locate(List<LogStart> logs, OracleGtidSet wanted) {
-        List<String> found = new ArrayList<>();
-        OracleGtidSet remaining = wanted;
+    public static List<String> locate(List<LogStart> logs, OracleGtidSet wantedGtids) {
+        List<String> files = new ArrayList<>();
+        OracleGtidSet remainingGtids = wantedGtids;
         for (int i = 0; i < logs.size(); i++) {
-            OracleGtidSet later = remaining.subtract(logs.get(i).previous());
-            if (i > 0 && !later.equals(remaining)) {
-                found.add(logs.get(i - 1).file());
+            OracleGtidSet gtidsInLaterFiles =
+                    remainingGtids.subtract(logs.get(i).previousGtids());
+            if (i > 0 && !gtidsInLaterFiles.equals(remainingGtids)) {
+                files.add(logs.get(i - 1).file());
             }
-            remaining = later;
+            remainingGtids = gtidsInLaterFiles;
         }
-        if (!remaining.isEmpty() && !logs.isEmpty()) {
-            found.add(logs.get(logs.size() - 1).file());
+        if (!remainingGtids.isEmpty() && !logs.isEmpty()) {
+            files.add(logs.get(logs.size() - 1).file());
         }
-        return found;
+        return files;
     }
 }

@@ -49,9 +49,10 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        List<InstanceKey> primary = known.primary().map(Member::key).stream().toList();
-        return OperationScope.changing(primary).alsoProbing(ErrantTransactions.serversToProbe(known, key));
+    public OperationScope scope(Topology knownTopology) {
+        List<InstanceKey> primary =
+                knownTopology.primary().map(Member::key).stream().toList();
+        return OperationScope.changing(primary).alsoProbing(ErrantTransactions.serversToProbe(knownTopology, key));
     }
 
     @Override
@@ -85,9 +86,10 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
                 .topology()
                 .primary()
                 .map(member -> planContext.requireReachable(member.key()))
-                .orElseGet(() -> Checked.refused(
-                        Refusal.of(RefusalCode.NOBODY, "The cluster of " + key + " has no primary to inject empty transactions on")
-                                .because(Cause.NO_WRITABLE_PRIMARY.of())));
+                .orElseGet(() -> Checked.refused(Refusal.of(
+                                RefusalCode.NO_SUITABLE_SERVER,
+                                "The cluster of " + key + " has no primary to inject empty transactions on")
+                        .because(Cause.NO_WRITABLE_PRIMARY.of())));
     }
 
     private record Injection(ErrantTransactions errantTransactions, Instance primary) {
@@ -120,14 +122,14 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
         }
 
         PlanningResult plan() {
-            List<Gtid> all = errantTransactions
+            List<Gtid> gtids = errantTransactions
                     .errant()
-                    .explode((int) errantTransactions.errant().count())
+                    .toGtidList((int) errantTransactions.errant().count())
                     .orElse(List.of());
             List<Step> steps = new ArrayList<>();
-            all.forEach(gtid -> steps.add(new Step.Perform(primary.key(), new ServerAction.InjectEmpty(gtid))));
+            gtids.forEach(gtid -> steps.add(new Step.Perform(primary.key(), new ServerAction.InjectEmpty(gtid))));
             PlanningResult.Ready ready = SingleServerPlans.ready(
-                    "Commit " + all.size() + " empty transactions on " + primary.key(),
+                    "Commit " + gtids.size() + " empty transactions on " + primary.key(),
                     primary.key(),
                     steps,
                     List.of());

@@ -13,8 +13,8 @@ import java.util.List;
 /** A read-only query for the binary log files that contain a server's errant transactions. */
 public record LocateErrantGtids(InstanceKey key) {
 
-    public List<InstanceKey> serversToProbe(Topology known) {
-        return ErrantTransactions.serversToProbe(known, key);
+    public List<InstanceKey> serversToProbe(Topology knownTopology) {
+        return ErrantTransactions.serversToProbe(knownTopology, key);
     }
 
     /** Returns the GTIDs to search for. Refuses if there are none, or if their binary logs have been purged. */
@@ -36,6 +36,6 @@ public record LocateErrantGtids(InstanceKey key) {
                                 RefusalCode.PURGED,
                                 "The binary logs of " + errantTransactions.key() + " with " + purgedErrant.toLine()
                                         + " have been purged")
-                        .because(Cause.ERRANT_PURGED.of(errantTransactions.key())));
+                        .because(Cause.ERRANT_GTIDS_PURGED.of(errantTransactions.key())));
     }
 }

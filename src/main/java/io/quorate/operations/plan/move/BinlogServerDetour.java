@@ -22,17 +22,19 @@ import java.util.Optional;
  * A two-step move to or from a binlog server, by way of that server's source. A binlog server relays its source's
  * binary log unchanged, so a replica can switch between the two at the same coordinates.
  *
- * @param via the source of the binlog server
+ * @param binlogServerSource the source of the binlog server
  */
-record BinlogServerDetour(InstanceKey replica, InstanceKey via, InstanceKey target) {
+record BinlogServerDetour(InstanceKey replica, InstanceKey binlogServerSource, InstanceKey target) {
 
     /** Returns the two-step move; empty if the move does not need to pass through the source of a binlog server. */
     static Optional<BinlogServerDetour> find(Topology topology, InstanceKey replica, InstanceKey target) {
         Optional<InstanceKey> source = topology.sourceOf(replica).map(Member::key);
         return source.flatMap(currentSource -> sourceOfBinlogServer(topology, currentSource))
                 .or(() -> sourceOfBinlogServer(topology, target))
-                .filter(via -> !via.equals(replica) && !source.equals(Optional.of(via)) && !via.equals(target))
-                .map(via -> new BinlogServerDetour(replica, via, target));
+                .filter(binlogServerSource -> !binlogServerSource.equals(replica)
+                        && !source.equals(Optional.of(binlogServerSource))
+                        && !binlogServerSource.equals(target))
+                .map(binlogServerSource -> new BinlogServerDetour(replica, binlogServerSource, target));
     }
 
     private static Optional<InstanceKey> sourceOfBinlogServer(Topology topology, InstanceKey key) {
@@ -43,38 +45,43 @@ record BinlogServerDetour(InstanceKey replica, InstanceKey via, InstanceKey targ
                 .map(Member::key);
     }
 
-    OperationScope scope(Topology known) {
-        OperationScope first = new Relocate(replica, via).scope(known);
-        OperationScope second = new Relocate(replica, target).scope(afterFirstMove(known));
-        List<InstanceKey> changed = new ArrayList<>(first.changed());
-        changed.addAll(second.changed());
-        return OperationScope.changing(changed).alsoProbing(first.probed()).alsoProbing(second.probed());
+    OperationScope scope(Topology knownTopology) {
+        OperationScope firstMove = new Relocate(replica, binlogServerSource).scope(knownTopology);
+        OperationScope secondMove = new Relocate(replica, target).scope(afterFirstMove(knownTopology));
+        List<InstanceKey> changed = new ArrayList<>(firstMove.serversToChange());
+        changed.addAll(secondMove.serversToChange());
+        return OperationScope.changing(changed)
+                .alsoProbing(firstMove.serversToProbe())
+                .alsoProbing(secondMove.serversToProbe());
     }
 
     /** Plans both moves. If either move is refused, returns that refusal, so that the replica is not moved halfway. */
     PlanningResult plan(PlanContext planContext) {
-        return new Relocate(replica, via)
+        return new Relocate(replica, binlogServerSource)
                 .plan(planContext)
                 .fold(
-                        first -> planSecondMove(planContext)
+                        firstMove -> planSecondMove(planContext)
                                 .fold(
-                                        second -> new PlanningResult.Ready(
-                                                first.plan().then(second.plan()),
-                                                second.prediction()
-                                                        .withRisks(first.prediction()
+                                        secondMove -> new PlanningResult.Ready(
+                                                firstMove.plan().then(secondMove.plan()),
+                                                secondMove
+                                                        .prediction()
+                                                        .withRisks(firstMove
+                                                                .prediction()
                                                                 .risks())),
                                         refusal -> refusal),
                         refusal -> refusal);
     }
 
     private PlanningResult planSecondMove(PlanContext planContext) {
-        PlanContext next = new PlanContext(
+        PlanContext nextContext = new PlanContext(
                 afterFirstMove(planContext.topology()),
                 planContext.policy(),
                 planContext.now(),
                 planContext.equivalentCoordinates());
-        boolean isToBinlogServer = sourceOfBinlogServer(next.topology(), target).equals(Optional.of(via));
-        return isToBinlogServer ? planRepoint(next) : new Relocate(replica, target).plan(next);
+        boolean isToBinlogServer =
+                sourceOfBinlogServer(nextContext.topology(), target).equals(Optional.of(binlogServerSource));
+        return isToBinlogServer ? planRepoint(nextContext) : new Relocate(replica, target).plan(nextContext);
     }
 
     /**
@@ -82,39 +89,49 @@ record BinlogServerDetour(InstanceKey replica, InstanceKey via, InstanceKey targ
      * check that the binlog server has reached the replica's coordinates, because those are known only after the first
      * move.
      */
-    private PlanningResult planRepoint(PlanContext next) {
-        return next.requireReplica(replica)
-                .then(r -> next.requireReachable(target)
-                        .check(d -> MoveChecks.checkCompatible(next, r.instance(), d))
-                        .map(d -> new Repoint.Pair(r, d)))
+    private PlanningResult planRepoint(PlanContext nextContext) {
+        return nextContext
+                .requireReplica(replica)
+                .then(probedReplica -> nextContext
+                        .requireReachable(target)
+                        .check(targetInstance ->
+                                MoveChecks.checkCompatible(nextContext, probedReplica.instance(), targetInstance))
+                        .map(targetInstance -> new Repoint.ReplicaAndSource(probedReplica, targetInstance)))
                 .plan(pair -> new PlanningResult.Ready(
                         Plan.of(Stage.of(
-                                "Continue from " + target + ", which relays the binary log of " + via,
-                                Repoint.steps(pair, next, FailurePolicy.ABORT))),
+                                "Continue from " + target + ", which relays the binary log of " + binlogServerSource,
+                                Repoint.steps(pair, nextContext, FailurePolicy.ABORT))),
                         Prediction.of(replica, target)));
     }
 
     private Topology afterFirstMove(Topology topology) {
-        List<Observation> all = topology.members().stream()
-                .map(member -> member.key().equals(replica) ? moved(member.observation()) : member.observation())
+        List<Observation> observations = topology.members().stream()
+                .map(member -> member.key().equals(replica)
+                        ? observationAfterFirstMove(member.observation())
+                        : member.observation())
                 .toList();
         return Topology.of(
-                topology.name(), all, key -> topology.member(key).orElseThrow().annotations());
+                topology.name(),
+                observations,
+                key -> topology.member(key).orElseThrow().annotations());
     }
 
-    private Observation moved(Observation observation) {
+    private Observation observationAfterFirstMove(Observation observation) {
         return observation
                 .instance()
                 .flatMap(instance -> Replica.of(instance).value())
-                .map(r -> observation.withInstance(r.instance()
-                        .withChannels(r.instance().channels().stream()
-                                .map(channel ->
-                                        channel.name().equals(r.channel().name()) ? channelAfterFirstMove(channel) : channel)
+                .map(probedReplica -> observation.withInstance(probedReplica
+                        .instance()
+                        .withChannels(probedReplica.instance().channels().stream()
+                                .map(channel -> channel.name()
+                                                .equals(probedReplica.channel().name())
+                                        ? channelAfterFirstMove(channel)
+                                        : channel)
                                 .toList())))
                 .orElse(observation);
     }
 
     private ReplicationChannel channelAfterFirstMove(ReplicationChannel channel) {
-        return channel.withSourceAndThreads(via, channel.ioThread(), channel.sqlThread());
+        return channel.withSourceAndThreads(binlogServerSource, channel.ioThread(), channel.sqlThread());
     }
 }

@@ -23,7 +23,7 @@ import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
-import io.quorate.operations.plan.move.Rejoin.Pair;
+import io.quorate.operations.plan.move.Rejoin.RejoinServers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,12 +39,12 @@ record CloneRejoin(Rejoin rejoin) {
 
     private static final String RESTORE_REMEDY = "restore it from a backup";
 
-    private Optional<Instance> donor(Topology known) {
+    private Optional<Instance> donor(Topology topology) {
         Optional<ServerVersion> version =
-                known.member(rejoin.server()).flatMap(Member::instance).map(Instance::version);
+                topology.member(rejoin.server()).flatMap(Member::instance).map(Instance::version);
         return Stream.concat(
-                        known.replicasOf(rejoin.below()).stream().filter(CloneRejoin::isExactCopyOfSource),
-                        known.member(rejoin.below()).stream())
+                        topology.replicasOf(rejoin.below()).stream().filter(CloneRejoin::isExactCopyOfSource),
+                        topology.member(rejoin.below()).stream())
                 .filter(Member::isLastCheckValid)
                 .flatMap(member -> member.instance().stream())
                 .filter(instance -> !instance.key().equals(rejoin.server()))
@@ -78,36 +78,37 @@ record CloneRejoin(Rejoin rejoin) {
             return Optional.of("cloning needs MySQL 8.0.17 or later, and this is " + recipient);
         }
         boolean isSameSeries = recipient.series().equals(donor.series());
-        boolean isSame = isSameSeries && recipient.patch() == donor.patch();
+        boolean isSameVersion = isSameSeries && recipient.patch() == donor.patch();
         boolean allowsPatchDifference = recipient.isAtLeast(8, 0, 37) && donor.isAtLeast(8, 0, 37);
-        return isSame || (isSameSeries && allowsPatchDifference)
+        return isSameVersion || (isSameSeries && allowsPatchDifference)
                 ? Optional.empty()
                 : Optional.of(recipient + " cannot clone " + donor
                         + ": the versions must match up to 8.0.36, and the release series after that");
     }
 
-    PlanningResult plan(Checked<Pair> pair, PlanContext planContext) {
+    PlanningResult plan(Checked<RejoinServers> pair, PlanContext planContext) {
         return pair.check(CloneRejoin::checkCloneSupported)
                 .check(this::checkReadOnly)
-                .check(p -> checkNoReplicas(planContext))
-                .check(p -> checkSingleSource(p, planContext))
-                .check(this::checkSuccessorCurrent)
-                .check(p -> checkDonorAvailable(p, planContext))
-                .check(p -> checkAccountKnown(p, planContext))
-                .plan(p -> ready(p, planContext));
+                .check(servers -> checkNoReplicas(planContext))
+                .check(servers -> checkSingleSource(servers, planContext))
+                .check(this::checkSuccessorUpToDate)
+                .check(servers -> checkDonorAvailable(servers, planContext))
+                .check(servers -> checkAccountKnown(servers, planContext))
+                .plan(servers -> buildPlan(servers, planContext));
     }
 
-    private static Optional<Refusal> checkCloneSupported(Pair pair) {
+    private static Optional<Refusal> checkCloneSupported(RejoinServers pair) {
         return pair.positioning() == Positioning.ORACLE_GTID
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.CANNOT_REPLICATE,
-                        pair.rejoining().key() + " is " + pair.rejoining().version() + ", which has no clone plugin",
+                        pair.rejoiningServer().key() + " is "
+                                + pair.rejoiningServer().version() + ", which has no clone plugin",
                         RESTORE_REMEDY));
     }
 
-    private Optional<Refusal> checkReadOnly(Pair pair) {
-        return pair.rejoining().isReadOnly()
+    private Optional<Refusal> checkReadOnly(RejoinServers pair) {
+        return pair.rejoiningServer().isReadOnly()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
@@ -127,13 +128,13 @@ record CloneRejoin(Rejoin rejoin) {
                         "relocate them first"));
     }
 
-    private Optional<Refusal> checkSingleSource(Pair pair, PlanContext planContext) {
-        boolean hasOthers = ClusterScope.isMultiSource(pair.rejoining())
+    private Optional<Refusal> checkSingleSource(RejoinServers pair, PlanContext planContext) {
+        boolean hasOtherSources = ClusterScope.isMultiSource(pair.rejoiningServer())
                 || planContext
                         .member(rejoin.server())
                         .filter(member -> !member.observation().otherChannels().isEmpty())
                         .isPresent();
-        return hasOthers
+        return hasOtherSources
                 ? Optional.of(new Refusal(
                         RefusalCode.WRONG_STATE,
                         rejoin.server()
@@ -143,7 +144,7 @@ record CloneRejoin(Rejoin rejoin) {
     }
 
     /** Refuses if the successor is neither writable nor replicating, because its data may then be stale. */
-    private Optional<Refusal> checkSuccessorCurrent(Pair pair) {
+    private Optional<Refusal> checkSuccessorUpToDate(RejoinServers pair) {
         Instance successor = pair.successor();
         return !successor.isReadOnly() || successor.isReplicating()
                 ? Optional.empty()
@@ -153,14 +154,14 @@ record CloneRejoin(Rejoin rejoin) {
                         "specify the primary as the target"));
     }
 
-    private Optional<Refusal> checkDonorAvailable(Pair pair, PlanContext planContext) {
+    private Optional<Refusal> checkDonorAvailable(RejoinServers pair, PlanContext planContext) {
         return donor(planContext.topology()).isPresent()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.NOBODY,
+                        RefusalCode.NO_SUITABLE_SERVER,
                         "no clone donor is available for " + rejoin.server() + ": "
                                 + versionMismatch(
-                                                pair.rejoining().version(),
+                                                pair.rejoiningServer().version(),
                                                 pair.successor().version())
                                         .orElse("no server with this data is reachable"),
                         RESTORE_REMEDY));
@@ -170,22 +171,22 @@ record CloneRejoin(Rejoin rejoin) {
      * Refuses if no replication account will be available after the clone, which deletes the account stored on the
      * rejoining server.
      */
-    private Optional<Refusal> checkAccountKnown(Pair pair, PlanContext planContext) {
+    private Optional<Refusal> checkAccountKnown(RejoinServers pair, PlanContext planContext) {
         return rejoin.accountSource(planContext).isPresent() || pair.successor().replicationCredentialsAvailable()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.NOBODY,
+                        RefusalCode.NO_SUITABLE_SERVER,
                         rejoin.below() + " has no running replica whose replication account " + rejoin.server()
                                 + " could use afterwards",
                         "set ReplicationCredentialsQuery"));
     }
 
-    private PlanningResult ready(Pair pair, PlanContext planContext) {
+    private PlanningResult buildPlan(RejoinServers pair, PlanContext planContext) {
         InstanceKey server = rejoin.server();
         Instance donor = donor(planContext.topology()).orElseThrow();
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.Perform(server, new ServerAction.PrepareCloneDonor(donor.key())));
-        Replica.of(pair.rejoining()).value().map(Replica::stop).ifPresent(steps::add);
+        Replica.of(pair.rejoiningServer()).value().map(Replica::stopStep).ifPresent(steps::add);
         steps.add(new Step.Perform(server, new ServerAction.CloneInstance(donor.key())));
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of("Replace all data of " + server, new ServerSteps(server, FailurePolicy.ABORT, steps)));
@@ -197,17 +198,17 @@ record CloneRejoin(Rejoin rejoin) {
                 .or(() -> accountSource)
                 .map(replica -> replica.channel().name())
                 .orElse("");
-        Pair afterClone = new Pair(pair.successor(), pair.successor(), pair.positioning());
+        RejoinServers afterClone = new RejoinServers(pair.successor(), pair.successor(), pair.positioning());
         stages.addAll(rejoin.stages(afterClone, channel, accountSource, planContext));
         return new PlanningResult.Ready(
                 new Plan(stages), Prediction.of(server, rejoin.below()).withRisks(risks(pair)));
     }
 
-    private List<String> risks(Pair pair) {
+    private List<String> risks(RejoinServers pair) {
         InstanceKey server = rejoin.server();
         List<String> risks = new ArrayList<>();
         risks.add("ALL DATA on " + server + " is permanently deleted");
-        Optional<GtidSet> serverExecuted = pair.rejoining().gtid().executed();
+        Optional<GtidSet> serverExecuted = pair.rejoiningServer().gtid().executed();
         Optional<GtidSet> successorExecuted = pair.successor().gtid().executed();
         if (serverExecuted.isPresent() && successorExecuted.isPresent()) {
             GtidSet errant = UnreplicatedTransactions.of(serverExecuted.get(), successorExecuted.get());

@@ -28,36 +28,44 @@ public final class Compatibility {
             PlanContext planContext, InstanceKey replica, InstanceKey source, boolean byGtid) {
         return planContext
                 .requireKnown(replica)
-                .then(r -> planContext
+                .then(replicaInstance -> planContext
                         .requireKnown(source)
-                        .check(s -> MoveChecks.checkCompatible(planContext, r, s))
-                        .then(s -> byGtid
-                                ? Replica.of(r)
-                                        .check(x -> GtidMove.checkGtidCompatible(x, s))
-                                        .check(x -> MoveChecks.checkNotPurged(x, s))
-                                        .map(x -> s)
-                                : Checked.of(s)))
+                        .check(sourceInstance ->
+                                MoveChecks.checkCompatible(planContext, replicaInstance, sourceInstance))
+                        .then(sourceInstance -> byGtid
+                                ? Replica.of(replicaInstance)
+                                        .check(probedReplica ->
+                                                GtidMove.checkGtidCompatible(probedReplica, sourceInstance))
+                                        .check(probedReplica ->
+                                                MoveChecks.checkNotPurged(probedReplica, sourceInstance))
+                                        .map(probedReplica -> sourceInstance)
+                                : Checked.of(sourceInstance)))
                 .refusal();
     }
 
     /** Merges clusters into one topology, for requests that name servers of several clusters. */
-    public static Topology merged(Collection<Topology> clusters) {
-        List<Topology> distinct = new ArrayList<>();
+    public static Topology merge(Collection<Topology> clusters) {
+        List<Topology> distinctClusters = new ArrayList<>();
         for (Topology cluster : clusters) {
-            if (distinct.stream().noneMatch(d -> d.name().equals(cluster.name()))) {
-                distinct.add(cluster);
+            if (distinctClusters.stream()
+                    .noneMatch(existingCluster -> existingCluster.name().equals(cluster.name()))) {
+                distinctClusters.add(cluster);
             }
         }
-        if (distinct.size() == 1) {
-            return distinct.get(0);
+        if (distinctClusters.size() == 1) {
+            return distinctClusters.get(0);
         }
-        List<Observation> all = new ArrayList<>();
-        distinct.forEach(cluster -> cluster.members().forEach(m -> all.add(m.observation())));
-        String name = distinct.stream().map(Topology::name).sorted().findFirst().orElse("");
+        List<Observation> observations = new ArrayList<>();
+        distinctClusters.forEach(cluster -> cluster.members().forEach(m -> observations.add(m.observation())));
+        String name = distinctClusters.stream()
+                .map(Topology::name)
+                .sorted()
+                .findFirst()
+                .orElse("");
         return Topology.of(
                 name,
-                all,
-                key -> distinct.stream()
+                observations,
+                key -> distinctClusters.stream()
                         .flatMap(cluster -> cluster.member(key).stream())
                         .map(Member::annotations)
                         .findFirst()

@@ -43,30 +43,31 @@ public record Detach(InstanceKey replica) implements Operation {
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .check(r -> Replica.checkNotGroupSecondary(r.instance()))
-                .check(r -> r.source().isDetached()
+                .check(probedReplica -> Replica.checkNotGroupSecondary(probedReplica.instance()))
+                .check(probedReplica -> probedReplica.source().isDetached()
                         ? Optional.of(Refusal.of(
                                         RefusalCode.WRONG_STATE,
                                         replica + " is already detached from "
-                                                + r.source().reattached())
+                                                + probedReplica.source().reattached())
                                 .because(Cause.ALREADY_DETACHED.of(replica)))
                         : Optional.empty())
-                .check(r -> RelayLogLossCheck.check(planContext.topology(), r, r.source()))
-                .plan(this::ready);
+                .check(probedReplica ->
+                        RelayLogLossCheck.check(planContext.topology(), probedReplica, probedReplica.source()))
+                .plan(this::buildPlan);
     }
 
-    private PlanningResult ready(Replica r) {
+    private PlanningResult buildPlan(Replica probedReplica) {
         List<Step> steps = new ArrayList<>();
-        steps.add(r.stop());
-        steps.add(new Step.DetachSource(replica, r.channel().name(), r.source()));
-        steps.addAll(r.restart());
+        steps.add(probedReplica.stopStep());
+        steps.add(new Step.DetachSource(replica, probedReplica.channel().name(), probedReplica.source()));
+        steps.addAll(probedReplica.restartSteps());
         return new PlanningResult.Ready(
                 Plan.of(Stage.of(
-                        "Detach " + replica + " from " + r.source(),
-                        new ServerSteps(replica, FailurePolicy.ABORT, steps, r.restart()))),
+                        "Detach " + replica + " from " + probedReplica.source(),
+                        new ServerSteps(replica, FailurePolicy.ABORT, steps, probedReplica.restartSteps()))),
                 Prediction.UNCHANGED
                         .withoutSource(replica)
-                        .withRisks(List.of(replica + " receives nothing from " + r.source()
+                        .withRisks(List.of(replica + " receives nothing from " + probedReplica.source()
                                 + " until it is reattached; its I/O thread eventually stops retrying")));
     }
 }

@@ -25,14 +25,14 @@ record GtidMove(Replica replica, Instance source) {
 
     static Checked<GtidMove> check(PlanContext planContext, Replica replica, Instance source) {
         return Checked.of(new GtidMove(replica, source))
-                .check(m -> Replica.checkNotGroupSecondary(replica.instance()))
-                .check(m -> MoveChecks.checkDifferentGroup(replica.instance(), source))
-                .check(m -> MoveChecks.checkNoCycle(planContext, replica.key(), source.key()))
-                .check(m -> MoveChecks.checkCompatible(planContext, replica.instance(), source))
-                .check(m -> MoveChecks.checkUniqueIdentity(planContext, replica.instance(), source))
-                .check(m -> checkGtidCompatible(replica, source))
-                .check(m -> MoveChecks.checkNotPurged(replica, source))
-                .check(m -> RelayLogLossCheck.check(planContext.topology(), replica, source.key()));
+                .check(move -> Replica.checkNotGroupSecondary(replica.instance()))
+                .check(move -> MoveChecks.checkDifferentGroup(replica.instance(), source))
+                .check(move -> MoveChecks.checkNoCycle(planContext, replica.key(), source.key()))
+                .check(move -> MoveChecks.checkCompatible(planContext, replica.instance(), source))
+                .check(move -> MoveChecks.checkUniqueIdentity(planContext, replica.instance(), source))
+                .check(move -> checkGtidCompatible(replica, source))
+                .check(move -> MoveChecks.checkNotPurged(replica, source))
+                .check(move -> RelayLogLossCheck.check(planContext.topology(), replica, source.key()));
     }
 
     /** Whether the replica uses GTID positioning and the source supports the same kind of GTID. */
@@ -79,18 +79,18 @@ record GtidMove(Replica replica, Instance source) {
             OperationPolicy policy,
             FailurePolicy failurePolicy) {
         List<Step> steps = new ArrayList<>();
-        steps.add(replica.stop());
+        steps.add(replica.stopStep());
         if (mustNotBeAheadOfSource(replica)) {
             steps.add(new Step.ReadPositions(replica.key()));
             steps.add(new Step.AwaitSource(replica.key(), source, policy.replicaTimeout()));
         }
         steps.add(replica.changeSource(source, positioning));
-        steps.addAll(replica.restart());
-        verifyStep(replica, policy).ifPresent(steps::add);
+        steps.addAll(replica.restartSteps());
+        verificationStep(replica, policy).ifPresent(steps::add);
         List<Step> rollback = new ArrayList<>();
-        rollback.add(replica.stop());
+        rollback.add(replica.stopStep());
         rollback.add(replica.changeSource(replica.source(), positioning));
-        rollback.addAll(replica.restart());
+        rollback.addAll(replica.restartSteps());
         return new ServerSteps(replica.key(), failurePolicy, steps, rollback);
     }
 
@@ -105,7 +105,7 @@ record GtidMove(Replica replica, Instance source) {
     }
 
     /** Returns a step that verifies replication, if the replica was replicating before the move. */
-    static Optional<Step> verifyStep(Replica replica, OperationPolicy policy) {
+    static Optional<Step> verificationStep(Replica replica, OperationPolicy policy) {
         return replica.runningThreads()
                 .filter(threads -> threads == Step.Threads.BOTH
                         && replica.channel().sqlThread().isRunning())
@@ -122,9 +122,9 @@ record GtidMove(Replica replica, Instance source) {
                     + replica.instance().gtid().errant().orElseThrow().toLine());
         }
         risks.addAll(Risks.ofErrantSource(replica.instance(), source));
-        boolean lags = source.isReplica()
+        boolean isSourceLagging = source.isReplica()
                 && source.lag().fold(lag -> lag.compareTo(policy.thresholds().maintenanceLag()) > 0, () -> true);
-        if (lags) {
+        if (isSourceLagging) {
             risks.add(source.key() + " is lagging or not replicating: " + replica.key() + " will lag too");
         }
         return risks;

@@ -48,36 +48,39 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        List<InstanceKey> changed = new ArrayList<>(namedServers());
-        Optional<InstanceKey> source = known.sourceOf(replica).map(Member::key);
-        source.ifPresent(changed::add);
-        return OperationScope.changing(changed)
-                .alsoProbing(source.flatMap(known::sourceOf).map(Member::key).stream()
+    public OperationScope scope(Topology knownTopology) {
+        List<InstanceKey> serversToChange = new ArrayList<>(namedServers());
+        Optional<InstanceKey> source = knownTopology.sourceOf(replica).map(Member::key);
+        source.ifPresent(serversToChange::add);
+        return OperationScope.changing(serversToChange)
+                .alsoProbing(source.flatMap(knownTopology::sourceOf).map(Member::key).stream()
                         .toList());
     }
 
-    private record Pair(Replica replica, Instance primary) {}
+    private record ReplicaAndPrimary(Replica replica, Instance primary) {}
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .check(r -> Replica.checkNotGroupSecondary(r.instance()))
+                .check(probedReplica -> Replica.checkNotGroupSecondary(probedReplica.instance()))
                 .check(this::checkReadOnly)
-                .then(r -> planContext.requireReachable(r.source()).map(m -> new Pair(r, m)))
-                .check(p -> Replica.checkNotGroupSecondary(p.primary()))
-                .check(p -> checkSourceIsPrimary(p, planContext))
-                .check(p -> MoveChecks.checkCompatible(
-                        planContext, p.primary(), p.replica().instance()))
+                .then(probedReplica -> planContext
+                        .requireReachable(probedReplica.source())
+                        .map(primary -> new ReplicaAndPrimary(probedReplica, primary)))
+                .check(pair -> Replica.checkNotGroupSecondary(pair.primary()))
+                .check(pair -> checkSourceIsPrimary(pair, planContext))
+                .check(pair -> MoveChecks.checkCompatible(
+                        planContext, pair.primary(), pair.replica().instance()))
                 .check(this::checkAccountKnown)
-                .check(p ->
-                        isByGtid(p) ? Optional.empty() : MoveChecks.checkReplicatingWithinLag(p.replica(), planContext))
-                .plan(p -> ready(p, planContext));
+                .check(pair -> isByGtid(pair)
+                        ? Optional.empty()
+                        : MoveChecks.checkReplicatingWithinLag(pair.replica(), planContext))
+                .plan(pair -> buildPlan(pair, planContext));
     }
 
-    private Optional<Refusal> checkReadOnly(Replica r) {
-        return r.instance().isReadOnly()
+    private Optional<Refusal> checkReadOnly(Replica probedReplica) {
+        return probedReplica.instance().isReadOnly()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
                                 RefusalCode.WRONG_STATE,
@@ -90,7 +93,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
      * Refuses if the primary has no channel and the replica's replication account cannot be read for copying. MariaDB
      * exposes the account only through {@code ReplicationCredentialsQuery}.
      */
-    private Optional<Refusal> checkAccountKnown(Pair pair) {
+    private Optional<Refusal> checkAccountKnown(ReplicaAndPrimary pair) {
         boolean isKnown = !pair.primary().channels().isEmpty()
                 || pair.replica().instance().replicationCredentialsAvailable();
         return isKnown
@@ -103,7 +106,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
     }
 
     /** The source must be the primary, or a co-primary whose partner is read-only. */
-    private Optional<Refusal> checkSourceIsPrimary(Pair pair, PlanContext planContext) {
+    private Optional<Refusal> checkSourceIsPrimary(ReplicaAndPrimary pair, PlanContext planContext) {
         Instance primary = pair.primary();
         Optional<InstanceKey> upstream = primary.upstream();
         if (upstream.isEmpty()) {
@@ -114,8 +117,9 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
                     Refusal.of(RefusalCode.WRONG_STATE, replica + " and " + primary.key() + " are co-primaries already")
                             .because(Cause.ALREADY_CO_PRIMARY.of(replica, primary.key())));
         }
-        Optional<Member> other = planContext.member(upstream.get());
-        boolean isRing = other.flatMap(m -> m.observation().upstream())
+        Optional<Member> upstreamMember = planContext.member(upstream.get());
+        boolean isRing = upstreamMember
+                .flatMap(m -> m.observation().upstream())
                 .map(primary.key()::equals)
                 .orElse(false);
         if (!isRing) {
@@ -125,8 +129,10 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
                             "use take-master to swap the replica with its source")
                     .because(Cause.NOT_A_PRIMARY.of(primary.key())));
         }
-        boolean isWritable =
-                other.flatMap(Member::instance).filter(i -> !i.isReadOnly()).isPresent();
+        boolean isWritable = upstreamMember
+                .flatMap(Member::instance)
+                .filter(i -> !i.isReadOnly())
+                .isPresent();
         return isWritable
                 ? Optional.of(new Refusal(
                                 RefusalCode.WRONG_STATE,
@@ -140,18 +146,21 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
      * Whether the primary will replicate by GTID, which is done only on MySQL. MariaDB uses binlog coordinates, because
      * a lagging MariaDB replica would reject the primary's GTID position, and under load the replica always lags.
      */
-    private static boolean isByGtid(Pair pair) {
+    private static boolean isByGtid(ReplicaAndPrimary pair) {
         return pair.replica().positioning() == Positioning.ORACLE_GTID
                 && pair.primary().gtid().supportsOracleGtid();
     }
 
-    private PlanningResult ready(Pair pair, PlanContext planContext) {
+    private PlanningResult buildPlan(ReplicaAndPrimary pair, PlanContext planContext) {
         InstanceKey primary = pair.primary().key();
-        Checked<Replica> asReplica = Replica.of(pair.primary());
-        String channel = asReplica.value().map(r -> r.channel().name()).orElse("");
+        Checked<Replica> primaryAsReplica = Replica.of(pair.primary());
+        String channel = primaryAsReplica
+                .value()
+                .map(probedReplica -> probedReplica.channel().name())
+                .orElse("");
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.StopReplication(primary, channel, Step.Threads.BOTH));
-        if (asReplica.value().isEmpty()) {
+        if (primaryAsReplica.value().isEmpty()) {
             steps.add(new Step.CopyAccount(
                     primary, channel, replica, pair.replica().channel().name()));
         }
@@ -162,7 +171,7 @@ public record MakeCoPrimary(InstanceKey replica) implements Operation {
         steps.add(new Step.StartReplication(primary, channel, Step.Threads.BOTH));
         steps.add(Step.AwaitReplicating.withSettleTime(
                 primary, channel, planContext.policy().replicaTimeout()));
-        List<Step> rollback = asReplica
+        List<Step> rollback = primaryAsReplica
                 .value()
                 .map(PositionMove::rollback)
                 .orElseGet(() -> List.of(

@@ -39,13 +39,13 @@ public record MakeLocalSource(InstanceKey replica) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        List<InstanceKey> changed = new ArrayList<>(namedServers());
-        Optional<InstanceKey> source = known.sourceOf(replica).map(Member::key);
-        source.ifPresent(s -> known.replicasOf(s).forEach(m -> changed.add(m.key())));
-        List<InstanceKey> probed = new ArrayList<>(source.stream().toList());
-        source.flatMap(known::sourceOf).map(Member::key).ifPresent(probed::add);
-        return OperationScope.changing(changed).alsoProbing(probed);
+    public OperationScope scope(Topology knownTopology) {
+        List<InstanceKey> serversToChange = new ArrayList<>(namedServers());
+        Optional<InstanceKey> source = knownTopology.sourceOf(replica).map(Member::key);
+        source.ifPresent(sourceKey -> knownTopology.replicasOf(sourceKey).forEach(m -> serversToChange.add(m.key())));
+        List<InstanceKey> serversToProbe = new ArrayList<>(source.stream().toList());
+        source.flatMap(knownTopology::sourceOf).map(Member::key).ifPresent(serversToProbe::add);
+        return OperationScope.changing(serversToChange).alsoProbing(serversToProbe);
     }
 
     private record Promotion(Replica replica, InstanceKey source, Instance grandparent) {}
@@ -54,20 +54,20 @@ public record MakeLocalSource(InstanceKey replica) implements Operation {
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .then(r -> planContext
-                        .requireKnown(r.source())
+                .then(probedReplica -> planContext
+                        .requireKnown(probedReplica.source())
                         .then(Replica::of)
-                        .then(m -> planContext.requireReachable(m.source()))
-                        .map(g -> new Promotion(r, r.source(), g)))
+                        .then(intermediate -> planContext.requireReachable(intermediate.source()))
+                        .map(grandparent -> new Promotion(probedReplica, probedReplica.source(), grandparent)))
                 .plan(promotion -> plan(promotion, planContext));
     }
 
     private PlanningResult plan(Promotion promotion, PlanContext planContext) {
         PlanningResult moveUp = PseudoGtidMove.isPossible(promotion.replica(), promotion.grandparent())
                 ? PseudoGtidMove.check(planContext, promotion.replica(), promotion.grandparent())
-                        .plan(move -> Match.ready(move, planContext))
+                        .plan(move -> Match.buildPlan(move, planContext))
                 : GtidMove.check(planContext, promotion.replica(), promotion.grandparent())
-                        .plan(move -> MoveByGtid.ready(move, planContext));
+                        .plan(move -> MoveByGtid.buildPlan(move, planContext));
         return moveUp.fold(ready -> withSiblings(ready, promotion, planContext), this::withRemedy);
     }
 

@@ -44,50 +44,51 @@ public record MakePrimary(InstanceKey replica) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        List<InstanceKey> changed = new ArrayList<>(namedServers());
-        Optional<InstanceKey> source = known.sourceOf(replica).map(Member::key);
-        source.ifPresent(s -> known.replicasOf(s).forEach(m -> changed.add(m.key())));
-        return OperationScope.changing(changed).alsoProbing(source.stream().toList());
+    public OperationScope scope(Topology knownTopology) {
+        List<InstanceKey> serversToChange = new ArrayList<>(namedServers());
+        Optional<InstanceKey> source = knownTopology.sourceOf(replica).map(Member::key);
+        source.ifPresent(sourceKey -> knownTopology.replicasOf(sourceKey).forEach(m -> serversToChange.add(m.key())));
+        return OperationScope.changing(serversToChange)
+                .alsoProbing(source.stream().toList());
     }
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .check(r -> Replica.checkNotGroupSecondary(r.instance()))
-                .check(r -> checkSourceIsDeadPrimary(r, planContext))
-                .check(r -> checkNoSiblingAhead(r, planContext))
-                .plan(r -> ready(r, planContext));
+                .check(probedReplica -> Replica.checkNotGroupSecondary(probedReplica.instance()))
+                .check(probedReplica -> checkSourceIsDeadPrimary(probedReplica, planContext))
+                .check(probedReplica -> checkNoSiblingAhead(probedReplica, planContext))
+                .plan(probedReplica -> buildPlan(probedReplica, planContext));
     }
 
-    private static Optional<Refusal> checkSourceIsDeadPrimary(Replica r, PlanContext planContext) {
-        Optional<Member> source = planContext.member(r.source());
+    private static Optional<Refusal> checkSourceIsDeadPrimary(Replica probedReplica, PlanContext planContext) {
+        Optional<Member> source = planContext.member(probedReplica.source());
         if (source.map(Member::isLastCheckValid).orElse(false)) {
             return Optional.of(new Refusal(
                             RefusalCode.WRONG_STATE,
-                            r.source() + " is reachable and is still the primary",
+                            probedReplica.source() + " is reachable and is still the primary",
                             "use graceful-master-takeover to replace a running primary without data loss")
-                    .because(Cause.SOURCE_REACHABLE.of(r.source())));
+                    .because(Cause.SOURCE_REACHABLE.of(probedReplica.source())));
         }
         return source.flatMap(Member::instance).filter(Instance::isReplica).isPresent()
                 ? Optional.of(new Refusal(
                                 RefusalCode.WRONG_STATE,
-                                r.source() + " is not the primary but a replica itself",
+                                probedReplica.source() + " is not the primary but a replica itself",
                                 "use make-local-master to replace an intermediate source")
-                        .because(Cause.SOURCE_IS_REPLICA.of(r.source())))
+                        .because(Cause.SOURCE_IS_REPLICA.of(probedReplica.source())))
                 : Optional.empty();
     }
 
-    private Optional<Refusal> checkNoSiblingAhead(Replica r, PlanContext planContext) {
-        Optional<GtidSet> executed = r.instance().gtid().executed();
-        if (executed.isEmpty() || !r.channel().usesGtid()) {
+    private Optional<Refusal> checkNoSiblingAhead(Replica probedReplica, PlanContext planContext) {
+        Optional<GtidSet> executed = probedReplica.instance().gtid().executed();
+        if (executed.isEmpty() || !probedReplica.channel().usesGtid()) {
             return Optional.of(new Refusal(
                     RefusalCode.NO_GTID,
                     replica + " replicates by file and position",
                     "use recover, which tries the other methods"));
         }
-        for (Member sibling : planContext.replicasOf(r.source())) {
+        for (Member sibling : planContext.replicasOf(probedReplica.source())) {
             Optional<GtidSet> siblingExecuted = sibling.instance()
                     .filter(i -> !i.key().equals(replica) && sibling.isLastCheckValid())
                     .flatMap(i -> i.gtid().executed())
@@ -107,20 +108,20 @@ public record MakePrimary(InstanceKey replica) implements Operation {
         return Optional.empty();
     }
 
-    private PlanningResult ready(Replica r, PlanContext planContext) {
+    private PlanningResult buildPlan(Replica probedReplica, PlanContext planContext) {
         MoveBatch moveBatch = new MoveBatch(planContext, replica);
-        for (Member sibling : planContext.replicasOf(r.source())) {
+        for (Member sibling : planContext.replicasOf(probedReplica.source())) {
             if (!sibling.key().equals(replica)) {
-                moveBatch.addByGtid(sibling.key(), r.instance());
+                moveBatch.addByGtid(sibling.key(), probedReplica.instance());
             }
         }
         Stage promotion = Stage.of(
-                "Disconnect " + replica + " from " + r.source(),
+                "Disconnect " + replica + " from " + probedReplica.source(),
                 ServerSteps.of(
                         replica,
                         FailurePolicy.ABORT,
-                        r.stop(),
-                        new Step.DetachSource(replica, r.channel().name(), r.source())));
+                        probedReplica.stopStep(),
+                        new Step.DetachSource(replica, probedReplica.channel().name(), probedReplica.source())));
         Stage makeWritable = Stage.of(
                 "Make " + replica + " writable",
                 ServerSteps.of(
@@ -132,6 +133,7 @@ public record MakePrimary(InstanceKey replica) implements Operation {
                 moveBatch
                         .prediction()
                         .withoutSource(replica)
-                        .withRisks(List.of("if " + r.source() + " comes back, there will be two primaries")));
+                        .withRisks(
+                                List.of("if " + probedReplica.source() + " comes back, there will be two primaries")));
     }
 }

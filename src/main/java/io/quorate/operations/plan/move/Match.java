@@ -31,7 +31,7 @@ public record Match(InstanceKey replica, InstanceKey below) implements Operation
     }
 
     @Override
-    public OperationScope scope(Topology known) {
+    public OperationScope scope(Topology knownTopology) {
         return OperationScope.changing(List.of(replica)).alsoProbing(List.of(below));
     }
 
@@ -39,13 +39,13 @@ public record Match(InstanceKey replica, InstanceKey below) implements Operation
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .then(r -> planContext
+                .then(probedReplica -> planContext
                         .requireReachable(below)
-                        .then(source -> PseudoGtidMove.check(planContext, r, source)))
-                .plan(move -> ready(move, planContext));
+                        .then(source -> PseudoGtidMove.check(planContext, probedReplica, source)))
+                .plan(move -> buildPlan(move, planContext));
     }
 
-    static PlanningResult ready(PseudoGtidMove move, PlanContext planContext) {
+    static PlanningResult buildPlan(PseudoGtidMove move, PlanContext planContext) {
         InstanceKey key = move.replica().key();
         InstanceKey source = move.source().key();
         return new PlanningResult.Ready(

@@ -36,8 +36,8 @@ public record MatchReplicas(InstanceKey source, InstanceKey below, String patter
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return OperationScope.changing(replicas(known)).alsoProbing(List.of(below));
+    public OperationScope scope(Topology knownTopology) {
+        return OperationScope.changing(replicas(knownTopology)).alsoProbing(List.of(below));
     }
 
     private List<InstanceKey> replicas(Topology topology) {
@@ -47,8 +47,8 @@ public record MatchReplicas(InstanceKey source, InstanceKey below, String patter
     @Override
     public PlanningResult plan(PlanContext planContext) {
         return ReplicaSelection.validatePattern(pattern)
-                .then(p -> planContext.requireKnown(source))
-                .then(s -> planContext.requireReachable(below))
+                .then(validPattern -> planContext.requireKnown(source))
+                .then(sourceInstance -> planContext.requireReachable(below))
                 .plan(target -> plan(target, planContext));
     }
 
@@ -57,7 +57,7 @@ public record MatchReplicas(InstanceKey source, InstanceKey below, String patter
         for (InstanceKey key : replicas(planContext.topology())) {
             Checked<Replica> replica = planContext.requireReplica(key);
             replica.refusal().ifPresent(refusal -> moveBatch.skip(key, refusal));
-            replica.value().ifPresent(r -> add(r, target, planContext, moveBatch));
+            replica.value().ifPresent(probedReplica -> addMove(probedReplica, target, planContext, moveBatch));
         }
         return moveBatch.withChosen(below).toResult("Match replicas of " + source + " below " + below);
     }
@@ -66,7 +66,7 @@ public record MatchReplicas(InstanceKey source, InstanceKey below, String patter
      * A move between a binlog server and its source needs no Pseudo-GTID matching, because both have the same
      * coordinates.
      */
-    private void add(Replica replica, Instance target, PlanContext planContext, MoveBatch moveBatch) {
+    private void addMove(Replica replica, Instance target, PlanContext planContext, MoveBatch moveBatch) {
         if (MoveMethods.canRepoint(planContext.topology(), replica.key(), below)) {
             moveBatch.addRepoint(replica.key(), below);
         } else {

@@ -34,10 +34,11 @@ public record MatchReplicasUp(InstanceKey source, String pattern) implements Ope
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return known.sourceOf(source)
+    public OperationScope scope(Topology knownTopology) {
+        return knownTopology
+                .sourceOf(source)
                 .map(Member::key)
-                .map(grandparent -> new MatchReplicas(source, grandparent, pattern).scope(known))
+                .map(grandparent -> new MatchReplicas(source, grandparent, pattern).scope(knownTopology))
                 .orElseGet(() -> OperationScope.changing(List.of()))
                 .alsoProbing(namedServers());
     }

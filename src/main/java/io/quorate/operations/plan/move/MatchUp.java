@@ -31,19 +31,20 @@ public record MatchUp(InstanceKey replica) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        List<InstanceKey> probed = new ArrayList<>();
-        Optional<InstanceKey> source = known.sourceOf(replica).map(Member::key);
-        source.ifPresent(probed::add);
-        source.flatMap(known::sourceOf).map(Member::key).ifPresent(probed::add);
-        return OperationScope.changing(namedServers()).alsoProbing(probed);
+    public OperationScope scope(Topology knownTopology) {
+        List<InstanceKey> serversToProbe = new ArrayList<>();
+        Optional<InstanceKey> source = knownTopology.sourceOf(replica).map(Member::key);
+        source.ifPresent(serversToProbe::add);
+        source.flatMap(knownTopology::sourceOf).map(Member::key).ifPresent(serversToProbe::add);
+        return OperationScope.changing(namedServers()).alsoProbing(serversToProbe);
     }
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .then(r -> planContext.requireKnown(r.source()).then(Replica::of))
+                .then(probedReplica ->
+                        planContext.requireKnown(probedReplica.source()).then(Replica::of))
                 .plan(intermediate -> new Match(replica, intermediate.source()).plan(planContext));
     }
 }

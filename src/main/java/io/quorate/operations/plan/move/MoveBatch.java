@@ -31,8 +31,8 @@ final class MoveBatch {
     private final SortedMap<InstanceKey, String> skipped = new TreeMap<>();
     private final List<String> risks = new ArrayList<>();
     private Prediction prediction = Prediction.UNCHANGED;
-    private RefusalCode firstCode = RefusalCode.NOBODY;
-    private List<Cause.Detail> firstCauses = List.of();
+    private RefusalCode firstRefusalCode = RefusalCode.NO_SUITABLE_SERVER;
+    private List<Cause.Detail> firstRefusalCauses = List.of();
 
     MoveBatch(PlanContext planContext, InstanceKey target) {
         this.planContext = planContext;
@@ -40,33 +40,36 @@ final class MoveBatch {
     }
 
     void addByGtid(InstanceKey replica, Instance source) {
-        Checked<GtidMove> move = planContext.requireReplica(replica).then(r -> GtidMove.check(planContext, r, source));
-        move.value().ifPresent(m -> {
-            risks.addAll(m.risks(planContext.policy()));
-            add(m.steps(planContext.policy(), FailurePolicy.MARK_LOST));
+        Checked<GtidMove> move = planContext
+                .requireReplica(replica)
+                .then(probedReplica -> GtidMove.check(planContext, probedReplica, source));
+        move.value().ifPresent(validMove -> {
+            risks.addAll(validMove.risks(planContext.policy()));
+            add(validMove.steps(planContext.policy(), FailurePolicy.MARK_LOST));
         });
         move.refusal().ifPresent(refusal -> skip(replica, refusal));
     }
 
     /** Adds a move by Pseudo-GTID. */
     void addByPseudoGtid(InstanceKey replica, Instance source) {
-        Checked<PseudoGtidMove> move =
-                planContext.requireReplica(replica).then(r -> PseudoGtidMove.check(planContext, r, source));
-        move.value().ifPresent(m -> {
-            risks.addAll(m.risks(planContext));
-            add(m.steps(planContext, FailurePolicy.MARK_LOST));
+        Checked<PseudoGtidMove> move = planContext
+                .requireReplica(replica)
+                .then(probedReplica -> PseudoGtidMove.check(planContext, probedReplica, source));
+        move.value().ifPresent(validMove -> {
+            risks.addAll(validMove.risks(planContext));
+            add(validMove.steps(planContext, FailurePolicy.MARK_LOST));
         });
         move.refusal().ifPresent(refusal -> skip(replica, refusal));
     }
 
     /** Adds a move by GTID, or by Pseudo-GTID if only that is possible. */
     void addByGtidOrPseudoGtid(InstanceKey replica, Instance source) {
-        boolean isMatched = planContext
+        boolean usesPseudoGtid = planContext
                 .requireReplica(replica)
                 .value()
-                .filter(r -> PseudoGtidMove.isPossible(r, source))
+                .filter(probedReplica -> PseudoGtidMove.isPossible(probedReplica, source))
                 .isPresent();
-        if (isMatched) {
+        if (usesPseudoGtid) {
             addByPseudoGtid(replica, source);
         } else {
             addByGtid(replica, source);
@@ -75,11 +78,12 @@ final class MoveBatch {
 
     /** Adds a move that keeps the replica's position: by GTID, or at the same coordinates. */
     void addRepoint(InstanceKey replica, InstanceKey source) {
-        Checked<Repoint.Pair> pair =
-                planContext.requireReplica(replica).then(r -> Repoint.check(r, source, planContext));
-        pair.value().ifPresent(p -> {
-            risks.addAll(Repoint.risks(p, planContext));
-            add(Repoint.steps(p, planContext, FailurePolicy.MARK_LOST));
+        Checked<Repoint.ReplicaAndSource> pair = planContext
+                .requireReplica(replica)
+                .then(probedReplica -> Repoint.check(probedReplica, source, planContext));
+        pair.value().ifPresent(validPair -> {
+            risks.addAll(Repoint.risks(validPair, planContext));
+            add(Repoint.steps(validPair, planContext, FailurePolicy.MARK_LOST));
         });
         pair.refusal().ifPresent(refusal -> skip(replica, refusal));
     }
@@ -91,15 +95,15 @@ final class MoveBatch {
 
     void skip(InstanceKey replica, Refusal refusal) {
         if (skipped.isEmpty()) {
-            firstCode = refusal.code();
-            firstCauses = refusal.causes();
+            firstRefusalCode = refusal.code();
+            firstRefusalCauses = refusal.causes();
         }
         skipped.put(replica, refusal.message());
     }
 
     /** Records the replicas' new source as the chosen server of the prediction, for API responses that report it. */
-    MoveBatch withChosen(InstanceKey chosen) {
-        prediction = prediction.withChosen(chosen);
+    MoveBatch withChosen(InstanceKey chosenServer) {
+        prediction = prediction.withChosen(chosenServer);
         return this;
     }
 
@@ -127,9 +131,9 @@ final class MoveBatch {
             for (Map.Entry<InstanceKey, String> entry : skipped.entrySet()) {
                 reasons.add(entry.getKey() + ": " + entry.getValue());
             }
-            return Refusal.of(firstCode, "none of the replicas can be moved: " + String.join("; ", reasons))
-                    .because(Cause.NONE_MOVABLE.of(skipped.size()))
-                    .because(firstCauses);
+            return Refusal.of(firstRefusalCode, "none of the replicas can be moved: " + String.join("; ", reasons))
+                    .because(Cause.NO_MOVABLE_REPLICA.of(skipped.size()))
+                    .because(firstRefusalCauses);
         }
         return new PlanningResult.Ready(stepsPerServer.isEmpty() ? Plan.EMPTY : plan, prediction());
     }

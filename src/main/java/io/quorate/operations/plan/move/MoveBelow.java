@@ -44,9 +44,9 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return MoveMethods.isByGtid(known, replica, sibling)
-                ? new MoveByGtid(replica, sibling).scope(known)
+    public OperationScope scope(Topology knownTopology) {
+        return MoveMethods.isByGtid(knownTopology, replica, sibling)
+                ? new MoveByGtid(replica, sibling).scope(knownTopology)
                 : OperationScope.changing(namedServers());
     }
 
@@ -56,7 +56,9 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .then(r -> planContext.requireReplica(sibling).map(s -> new Siblings(r, s)))
+                .then(movedReplica -> planContext
+                        .requireReplica(sibling)
+                        .map(targetSibling -> new Siblings(movedReplica, targetSibling)))
                 .check(siblings -> checkSiblings(siblings))
                 .plan(siblings -> plan(siblings, planContext));
     }
@@ -83,39 +85,51 @@ public record MoveBelow(InstanceKey replica, InstanceKey sibling) implements Ope
             return new Repoint(replica, Optional.of(sibling)).plan(planContext);
         }
         return Checked.of(siblings)
-                .check(t -> Replica.checkNotGroupSecondary(t.replica().instance()))
-                .check(t -> MoveChecks.checkNoCycle(planContext, replica, sibling))
-                .check(t -> MoveChecks.checkCompatible(
-                        planContext, t.replica().instance(), t.sibling().instance()))
-                .check(t -> MoveChecks.checkKeepsGtid(t.replica(), sibling))
-                .check(t -> MoveChecks.checkReplicatingWithinLag(t.replica(), planContext))
-                .check(t -> MoveChecks.checkReplicatingWithinLag(t.sibling(), planContext))
-                .plan(t -> ready(t, planContext));
+                .check(pair -> Replica.checkNotGroupSecondary(pair.replica().instance()))
+                .check(pair -> MoveChecks.checkNoCycle(planContext, replica, sibling))
+                .check(pair -> MoveChecks.checkCompatible(
+                        planContext, pair.replica().instance(), pair.sibling().instance()))
+                .check(pair -> MoveChecks.checkKeepsGtid(pair.replica(), sibling))
+                .check(pair -> MoveChecks.checkReplicatingWithinLag(pair.replica(), planContext))
+                .check(pair -> MoveChecks.checkReplicatingWithinLag(pair.sibling(), planContext))
+                .plan(pair -> buildPlan(pair, planContext));
     }
 
-    private PlanningResult ready(Siblings siblings, PlanContext planContext) {
-        Replica r = siblings.replica();
-        Replica s = siblings.sibling();
+    private PlanningResult buildPlan(Siblings siblings, PlanContext planContext) {
+        Replica movedReplica = siblings.replica();
+        Replica targetSibling = siblings.sibling();
         List<Step> finalSteps =
-                PositionMove.changeSource(r, sibling, new Position.EndOfLog(sibling), planContext.policy());
+                PositionMove.changeSource(movedReplica, sibling, new Position.EndOfLog(sibling), planContext.policy());
         Plan plan = Plan.of(
-                        Stage.of("Stop replication on both servers", PositionMove.stopAndRead(r), PositionMove.stopAndRead(s)),
+                        Stage.of(
+                                "Stop replication on both servers",
+                                PositionMove.stopAndRead(movedReplica),
+                                PositionMove.stopAndRead(targetSibling)),
                         Stage.of(
                                 "Bring both replicas to the same position",
-                                align(r, s, planContext, List.of()),
-                                align(s, r, planContext, List.of(new Step.ReadLogEnd(sibling)))),
+                                catchUpSteps(movedReplica, targetSibling, planContext, List.of()),
+                                catchUpSteps(
+                                        targetSibling,
+                                        movedReplica,
+                                        planContext,
+                                        List.of(new Step.ReadLogEnd(sibling)))),
                         new Stage(
                                 "Place " + replica + " below " + sibling,
                                 withRestart(
                                         new ServerSteps(
-                                                replica, FailurePolicy.ABORT, finalSteps, PositionMove.rollback(r)),
-                                        s)))
-                .finallySteps(PositionMove.restartSteps(r, s));
-        return new PlanningResult.Ready(plan, Prediction.of(replica, sibling).withRisks(risks(s)));
+                                                replica,
+                                                FailurePolicy.ABORT,
+                                                finalSteps,
+                                                PositionMove.rollback(movedReplica)),
+                                        targetSibling)))
+                .finallySteps(PositionMove.restartSteps(movedReplica, targetSibling));
+        return new PlanningResult.Ready(plan, Prediction.of(replica, sibling).withRisks(risks(targetSibling)));
     }
 
-    private static ServerSteps align(Replica replica, Replica other, PlanContext planContext, List<Step> finalSteps) {
-        List<Step> steps = new ArrayList<>(PositionMove.runUntil(replica, other.executedPosition(), planContext.policy()));
+    private static ServerSteps catchUpSteps(
+            Replica replica, Replica other, PlanContext planContext, List<Step> finalSteps) {
+        List<Step> steps =
+                new ArrayList<>(PositionMove.runUntil(replica, other.executedPosition(), planContext.policy()));
         steps.addAll(finalSteps);
         return new ServerSteps(replica.key(), FailurePolicy.ABORT, steps);
     }

@@ -31,7 +31,7 @@ public record MoveByGtid(InstanceKey replica, InstanceKey below) implements Oper
     }
 
     @Override
-    public OperationScope scope(Topology known) {
+    public OperationScope scope(Topology knownTopology) {
         return OperationScope.changing(List.of(replica)).alsoProbing(List.of(below));
     }
 
@@ -39,11 +39,13 @@ public record MoveByGtid(InstanceKey replica, InstanceKey below) implements Oper
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .then(r -> planContext.requireReachable(below).then(source -> GtidMove.check(planContext, r, source)))
-                .plan(move -> ready(move, planContext));
+                .then(probedReplica -> planContext
+                        .requireReachable(below)
+                        .then(source -> GtidMove.check(planContext, probedReplica, source)))
+                .plan(move -> buildPlan(move, planContext));
     }
 
-    static PlanningResult ready(GtidMove move, PlanContext planContext) {
+    static PlanningResult buildPlan(GtidMove move, PlanContext planContext) {
         InstanceKey key = move.replica().key();
         InstanceKey source = move.source().key();
         return new PlanningResult.Ready(

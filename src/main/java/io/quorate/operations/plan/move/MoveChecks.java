@@ -28,7 +28,7 @@ final class MoveChecks {
                 && replica.group().get().groupName().equals(source.group().get().groupName());
         return isSameGroup
                 ? Optional.of(Refusal.of(
-                                RefusalCode.RING,
+                                RefusalCode.REPLICATION_CYCLE,
                                 replica.key() + " and " + source.key() + " are members of the same replication group")
                         .because(Cause.SAME_GROUP.of()))
                 : Optional.empty();
@@ -37,15 +37,15 @@ final class MoveChecks {
     /** A server cannot replicate from itself or from one of its descendants. */
     static Optional<Refusal> checkNoCycle(PlanContext planContext, InstanceKey replica, InstanceKey source) {
         if (replica.equals(source)) {
-            return Optional.of(Refusal.of(RefusalCode.RING, replica + " cannot replicate from itself")
+            return Optional.of(Refusal.of(RefusalCode.REPLICATION_CYCLE, replica + " cannot replicate from itself")
                     .because(Cause.SAME_SERVER.of(replica)));
         }
         return planContext.topology().isAncestor(replica, source)
                 ? Optional.of(new Refusal(
-                                RefusalCode.RING,
+                                RefusalCode.REPLICATION_CYCLE,
                                 source + " replicates from " + replica + ", directly or indirectly",
                                 "move " + source + " out of that subtree first")
-                        .because(Cause.DESCENDANT.of(source, replica)))
+                        .because(Cause.TARGET_IS_DESCENDANT.of(source, replica)))
                 : Optional.empty();
     }
 
@@ -78,11 +78,11 @@ final class MoveChecks {
             if (member.key().equals(replica.key()) || !member.isLastCheckValid() || !(isUpstream || isSibling)) {
                 continue;
             }
-            Optional<String> shared = member.instance().flatMap(other -> sharedIdentity(replica, other));
-            if (shared.isPresent()) {
+            Optional<String> duplicateId = member.instance().flatMap(other -> sharedIdentity(replica, other));
+            if (duplicateId.isPresent()) {
                 return Optional.of(new Refusal(
                         RefusalCode.CANNOT_REPLICATE,
-                        replica.key() + " and " + member.key() + " both have " + shared.get(),
+                        replica.key() + " and " + member.key() + " both have " + duplicateId.get(),
                         "give " + replica.key() + " a new ID: set server_id, or delete auto.cnf and restart for a new"
                                 + " server_uuid"));
             }
@@ -160,14 +160,15 @@ final class MoveChecks {
                 .fold(
                         lag -> lag.minus(delay).compareTo(maxLag) > 0
                                 ? Optional.of(Refusal.of(
-                                                RefusalCode.LAGS,
+                                                RefusalCode.REPLICATION_LAG,
                                                 replica.key() + " lags " + lag.toSeconds()
                                                         + " s; a move by position allows "
                                                         + maxLag.toSeconds()
                                                         + " s (ReasonableMaintenanceReplicationLagSeconds)")
                                         .because(Cause.LAG_TOO_HIGH.of(replica.key())))
                                 : Optional.<Refusal>empty(),
-                        () -> Optional.of(Refusal.of(RefusalCode.LAGS, "the lag of " + replica.key() + " is unknown")
-                                .because(Cause.LAG_UNKNOWN.of(replica.key()))));
+                        () -> Optional.of(
+                                Refusal.of(RefusalCode.REPLICATION_LAG, "the lag of " + replica.key() + " is unknown")
+                                        .because(Cause.LAG_UNKNOWN.of(replica.key()))));
     }
 }

@@ -49,10 +49,10 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        List<InstanceKey> probed = new ArrayList<>(List.of(below));
-        known.sourceOf(replica).map(Member::key).ifPresent(probed::add);
-        return OperationScope.changing(List.of(replica)).alsoProbing(probed);
+    public OperationScope scope(Topology knownTopology) {
+        List<InstanceKey> serversToProbe = new ArrayList<>(List.of(below));
+        knownTopology.sourceOf(replica).map(Member::key).ifPresent(serversToProbe::add);
+        return OperationScope.changing(List.of(replica)).alsoProbing(serversToProbe);
     }
 
     private record Destination(Replica replica, BinlogCoordinates coordinates) {}
@@ -61,16 +61,16 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .check(r -> Replica.checkNotGroupSecondary(r.instance()))
-                .check(r -> MoveChecks.checkNoCycle(planContext, replica, below))
+                .check(probedReplica -> Replica.checkNotGroupSecondary(probedReplica.instance()))
+                .check(probedReplica -> MoveChecks.checkNoCycle(planContext, replica, below))
                 .check(this::checkDifferentSource)
-                .check(r -> MoveChecks.checkKeepsGtid(r, "moving it by coordinates"))
+                .check(probedReplica -> MoveChecks.checkKeepsGtid(probedReplica, "moving it by coordinates"))
                 .check(MoveEquivalent::checkPositionStable)
-                .then(r -> planContext
+                .then(probedReplica -> planContext
                         .requireReachable(below)
-                        .check(d -> MoveChecks.checkCompatible(planContext, r.instance(), d))
-                        .then(d -> findDestination(r, d, planContext)))
-                .plan(destination -> ready(destination, planContext));
+                        .check(target -> MoveChecks.checkCompatible(planContext, probedReplica.instance(), target))
+                        .then(target -> findDestination(probedReplica, target, planContext)))
+                .plan(destination -> buildPlan(destination, planContext));
     }
 
     private Optional<Refusal> checkDifferentSource(Replica replica) {
@@ -98,15 +98,15 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
                         "relocate it, or run stop-replica first"));
     }
 
-    private Checked<Destination> findDestination(Replica r, Instance target, PlanContext planContext) {
-        InstanceKey source = r.source().reattached();
-        BinlogCoordinates executed = r.channel().executedCoordinates();
-        return planContext.equivalentCoordinates().of(source, executed).stream()
+    private Checked<Destination> findDestination(Replica probedReplica, Instance target, PlanContext planContext) {
+        InstanceKey source = probedReplica.source().reattached();
+        BinlogCoordinates executed = probedReplica.channel().executedCoordinates();
+        return planContext.equivalentCoordinates().find(source, executed).stream()
                 .filter(equivalent -> isValidOn(equivalent, target))
                 .findFirst()
-                .map(equivalent -> Checked.of(new Destination(r, equivalent.coordinates())))
+                .map(equivalent -> Checked.of(new Destination(probedReplica, equivalent.coordinates())))
                 .orElseGet(() -> Checked.refused(new Refusal(
-                                RefusalCode.TOO_COMPLEX,
+                                RefusalCode.NO_MOVE_METHOD,
                                 "no coordinates on " + below + " are known to be equivalent to " + executed + " on "
                                         + source,
                                 "use relocate, which tries the other methods")
@@ -119,15 +119,15 @@ public record MoveEquivalent(InstanceKey replica, InstanceKey below) implements 
                 && equivalent.coordinates().compareTo(target.binaryLog().coordinates()) <= 0;
     }
 
-    private PlanningResult ready(Destination destination, PlanContext planContext) {
-        Replica r = destination.replica();
-        List<Step> steps = new ArrayList<>(List.of(r.stop(), new Step.ReadPositions(replica)));
+    private PlanningResult buildPlan(Destination destination, PlanContext planContext) {
+        Replica probedReplica = destination.replica();
+        List<Step> steps = new ArrayList<>(List.of(probedReplica.stopStep(), new Step.ReadPositions(replica)));
         steps.addAll(PositionMove.changeSource(
-                r, below, new Position.Fixed(destination.coordinates()), planContext.policy()));
+                probedReplica, below, new Position.Fixed(destination.coordinates()), planContext.policy()));
         return new PlanningResult.Ready(
                 Plan.of(Stage.of(
                         "Place " + replica + " below " + below,
-                        new ServerSteps(replica, FailurePolicy.ABORT, steps, PositionMove.rollback(r)))),
+                        new ServerSteps(replica, FailurePolicy.ABORT, steps, PositionMove.rollback(probedReplica)))),
                 Prediction.of(replica, below));
     }
 }

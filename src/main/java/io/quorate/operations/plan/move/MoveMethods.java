@@ -20,11 +20,13 @@ final class MoveMethods {
     private MoveMethods() {}
 
     static boolean isByGtid(Topology topology, InstanceKey replica, InstanceKey source) {
-        Optional<Replica> r = topology.member(replica)
+        Optional<Replica> knownReplica = topology.member(replica)
                 .flatMap(Member::instance)
                 .flatMap(i -> Replica.of(i).value());
-        Optional<Instance> s = topology.member(source).flatMap(Member::instance);
-        return r.isPresent() && s.isPresent() && GtidMove.isPossible(r.get(), s.get());
+        Optional<Instance> newSource = topology.member(source).flatMap(Member::instance);
+        return knownReplica.isPresent()
+                && newSource.isPresent()
+                && GtidMove.isPossible(knownReplica.get(), newSource.get());
     }
 
     /** Whether the replica can continue on the target at the same coordinates. */
@@ -35,14 +37,14 @@ final class MoveMethods {
 
     /** Whether the replica does not use GTIDs and both servers report Pseudo-GTID. */
     private static boolean isByPseudoGtid(Topology topology, InstanceKey replica, InstanceKey target) {
-        Optional<Replica> r = topology.member(replica)
+        Optional<Replica> knownReplica = topology.member(replica)
                 .flatMap(Member::instance)
                 .flatMap(i -> Replica.of(i).value());
-        Optional<Instance> s = topology.member(target).flatMap(Member::instance);
-        return r.isPresent()
-                && s.isPresent()
-                && !s.get().isBinlogServer()
-                && PseudoGtidMove.isPossible(r.get(), s.get());
+        Optional<Instance> newSource = topology.member(target).flatMap(Member::instance);
+        return knownReplica.isPresent()
+                && newSource.isPresent()
+                && !newSource.get().isBinlogServer()
+                && PseudoGtidMove.isPossible(knownReplica.get(), newSource.get());
     }
 
     /**

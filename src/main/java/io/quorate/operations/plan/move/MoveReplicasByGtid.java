@@ -32,16 +32,16 @@ public record MoveReplicasByGtid(InstanceKey source, InstanceKey below, String p
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return OperationScope.changing(ReplicaSelection.replicas(known, source, pattern, below))
+    public OperationScope scope(Topology knownTopology) {
+        return OperationScope.changing(ReplicaSelection.replicas(knownTopology, source, pattern, below))
                 .alsoProbing(List.of(below));
     }
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
         return ReplicaSelection.validatePattern(pattern)
-                .then(p -> planContext.requireKnown(source))
-                .then(s -> planContext.requireReachable(below))
+                .then(validPattern -> planContext.requireKnown(source))
+                .then(sourceInstance -> planContext.requireReachable(below))
                 .plan(target -> {
                     MoveBatch moveBatch = new MoveBatch(planContext, below);
                     ReplicaSelection.replicas(planContext.topology(), source, pattern, below)

@@ -46,17 +46,18 @@ public record MoveReplicasUp(InstanceKey source, String pattern) implements Oper
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        Optional<InstanceKey> grandparent = known.sourceOf(source).map(Member::key);
-        List<InstanceKey> changed = new ArrayList<>(replicas(known, grandparent));
+    public OperationScope scope(Topology knownTopology) {
+        Optional<InstanceKey> grandparent = knownTopology.sourceOf(source).map(Member::key);
+        List<InstanceKey> serversToChange = new ArrayList<>(replicas(knownTopology, grandparent));
         boolean isByGtid = grandparent.isPresent()
-                && changed.stream().allMatch(r -> MoveMethods.isByGtid(known, r, grandparent.get()));
+                && serversToChange.stream()
+                        .allMatch(replicaKey -> MoveMethods.isByGtid(knownTopology, replicaKey, grandparent.get()));
         if (!isByGtid) {
-            changed.add(source);
+            serversToChange.add(source);
         }
-        List<InstanceKey> probed = new ArrayList<>(List.of(source));
-        grandparent.ifPresent(probed::add);
-        return OperationScope.changing(changed).alsoProbing(probed);
+        List<InstanceKey> serversToProbe = new ArrayList<>(List.of(source));
+        grandparent.ifPresent(serversToProbe::add);
+        return OperationScope.changing(serversToChange).alsoProbing(serversToProbe);
     }
 
     private List<InstanceKey> replicas(Topology topology, Optional<InstanceKey> grandparent) {
@@ -74,57 +75,68 @@ public record MoveReplicasUp(InstanceKey source, String pattern) implements Oper
 
     private PlanningResult planMoveUp(PlanContext planContext) {
         return ReplicaSelection.validatePattern(pattern)
-                .then(p -> planContext.requireReplica(source))
-                .then(m -> planContext.requireReachable(m.source()).map(g -> new Upstream(m, g)))
+                .then(validPattern -> planContext.requireReplica(source))
+                .then(intermediate -> planContext
+                        .requireReachable(intermediate.source())
+                        .map(grandparent -> new Upstream(intermediate, grandparent)))
                 .plan(upstream -> plan(upstream, planContext));
     }
 
     private PlanningResult plan(Upstream upstream, PlanContext planContext) {
         InstanceKey grandparent = upstream.grandparent().key();
         MoveBatch moveBatch = new MoveBatch(planContext, grandparent);
-        List<Replica> byPosition = new ArrayList<>();
+        List<Replica> nonGtidReplicas = new ArrayList<>();
         for (InstanceKey key : replicas(planContext.topology(), Optional.of(grandparent))) {
             Checked<Replica> replica = planContext.requireReplica(key);
             replica.refusal().ifPresent(refusal -> moveBatch.skip(key, refusal));
-            replica.value().ifPresent(r -> {
-                if (GtidMove.isPossible(r, upstream.grandparent())) {
+            replica.value().ifPresent(probedReplica -> {
+                if (GtidMove.isPossible(probedReplica, upstream.grandparent())) {
                     moveBatch.addByGtid(key, upstream.grandparent());
                 } else if (upstream.intermediate().instance().isBinlogServer()) {
                     moveBatch.addRepoint(key, grandparent);
                 } else {
-                    check(r, upstream, planContext)
+                    checkMovableByPosition(probedReplica, upstream, planContext)
                             .refusal()
-                            .ifPresentOrElse(refusal -> moveBatch.skip(key, refusal), () -> byPosition.add(r));
+                            .ifPresentOrElse(
+                                    refusal -> moveBatch.skip(key, refusal), () -> nonGtidReplicas.add(probedReplica));
                 }
             });
         }
         String purpose = "Place replicas of " + source + " below " + grandparent;
-        return byPosition.isEmpty()
+        return nonGtidReplicas.isEmpty()
                 ? moveBatch.toResult(purpose)
-                : planByCoordinates(moveBatch, byPosition, upstream, planContext, purpose);
+                : planByCoordinates(moveBatch, nonGtidReplicas, upstream, planContext, purpose);
     }
 
-    private static Checked<Replica> check(Replica replica, Upstream upstream, PlanContext planContext) {
+    private static Checked<Replica> checkMovableByPosition(
+            Replica replica, Upstream upstream, PlanContext planContext) {
         return Checked.of(replica)
-                .check(r -> Replica.checkNotGroupSecondary(r.instance()))
-                .check(r -> MoveChecks.checkNoCycle(
-                        planContext, r.key(), upstream.grandparent().key()))
-                .check(r -> MoveChecks.checkCompatible(planContext, r.instance(), upstream.grandparent()))
-                .check(r -> MoveChecks.checkKeepsGtid(r, upstream.grandparent().key()))
-                .check(r -> MoveChecks.checkReplicatingWithinLag(r, planContext));
+                .check(probedReplica -> Replica.checkNotGroupSecondary(probedReplica.instance()))
+                .check(probedReplica -> MoveChecks.checkNoCycle(
+                        planContext, probedReplica.key(), upstream.grandparent().key()))
+                .check(probedReplica ->
+                        MoveChecks.checkCompatible(planContext, probedReplica.instance(), upstream.grandparent()))
+                .check(probedReplica -> MoveChecks.checkKeepsGtid(
+                        probedReplica, upstream.grandparent().key()))
+                .check(probedReplica -> MoveChecks.checkReplicatingWithinLag(probedReplica, planContext));
     }
 
     private PlanningResult planByCoordinates(
-            MoveBatch moveBatch, List<Replica> byPosition, Upstream upstream, PlanContext planContext, String purpose) {
-        List<ServerSteps> stops = new ArrayList<>(List.of(PositionMove.stopAndReadLogEnd(upstream.intermediate())));
-        for (Replica replica : byPosition) {
-            stops.add(ServerSteps.of(replica.key(), FailurePolicy.MARK_LOST, replica.stop()));
+            MoveBatch moveBatch,
+            List<Replica> nonGtidReplicas,
+            Upstream upstream,
+            PlanContext planContext,
+            String purpose) {
+        List<ServerSteps> stopSteps = new ArrayList<>(List.of(PositionMove.stopAndReadLogEnd(upstream.intermediate())));
+        for (Replica replica : nonGtidReplicas) {
+            stopSteps.add(ServerSteps.of(replica.key(), FailurePolicy.MARK_LOST, replica.stopStep()));
             moveBatch.add(stepsFor(replica, upstream, planContext.policy()));
         }
-        List<ServerSteps> finallySteps = new ArrayList<>(PositionMove.restartSteps(byPosition.toArray(Replica[]::new)));
+        List<ServerSteps> finallySteps =
+                new ArrayList<>(PositionMove.restartSteps(nonGtidReplicas.toArray(Replica[]::new)));
         finallySteps.addAll(PositionMove.restartSteps(upstream.intermediate()));
         return moveBatch.toResult(
-                Plan.of(new Stage("Stop " + source + " and its replicas", stops), moveBatch.stage(purpose))
+                Plan.of(new Stage("Stop " + source + " and its replicas", stopSteps), moveBatch.stage(purpose))
                         .finallySteps(finallySteps));
     }
 

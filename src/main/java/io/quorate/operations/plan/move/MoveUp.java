@@ -46,17 +46,18 @@ public record MoveUp(InstanceKey replica) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        Optional<InstanceKey> source = known.sourceOf(replica).map(Member::key);
-        Optional<InstanceKey> grandparent = source.flatMap(known::sourceOf).map(Member::key);
-        List<InstanceKey> changed = new ArrayList<>(List.of(replica));
-        if (grandparent.isPresent() && !MoveMethods.isByGtid(known, replica, grandparent.get())) {
-            source.ifPresent(changed::add);
+    public OperationScope scope(Topology knownTopology) {
+        Optional<InstanceKey> source = knownTopology.sourceOf(replica).map(Member::key);
+        Optional<InstanceKey> grandparent =
+                source.flatMap(knownTopology::sourceOf).map(Member::key);
+        List<InstanceKey> serversToChange = new ArrayList<>(List.of(replica));
+        if (grandparent.isPresent() && !MoveMethods.isByGtid(knownTopology, replica, grandparent.get())) {
+            source.ifPresent(serversToChange::add);
         }
-        List<InstanceKey> probed = new ArrayList<>();
-        source.ifPresent(probed::add);
-        grandparent.ifPresent(probed::add);
-        return OperationScope.changing(changed).alsoProbing(probed);
+        List<InstanceKey> serversToProbe = new ArrayList<>();
+        source.ifPresent(serversToProbe::add);
+        grandparent.ifPresent(serversToProbe::add);
+        return OperationScope.changing(serversToChange).alsoProbing(serversToProbe);
     }
 
     private record Chain(Replica replica, Replica source, Instance grandparent) {}
@@ -65,19 +66,21 @@ public record MoveUp(InstanceKey replica) implements Operation {
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .plan(r -> MoveMethods.groupPrimary(planContext, r.source())
+                .plan(probedReplica -> MoveMethods.groupPrimary(planContext, probedReplica.source())
                         .map(primary -> new MoveByGtid(replica, primary).plan(planContext))
-                        .orElseGet(() -> requireChain(r, planContext).plan(chain -> plan(chain, planContext))));
+                        .orElseGet(() ->
+                                requireChain(probedReplica, planContext).plan(chain -> plan(chain, planContext))));
     }
 
-    private static Checked<Chain> requireChain(Replica r, PlanContext planContext) {
-        return source(r, planContext)
-                .then(intermediate ->
-                        planContext.requireReachable(intermediate.source()).map(g -> new Chain(r, intermediate, g)));
+    private static Checked<Chain> requireChain(Replica probedReplica, PlanContext planContext) {
+        return requireIntermediateSource(probedReplica, planContext)
+                .then(intermediate -> planContext
+                        .requireReachable(intermediate.source())
+                        .map(grandparent -> new Chain(probedReplica, intermediate, grandparent)));
     }
 
     /** Returns the replica's source, which must be reachable and itself a replica. */
-    static Checked<Replica> source(Replica replica, PlanContext planContext) {
+    static Checked<Replica> requireIntermediateSource(Replica replica, PlanContext planContext) {
         return planContext
                 .requireReachable(replica.source())
                 .then(intermediate -> intermediate.isReplica() || intermediate.isGroupSecondary()
@@ -98,30 +101,34 @@ public record MoveUp(InstanceKey replica) implements Operation {
             return new Repoint(replica, Optional.of(grandparent)).plan(planContext);
         }
         return Checked.of(chain)
-                .check(t -> Replica.checkNotGroupSecondary(t.replica().instance()))
-                .check(t -> MoveChecks.checkNoCycle(planContext, replica, grandparent))
-                .check(t -> MoveChecks.checkCompatible(planContext, t.replica().instance(), t.grandparent()))
-                .check(t -> MoveChecks.checkKeepsGtid(t.replica(), grandparent))
-                .check(t -> MoveChecks.checkReplicatingWithinLag(t.replica(), planContext))
-                .plan(t -> ready(t, planContext));
+                .check(servers ->
+                        Replica.checkNotGroupSecondary(servers.replica().instance()))
+                .check(servers -> MoveChecks.checkNoCycle(planContext, replica, grandparent))
+                .check(servers -> MoveChecks.checkCompatible(
+                        planContext, servers.replica().instance(), servers.grandparent()))
+                .check(servers -> MoveChecks.checkKeepsGtid(servers.replica(), grandparent))
+                .check(servers -> MoveChecks.checkReplicatingWithinLag(servers.replica(), planContext))
+                .plan(servers -> buildPlan(servers, planContext));
     }
 
-    private PlanningResult ready(Chain chain, PlanContext planContext) {
-        Replica r = chain.replica();
+    private PlanningResult buildPlan(Chain chain, PlanContext planContext) {
+        Replica probedReplica = chain.replica();
         Replica intermediate = chain.source();
         InstanceKey grandparent = chain.grandparent().key();
         Plan plan = Plan.of(
                         Stage.of(
                                 "Stop replication on both servers",
                                 PositionMove.stopAndReadLogEnd(intermediate),
-                                ServerSteps.of(replica, FailurePolicy.ABORT, r.stop())),
+                                ServerSteps.of(replica, FailurePolicy.ABORT, probedReplica.stopStep())),
                         Stage.of(
                                 "Let " + replica + " catch up with " + intermediate.key(),
                                 new ServerSteps(
                                         replica,
                                         FailurePolicy.ABORT,
                                         PositionMove.runUntil(
-                                                r, new Position.EndOfLog(intermediate.key()), planContext.policy()))),
+                                                probedReplica,
+                                                new Position.EndOfLog(intermediate.key()),
+                                                planContext.policy()))),
                         new Stage(
                                 "Place " + replica + " below " + grandparent,
                                 MoveBelow.withRestart(
@@ -129,13 +136,13 @@ public record MoveUp(InstanceKey replica) implements Operation {
                                                 replica,
                                                 FailurePolicy.ABORT,
                                                 PositionMove.changeSource(
-                                                        r,
+                                                        probedReplica,
                                                         grandparent,
                                                         intermediate.executedPosition(),
                                                         planContext.policy()),
-                                                PositionMove.rollback(r)),
+                                                PositionMove.rollback(probedReplica)),
                                         intermediate)))
-                .finallySteps(PositionMove.restartSteps(r, intermediate));
+                .finallySteps(PositionMove.restartSteps(probedReplica, intermediate));
         return new PlanningResult.Ready(
                 plan, Prediction.of(replica, grandparent).withRisks(risks(intermediate)));
     }

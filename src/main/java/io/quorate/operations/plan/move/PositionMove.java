@@ -23,7 +23,7 @@ final class PositionMove {
     /** Stops replication and reads the executed position. */
     static ServerSteps stopAndRead(Replica replica) {
         return ServerSteps.of(
-                replica.key(), FailurePolicy.ABORT, replica.stop(), new Step.ReadPositions(replica.key()));
+                replica.key(), FailurePolicy.ABORT, replica.stopStep(), new Step.ReadPositions(replica.key()));
     }
 
     /** Stops replication, then reads the executed position and the end of the server's own binary log. */
@@ -31,7 +31,7 @@ final class PositionMove {
         return ServerSteps.of(
                 replica.key(),
                 FailurePolicy.ABORT,
-                replica.stop(),
+                replica.stopStep(),
                 new Step.ReadPositions(replica.key()),
                 new Step.ReadLogEnd(replica.key()));
     }
@@ -40,7 +40,7 @@ final class PositionMove {
     static List<Step> runUntil(Replica replica, Position until, OperationPolicy policy) {
         return List.of(
                 new Step.RunUntil(replica.key(), replica.channel().name(), until, policy.catchUpTimeout()),
-                replica.stop(),
+                replica.stopStep(),
                 new Step.ReadPositions(replica.key()));
     }
 
@@ -48,21 +48,21 @@ final class PositionMove {
     static List<Step> changeSource(Replica replica, InstanceKey source, Position from, OperationPolicy policy) {
         List<Step> steps = new ArrayList<>();
         steps.add(replica.changeSource(source, from));
-        steps.addAll(replica.restart());
-        GtidMove.verifyStep(replica, policy).ifPresent(steps::add);
+        steps.addAll(replica.restartSteps());
+        GtidMove.verificationStep(replica, policy).ifPresent(steps::add);
         return steps;
     }
 
     /** Points the replica back at its original source. See {@link ReturnToSource} for the case without GTIDs. */
     static List<Step> rollback(Replica replica) {
         List<Step> steps = new ArrayList<>();
-        steps.add(replica.stop());
+        steps.add(replica.stopStep());
         steps.add(
                 replica.channel().usesGtid()
                         ? replica.changeSource(replica.source(), replica.positioning())
                         : new ReturnToSource(
                                 replica.key(), replica.channel().name(), replica.source(), replica.executedPosition()));
-        steps.addAll(replica.restart());
+        steps.addAll(replica.restartSteps());
         return steps;
     }
 
@@ -70,8 +70,8 @@ final class PositionMove {
     static List<ServerSteps> restartSteps(Replica... replicas) {
         List<ServerSteps> stepsPerServer = new ArrayList<>();
         for (Replica replica : replicas) {
-            if (!replica.restart().isEmpty()) {
-                stepsPerServer.add(new ServerSteps(replica.key(), FailurePolicy.REPORT_ONLY, replica.restart()));
+            if (!replica.restartSteps().isEmpty()) {
+                stepsPerServer.add(new ServerSteps(replica.key(), FailurePolicy.REPORT_ONLY, replica.restartSteps()));
             }
         }
         return stepsPerServer;

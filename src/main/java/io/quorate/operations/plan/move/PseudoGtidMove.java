@@ -32,14 +32,14 @@ record PseudoGtidMove(Replica replica, Instance source) {
 
     static Checked<PseudoGtidMove> check(PlanContext planContext, Replica replica, Instance source) {
         return Checked.of(new PseudoGtidMove(replica, source))
-                .check(m -> Replica.checkNotGroupSecondary(replica.instance()))
-                .check(m -> MoveChecks.checkDifferentGroup(replica.instance(), source))
-                .check(m -> MoveChecks.checkNoCycle(planContext, replica.key(), source.key()))
-                .check(m -> MoveChecks.checkKeepsGtid(replica, "Pseudo-GTID matching"))
-                .check(m -> checkPatternConfigured(planContext))
-                .check(m -> checkNotBinlogServer(source))
-                .check(m -> MoveChecks.checkCompatible(planContext, replica.instance(), source))
-                .check(m -> checkNotInMaintenance(planContext, source.key()));
+                .check(move -> Replica.checkNotGroupSecondary(replica.instance()))
+                .check(move -> MoveChecks.checkDifferentGroup(replica.instance(), source))
+                .check(move -> MoveChecks.checkNoCycle(planContext, replica.key(), source.key()))
+                .check(move -> MoveChecks.checkKeepsGtid(replica, "Pseudo-GTID matching"))
+                .check(move -> checkPatternConfigured(planContext))
+                .check(move -> checkNotBinlogServer(source))
+                .check(move -> MoveChecks.checkCompatible(planContext, replica.instance(), source))
+                .check(move -> checkNotInMaintenance(planContext, source.key()));
     }
 
     /** Whether the replica does not use GTIDs and both servers report Pseudo-GTID. */
@@ -51,7 +51,7 @@ record PseudoGtidMove(Replica replica, Instance source) {
         return planContext.policy().pseudoGtidSettings().pattern().isConfigured()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                                RefusalCode.NO_MARKERS,
+                                RefusalCode.NO_PSEUDO_GTID,
                                 "PseudoGTIDPattern is empty: logs cannot be matched",
                                 "set AutoPseudoGTID to inject Pseudo-GTID entries, or PseudoGTIDPattern if you"
                                         + " inject them yourself")
@@ -91,7 +91,7 @@ record PseudoGtidMove(Replica replica, Instance source) {
             steps.add(new Step.AwaitRelayLogsApplied(
                     replica.key(), replica.channel().name(), policy.replicaTimeout()));
         }
-        steps.add(replica.stop());
+        steps.add(replica.stopStep());
         steps.add(new Step.ReadPositions(replica.key()));
         steps.add(Correlate.of(replica, source, policy, policy.catchUpTimeout(), false));
         steps.addAll(PositionMove.changeSource(
@@ -104,18 +104,18 @@ record PseudoGtidMove(Replica replica, Instance source) {
      * the relay logs may hold the only copy of the unapplied events.
      */
     private boolean mustApplyRelayLogsFirst(PlanContext planContext) {
-        boolean isSourceGone = planContext
+        boolean isSourceUnreachable = planContext
                 .member(replica.source())
                 .map(member -> !member.isLastCheckValid())
                 .orElse(true);
-        return isSourceGone && replica.channel().sqlThread().isRunning();
+        return isSourceUnreachable && replica.channel().sqlThread().isRunning();
     }
 
     List<String> risks(PlanContext planContext) {
         List<String> risks = new ArrayList<>();
         risks.addAll(Risks.ofStoppedThreads(replica));
         risks.addAll(Risks.ofVersions(replica.instance(), source));
-        boolean lags = source.isReplica()
+        boolean isSourceLagging = source.isReplica()
                 && source.lag()
                         .fold(
                                 lag -> lag.compareTo(planContext
@@ -124,7 +124,7 @@ record PseudoGtidMove(Replica replica, Instance source) {
                                                 .maintenanceLag())
                                         > 0,
                                 () -> true);
-        if (lags) {
+        if (isSourceLagging) {
             risks.add(source.key() + " is lagging or not replicating: the move fails if it is behind " + replica.key());
         }
         if (Correlate.of(replica, source, planContext.policy(), PRECHECK_TIMEOUT, true)

@@ -48,26 +48,26 @@ public record Reattach(InstanceKey replica) implements Operation {
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .check(r -> r.source().isDetached()
+                .check(probedReplica -> probedReplica.source().isDetached()
                         ? Optional.empty()
                         : Optional.of(Refusal.of(
                                         RefusalCode.WRONG_STATE,
-                                        replica + " is not detached: it replicates from " + r.source())
+                                        replica + " is not detached: it replicates from " + probedReplica.source())
                                 .because(Cause.NOT_DETACHED.of(replica))))
-                .plan(this::ready);
+                .plan(this::buildPlan);
     }
 
-    private PlanningResult ready(Replica r) {
-        InstanceKey source = r.source().reattached();
+    private PlanningResult buildPlan(Replica probedReplica) {
+        InstanceKey source = probedReplica.source().reattached();
         List<Step> steps = new ArrayList<>();
-        steps.add(r.stop());
-        if (r.channel().usesGtid()) {
-            steps.add(r.changeSource(source, r.positioning()));
+        steps.add(probedReplica.stopStep());
+        if (probedReplica.channel().usesGtid()) {
+            steps.add(probedReplica.changeSource(source, probedReplica.positioning()));
         } else {
             steps.add(new Step.ReadPositions(replica));
-            steps.add(r.changeSource(source, r.executedPosition()));
+            steps.add(probedReplica.changeSource(source, probedReplica.executedPosition()));
         }
-        steps.add(new Step.StartReplication(replica, r.channel().name(), Step.Threads.BOTH));
+        steps.add(new Step.StartReplication(replica, probedReplica.channel().name(), Step.Threads.BOTH));
         return new PlanningResult.Ready(
                 Plan.of(Stage.of(
                         "Reattach " + replica + " to " + source, new ServerSteps(replica, FailurePolicy.ABORT, steps))),

@@ -47,8 +47,8 @@ public record Regroup(InstanceKey source) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return OperationScope.changing(ReplicaSelection.binlogReaders(known, source, "", source))
+    public OperationScope scope(Topology knownTopology) {
+        return OperationScope.changing(ReplicaSelection.binlogReaders(knownTopology, source, "", source))
                 .alsoProbing(namedServers());
     }
 
@@ -66,14 +66,14 @@ public record Regroup(InstanceKey source) implements Operation {
     PlanningResult plan(PlanContext planContext, MoveMethod moveMethod) {
         return planContext
                 .requireKnown(source)
-                .then(s -> chosen(planContext))
+                .then(sourceInstance -> chooseReplica(planContext))
                 .plan(chosen -> plan(chosen, planContext, moveMethod));
     }
 
-    private Checked<Instance> chosen(PlanContext planContext) {
+    private Checked<Instance> chooseReplica(PlanContext planContext) {
         if (planContext.replicasOf(source).isEmpty()) {
-            return Checked.refused(
-                    Refusal.of(RefusalCode.NOBODY, source + " has no replicas").because(Cause.NO_REPLICAS.of(source)));
+            return Checked.refused(Refusal.of(RefusalCode.NO_SUITABLE_SERVER, source + " has no replicas")
+                    .because(Cause.NO_REPLICAS.of(source)));
         }
         Optional<Instance> best = planContext
                 .policy()
@@ -82,7 +82,7 @@ public record Regroup(InstanceKey source) implements Operation {
                 .bestWithoutCatchUp();
         return best.map(Checked::of)
                 .orElseGet(() -> Checked.refused(Refusal.of(
-                                RefusalCode.NOBODY,
+                                RefusalCode.NO_SUITABLE_SERVER,
                                 "none of the replicas of " + source + " can be a source for the others")
                         .because(Cause.NO_CANDIDATE.of())));
     }
@@ -113,22 +113,22 @@ public record Regroup(InstanceKey source) implements Operation {
         if (isSourceAlive) {
             return Optional.empty();
         }
-        Optional<GtidSet> replicaReceived = received(replica.instance());
-        Optional<GtidSet> chosenReceived = received(Optional.of(chosen));
+        Optional<GtidSet> replicaReceived = receivedGtids(replica.instance());
+        Optional<GtidSet> chosenReceived = receivedGtids(Optional.of(chosen));
         return replicaReceived
                 .flatMap(replicaSet -> chosenReceived
                         .filter(chosenSet -> !chosenSet.contains(replicaSet))
                         .map(chosenSet -> replicaSet.subtract(chosenSet)))
-                .map(extra -> Refusal.of(
+                .map(extraGtids -> Refusal.of(
                         RefusalCode.WRONG_STATE,
-                        "it has " + Plurals.of(extra.count(), "transaction") + " that " + chosen.key() + " cannot get: "
-                                + extra.toLine()));
+                        "it has " + Plurals.of(extraGtids.count(), "transaction") + " that " + chosen.key()
+                                + " cannot get: " + extraGtids.toLine()));
     }
 
-    private static Optional<GtidSet> received(Optional<Instance> instance) {
+    private static Optional<GtidSet> receivedGtids(Optional<Instance> instance) {
         Optional<GtidSet> executed = instance.flatMap(i -> i.gtid().executed());
         Optional<GtidSet> retrieved = instance.flatMap(i -> Replica.of(i).value())
                 .flatMap(r -> r.channel().retrievedGtids());
-        return executed.map(e -> retrieved.map(e::union).orElse(e));
+        return executed.map(executedSet -> retrieved.map(executedSet::union).orElse(executedSet));
     }
 }

@@ -35,9 +35,9 @@ public record RegroupBinlogServers(InstanceKey source) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
+    public OperationScope scope(Topology knownTopology) {
         return OperationScope.changing(
-                        binlogServers(known).stream().map(Instance::key).toList())
+                        binlogServers(knownTopology).stream().map(Instance::key).toList())
                 .alsoProbing(namedServers());
     }
 
@@ -59,19 +59,19 @@ public record RegroupBinlogServers(InstanceKey source) implements Operation {
     public PlanningResult plan(PlanContext planContext) {
         List<Instance> servers = binlogServers(planContext.topology());
         if (servers.isEmpty()) {
-            return Refusal.of(RefusalCode.NOBODY, "no reachable binlog server replicates from " + source);
+            return Refusal.of(RefusalCode.NO_SUITABLE_SERVER, "no reachable binlog server replicates from " + source);
         }
-        InstanceKey first = servers.get(0).key();
-        MoveBatch moveBatch = new MoveBatch(planContext, first);
-        servers.stream().skip(1).forEach(other -> moveBatch.addRepoint(other.key(), first));
+        InstanceKey mostAdvanced = servers.get(0).key();
+        MoveBatch moveBatch = new MoveBatch(planContext, mostAdvanced);
+        servers.stream().skip(1).forEach(other -> moveBatch.addRepoint(other.key(), mostAdvanced));
         if (moveBatch.isEmpty()) {
-            return new PlanningResult.Ready(Plan.EMPTY, Prediction.UNCHANGED.withChosen(first));
+            return new PlanningResult.Ready(Plan.EMPTY, Prediction.UNCHANGED.withChosen(mostAdvanced));
         }
         return moveBatch
-                .toResult("Place the other binlog servers of " + source + " below " + first)
+                .toResult("Place the other binlog servers of " + source + " below " + mostAdvanced)
                 .fold(
                         ready -> new PlanningResult.Ready(
-                                ready.plan(), ready.prediction().withChosen(first)),
+                                ready.plan(), ready.prediction().withChosen(mostAdvanced)),
                         refusal -> refusal);
     }
 }

@@ -27,8 +27,8 @@ public record RegroupByMatching(InstanceKey source) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return new Regroup(source).scope(known);
+    public OperationScope scope(Topology knownTopology) {
+        return new Regroup(source).scope(knownTopology);
     }
 
     @Override

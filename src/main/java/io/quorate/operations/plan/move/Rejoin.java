@@ -79,47 +79,51 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
 
     /** Also probes the successor's replicas, because the replication account may be copied from one of them. */
     @Override
-    public OperationScope scope(Topology known) {
-        List<InstanceKey> probed = new ArrayList<>(List.of(below));
-        known.replicasOf(below).stream()
+    public OperationScope scope(Topology knownTopology) {
+        List<InstanceKey> serversToProbe = new ArrayList<>(List.of(below));
+        knownTopology.replicasOf(below).stream()
                 .map(Member::key)
                 .filter(key -> !key.equals(server))
-                .forEach(probed::add);
-        return OperationScope.changing(List.of(server)).alsoProbing(probed);
+                .forEach(serversToProbe::add);
+        return OperationScope.changing(List.of(server)).alsoProbing(serversToProbe);
     }
 
-    record Pair(Instance rejoining, Instance successor, Positioning positioning) {}
+    record RejoinServers(Instance rejoiningServer, Instance successor, Positioning positioning) {}
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
-        Checked<Pair> pair = planContext
+        Checked<RejoinServers> pair = planContext
                 .requireReachable(server)
                 .check(Replica::checkNotGroupSecondary)
                 .check(this::checkNotReplicating)
-                .then(rejoining -> planContext.requireReachable(below).then(successor -> pair(rejoining, successor)))
-                .check(p -> MoveChecks.checkNoCycle(planContext, server, below))
-                .check(p -> MoveChecks.checkDifferentGroup(p.rejoining(), p.successor()))
-                .check(p -> MoveChecks.checkCompatible(planContext, p.rejoining(), p.successor()))
-                .check(p -> MoveChecks.checkUniqueIdentity(planContext, p.rejoining(), p.successor()));
+                .then(rejoiningServer -> planContext
+                        .requireReachable(below)
+                        .then(successor -> requireCompatibleGtids(rejoiningServer, successor)))
+                .check(servers -> MoveChecks.checkNoCycle(planContext, server, below))
+                .check(servers -> MoveChecks.checkDifferentGroup(servers.rejoiningServer(), servers.successor()))
+                .check(servers ->
+                        MoveChecks.checkCompatible(planContext, servers.rejoiningServer(), servers.successor()))
+                .check(servers ->
+                        MoveChecks.checkUniqueIdentity(planContext, servers.rejoiningServer(), servers.successor()));
         return isCloned ? new CloneRejoin(this).plan(pair, planContext) : planWithoutClone(pair, planContext);
     }
 
-    private PlanningResult planWithoutClone(Checked<Pair> pair, PlanContext planContext) {
-        return pair.check(p -> ReusedGtidCheck.check(server, p.successor(), planContext))
+    private PlanningResult planWithoutClone(Checked<RejoinServers> pair, PlanContext planContext) {
+        return pair.check(servers -> ReusedGtidCheck.check(server, servers.successor(), planContext))
                 .check(Rejoin::checkNoErrantTransactions)
-                .check(Rejoin::checkNoUniqueRelayLogs)
+                .check(Rejoin::checkNoRelayLogLoss)
                 .check(Rejoin::checkNoGap)
                 .check(Rejoin::checkNotPurged)
-                .check(p -> checkAccountKnown(p, planContext))
-                .plan(p -> ready(p, planContext));
+                .check(servers -> checkAccountKnown(servers, planContext))
+                .plan(servers -> buildPlan(servers, planContext));
     }
 
     /**
      * Refuses a server that is already replicating. A server whose channel is stopped, detached or unable to connect
      * may rejoin.
      */
-    private Optional<Refusal> checkNotReplicating(Instance rejoining) {
-        return rejoining
+    private Optional<Refusal> checkNotReplicating(Instance rejoiningServer) {
+        return rejoiningServer
                 .channel()
                 .filter(ReplicationChannel::isReplicating)
                 .map(channel -> new Refusal(
@@ -128,44 +132,44 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                         "use relocate to move a running replica"));
     }
 
-    private static Checked<Pair> pair(Instance rejoining, Instance successor) {
-        if (rejoining.gtid().supportsOracleGtid() && successor.gtid().supportsOracleGtid()) {
-            return Checked.of(new Pair(rejoining, successor, Positioning.ORACLE_GTID));
+    private static Checked<RejoinServers> requireCompatibleGtids(Instance rejoiningServer, Instance successor) {
+        if (rejoiningServer.gtid().supportsOracleGtid() && successor.gtid().supportsOracleGtid()) {
+            return Checked.of(new RejoinServers(rejoiningServer, successor, Positioning.ORACLE_GTID));
         }
-        if (rejoining.version().isMariaDb() && successor.version().isMariaDb()) {
-            return Checked.of(new Pair(rejoining, successor, Positioning.MARIADB_GTID));
+        if (rejoiningServer.version().isMariaDb() && successor.version().isMariaDb()) {
+            return Checked.of(new RejoinServers(rejoiningServer, successor, Positioning.MARIADB_GTID));
         }
         return Checked.refused(new Refusal(
                 RefusalCode.NO_GTID,
-                rejoining.key() + " and " + successor.key() + " do not use compatible GTIDs",
+                rejoiningServer.key() + " and " + successor.key() + " do not use compatible GTIDs",
                 "their transactions cannot be compared; restore it from a backup"));
     }
 
-    private static Optional<Refusal> checkNoErrantTransactions(Pair pair) {
+    private static Optional<Refusal> checkNoErrantTransactions(RejoinServers pair) {
         Optional<GtidSet> successorExecuted = pair.successor().gtid().executed();
-        Optional<GtidSet> serverExecuted = pair.rejoining().gtid().executed();
+        Optional<GtidSet> serverExecuted = pair.rejoiningServer().gtid().executed();
         if (successorExecuted.isEmpty() || serverExecuted.isEmpty()) {
             return Optional.of(Refusal.of(
                     RefusalCode.NO_GTID,
-                    "the executed GTID sets of " + pair.rejoining().key() + " and "
+                    "the executed GTID sets of " + pair.rejoiningServer().key() + " and "
                             + pair.successor().key() + " are unknown"));
         }
         GtidSet missing = UnreplicatedTransactions.of(serverExecuted.get(), successorExecuted.get());
         if (missing.isEmpty()) {
             return Optional.empty();
         }
-        InstanceKey key = pair.rejoining().key();
+        InstanceKey key = pair.rejoiningServer().key();
         String errant = missing.toLine();
         if (pair.positioning() == Positioning.MARIADB_GTID) {
             return Optional.of(new Refusal(
-                    RefusalCode.OWN_TRANSACTIONS,
+                    RefusalCode.ERRANT_TRANSACTIONS,
                     key + " has executed up to " + errant + ", and the binary log of "
                             + pair.successor().key() + " does not show that it has these transactions too",
                     "keep it read-only, compare their binary logs (mariadb-binlog), and restore"
                             + " it from a backup"));
         }
         return Optional.of(new Refusal(
-                RefusalCode.OWN_TRANSACTIONS,
+                RefusalCode.ERRANT_TRANSACTIONS,
                 key + " has transactions that " + pair.successor().key() + " never had: " + errant,
                 "keep it read-only, and save them: quorate-client export-transactions " + ShellWord.of(key)
                         + " prints them as SQL; apply the ones you need to the primary, then rejoin the server with"
@@ -176,8 +180,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * Refuses if the relay logs of a delayed or broken replica hold transactions that the successor lacks. Changing the
      * source would discard the relay logs, which may be the only copy.
      */
-    private static Optional<Refusal> checkNoUniqueRelayLogs(Pair pair) {
-        return pair.rejoining()
+    private static Optional<Refusal> checkNoRelayLogLoss(RejoinServers pair) {
+        return pair.rejoiningServer()
                 .channel()
                 .filter(channel -> !channel.configuredDelay().isZero()
                         || channel.sqlError().isPresent())
@@ -188,32 +192,32 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                         .map(successorExecuted -> UnreplicatedTransactions.of(received, successorExecuted)))
                 .filter(missing -> !missing.isEmpty())
                 .map(missing -> new Refusal(
-                        RefusalCode.OWN_TRANSACTIONS,
-                        "the relay logs of " + pair.rejoining().key() + " hold transactions that "
+                        RefusalCode.ERRANT_TRANSACTIONS,
+                        "the relay logs of " + pair.rejoiningServer().key() + " hold transactions that "
                                 + pair.successor().key() + " lacks: " + missing.toLine(),
                         "save them with mysqlbinlog, then discard the relay logs with RESET REPLICA"));
     }
 
-    private static Optional<Refusal> checkNoGap(Pair pair) {
-        Instance rejoining = pair.rejoining();
+    private static Optional<Refusal> checkNoGap(RejoinServers pair) {
+        Instance rejoiningServer = pair.rejoiningServer();
         return pair.successor()
                 .gtid()
                 .executed()
-                .map(all -> MissingTransactions.skipped(rejoining, all))
+                .map(successorExecuted -> MissingTransactions.skipped(rejoiningServer, successorExecuted))
                 .filter(gap -> !gap.isEmpty())
                 .map(gap -> new Refusal(
                         RefusalCode.CANNOT_REPLICATE,
-                        rejoining.key() + " has skipped transactions of "
+                        rejoiningServer.key() + " has skipped transactions of "
                                 + pair.successor().key() + ", and its GTID position is past them: " + gap.toLine(),
                         "restore it from a backup, with a server_id that the cluster has never used"));
     }
 
-    private static Optional<Refusal> checkNotPurged(Pair pair) {
-        return pair.rejoining()
+    private static Optional<Refusal> checkNotPurged(RejoinServers pair) {
+        return pair.rejoiningServer()
                 .gtid()
                 .executed()
                 .flatMap(executed -> PurgedGtidCheck.check(
-                        pair.rejoining().key(),
+                        pair.rejoiningServer().key(),
                         executed,
                         pair.successor().key(),
                         pair.successor().gtid().purged()))
@@ -229,24 +233,24 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * Refuses if no replication account is available. A server that still has a channel also still has that channel's
      * account.
      */
-    private Optional<Refusal> checkAccountKnown(Pair pair, PlanContext planContext) {
-        boolean isKnown = !pair.rejoining().channels().isEmpty()
-                || pair.rejoining().replicationCredentialsAvailable()
+    private Optional<Refusal> checkAccountKnown(RejoinServers pair, PlanContext planContext) {
+        boolean isKnown = !pair.rejoiningServer().channels().isEmpty()
+                || pair.rejoiningServer().replicationCredentialsAvailable()
                 || accountSource(planContext)
                         .filter(sibling -> sibling.instance().replicationCredentialsAvailable())
                         .isPresent();
         return isKnown
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.NOBODY,
+                        RefusalCode.NO_SUITABLE_SERVER,
                         "the replication account for " + server
                                 + " is unknown: it cannot be read from any running replica of " + below,
                         "set ReplicationCredentialsQuery"));
     }
 
-    private PlanningResult ready(Pair pair, PlanContext planContext) {
+    private PlanningResult buildPlan(RejoinServers pair, PlanContext planContext) {
         Optional<Replica> accountSource = accountSource(planContext);
-        String channel = Replica.of(pair.rejoining())
+        String channel = Replica.of(pair.rejoiningServer())
                 .value()
                 .or(() -> accountSource)
                 .map(replica -> replica.channel().name())
@@ -262,7 +266,7 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * @param accountSource the replica to copy the replication account from; if empty, the server's own credentials are
      *     used
      */
-    List<Stage> stages(Pair pair, String channel, Optional<Replica> accountSource, PlanContext planContext) {
+    List<Stage> stages(RejoinServers pair, String channel, Optional<Replica> accountSource, PlanContext planContext) {
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.SetReadOnly(server, true, planContext.policy().useSuperReadOnly(), READ_ONLY_TIMEOUT, true));
         steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
@@ -274,13 +278,13 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         steps.add(new Step.AwaitSource(server, below, planContext.policy().replicaTimeout()));
         accountSource.ifPresent(sibling -> steps.add(new Step.CopyAccount(
                 server, channel, sibling.key(), sibling.channel().name())));
-        if (accountSource.isEmpty() && pair.rejoining().replicationCredentialsAvailable()) {
+        if (accountSource.isEmpty() && pair.rejoiningServer().replicationCredentialsAvailable()) {
             steps.add(new Step.Perform(server, new ServerAction.RenewAccount(channel, needsTlsOff(pair))));
         }
         if (pair.positioning() == Positioning.MARIADB_GTID) {
             steps.add(new Step.Perform(server, new ServerAction.SetSlavePosFromBinlog()));
         }
-        if (isCloned || pair.rejoining().semiSync().sourceEnabled()) {
+        if (isCloned || pair.rejoiningServer().semiSync().sourceEnabled()) {
             // With source-side semi-sync enabled, the applier would wait for acknowledgements that no replica sends. A
             // cloned server has restarted, so its current setting is unknown.
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
@@ -298,11 +302,11 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of(
                 "Place " + server + " below " + below, new ServerSteps(server, FailurePolicy.ABORT, steps, rollback)));
-        ServerAction compare = new ServerAction.CompareWithSource(
+        ServerAction completenessCheck = new ServerAction.CompareWithSource(
                 channel, below, planContext.policy().replicaTimeout());
         stages.add(Stage.of(
                 "Check that " + server + " receives all transactions",
-                ServerSteps.of(server, FailurePolicy.ABORT, new Step.Perform(server, compare))));
+                ServerSteps.of(server, FailurePolicy.ABORT, new Step.Perform(server, completenessCheck))));
         if (planContext.offlineModeServers().contains(server)) {
             // This is a separate stage, so that its failure does not run the rollback that stops replication.
             stages.add(Stage.of(
@@ -319,8 +323,8 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * Whether a new channel must disable TLS because the successor does not offer it. From MariaDB 11.4 on, a new
      * channel requires TLS by default. An existing channel keeps its configured TLS setting.
      */
-    private static boolean needsTlsOff(Pair pair) {
-        return pair.rejoining().channels().isEmpty()
+    private static boolean needsTlsOff(RejoinServers pair) {
+        return pair.rejoiningServer().channels().isEmpty()
                 && pair.successor()
                         .settings()
                         .value("have_ssl")
@@ -333,16 +337,16 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * {@code accountSource} is not tied to the primary role and stays enabled.
      */
     private static List<ScheduledEvents.Name> eventsToDisable(
-            Pair pair, Optional<Replica> accountSource, PlanContext planContext) {
+            RejoinServers pair, Optional<Replica> accountSource, PlanContext planContext) {
         if (!planContext.policy().movesEvents().test(pair.successor().key())
-                || pair.rejoining().events().access() != ScheduledEvents.Access.FULL) {
+                || pair.rejoiningServer().events().access() != ScheduledEvents.Access.FULL) {
             return List.of();
         }
-        Set<ScheduledEvents.Name> shared = accountSource
+        Set<ScheduledEvents.Name> runningOnSibling = accountSource
                 .map(sibling -> Set.copyOf(sibling.instance().events().running()))
                 .orElse(Set.of());
-        return pair.rejoining().events().withStatus(ScheduledEvents.Status.ENABLED).stream()
-                .filter(name -> !shared.contains(name))
+        return pair.rejoiningServer().events().withStatus(ScheduledEvents.Status.ENABLED).stream()
+                .filter(name -> !runningOnSibling.contains(name))
                 .toList();
     }
 
@@ -350,19 +354,20 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
      * Whether to enable replica-side semi-sync on the rejoining server, so that it takes the place of the semi-sync
      * replica that was promoted.
      */
-    private boolean becomesSemiSyncReplica(Pair pair, PlanContext planContext) {
-        SemiSync serverSemiSync = pair.rejoining().semiSync();
-        SemiSync source = pair.successor().semiSync();
-        boolean isExcluded = source.priority() > 0 && serverSemiSync.priority() == 0;
-        boolean isSurplus = planContext.policy().semiSync() == SemiSyncRule.EXACT && !source.isShortOfReplicas();
+    private boolean becomesSemiSyncReplica(RejoinServers pair, PlanContext planContext) {
+        SemiSync serverSemiSync = pair.rejoiningServer().semiSync();
+        SemiSync successorSemiSync = pair.successor().semiSync();
+        boolean isExcluded = successorSemiSync.priority() > 0 && serverSemiSync.priority() == 0;
+        boolean hasEnoughReplicas =
+                planContext.policy().semiSync() == SemiSyncRule.EXACT && !successorSemiSync.hasTooFewReplicas();
         // Never after a clone, which restarts the server and replaces its plugin table, so the probed semi-sync state
         // no longer applies.
         return !isCloned
-                && source.sourceEnabled()
+                && successorSemiSync.sourceEnabled()
                 && serverSemiSync.isAvailable()
                 && !serverSemiSync.replicaEnabled()
                 && !isExcluded
-                && !isSurplus;
+                && !hasEnoughReplicas;
     }
 
     /** Returns a running replica of the successor, whose replication account is therefore known to work. */
@@ -378,22 +383,23 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
                 .min(Comparator.comparing(replica -> !replica.instance().replicationCredentialsAvailable()));
     }
 
-    private List<String> risks(Pair pair, Optional<Replica> accountSource, PlanContext planContext) {
+    private List<String> risks(RejoinServers pair, Optional<Replica> accountSource, PlanContext planContext) {
         List<String> risks = new ArrayList<>();
-        if (!pair.rejoining().isReadOnly()) {
+        if (!pair.rejoiningServer().isReadOnly()) {
             risks.add(server + " is writable now; its writers will get errors");
         }
         if (pair.successor().isReadOnly()) {
             risks.add(below + " is read-only: it may not be the primary");
         }
-        if (accountSource.isEmpty() && !pair.rejoining().replicationCredentialsAvailable()) {
+        if (accountSource.isEmpty() && !pair.rejoiningServer().replicationCredentialsAvailable()) {
             risks.add(below + " has no running replica whose replication account could be used; " + server
                     + " needs its own account");
         }
-        List<ScheduledEvents.Name> running = pair.rejoining().events().running();
-        if (!running.isEmpty()
+        List<ScheduledEvents.Name> runningEvents =
+                pair.rejoiningServer().events().running();
+        if (!runningEvents.isEmpty()
                 && eventsToDisable(pair, accountSource, planContext).isEmpty()) {
-            risks.add("scheduled events " + running + " stay enabled on " + server
+            risks.add("scheduled events " + runningEvents + " stay enabled on " + server
                     + " and may write errant transactions");
         }
         int replicas = planContext.replicasOf(server).size();

@@ -31,8 +31,9 @@ public final class RelayLogLossCheck {
     }
 
     /** Returns the plan of an operation that keeps the replica's source, or a refusal if the plan would lose data. */
-    public static PlanningResult guard(Topology topology, Replica replica, List<Step> steps, PlanningResult plan) {
-        return deletingAction(replica, steps)
+    public static PlanningResult refuseIfDataLoss(
+            Topology topology, Replica replica, List<Step> steps, PlanningResult plan) {
+        return actionThatDeletesRelayLogs(replica, steps)
                 .<PlanningResult>flatMap(action -> check(topology, replica, replica.source(), action))
                 .orElse(plan);
     }
@@ -41,7 +42,7 @@ public final class RelayLogLossCheck {
      * Describes the first step that deletes the relay logs. While both threads are stopped, any {@code CHANGE
      * REPLICATION SOURCE} deletes them, and so does starting a thread on MariaDB with GTIDs.
      */
-    private static Optional<String> deletingAction(Replica replica, List<Step> steps) {
+    private static Optional<String> actionThatDeletesRelayLogs(Replica replica, List<Step> steps) {
         boolean isIoRunning = replica.channel().ioThread() != ThreadState.STOPPED;
         boolean isSqlRunning = replica.channel().sqlThread() != ThreadState.STOPPED;
         for (Step step : steps) {
@@ -73,31 +74,32 @@ public final class RelayLogLossCheck {
         if (executed.isEmpty() || retrieved.isEmpty() || !hasNoReachableUpstream(topology, replica.key())) {
             return Optional.empty();
         }
-        GtidSet onlyCopy = retrieved.get().subtract(executed.get());
+        GtidSet gtidsOnlyInRelayLogs = retrieved.get().subtract(executed.get());
         for (Member other : topology.members()) {
             if (other.isLastCheckValid() && !other.key().equals(replica.key())) {
-                onlyCopy = other.instance()
+                gtidsOnlyInRelayLogs = other.instance()
                         .flatMap(server -> server.key().equals(newSource)
-                                ? received(server)
+                                ? receivedGtids(server)
                                 : server.gtid().executed())
-                        .map(onlyCopy::subtract)
-                        .orElse(onlyCopy);
+                        .map(gtidsOnlyInRelayLogs::subtract)
+                        .orElse(gtidsOnlyInRelayLogs);
             }
         }
-        return onlyCopy.isEmpty()
+        return gtidsOnlyInRelayLogs.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Refusal(
-                        RefusalCode.OWN_TRANSACTIONS,
+                        RefusalCode.ERRANT_TRANSACTIONS,
                         action + replica.key() + " would delete its relay logs, which hold"
-                                + " transactions that no reachable server has applied: " + onlyCopy.toLine(),
+                                + " transactions that no reachable server has applied: "
+                                + gtidsOnlyInRelayLogs.toLine(),
                         remedy(replica)));
     }
 
     private static String remedy(Replica replica) {
-        String save = "save them with mysqlbinlog and run RESET REPLICA";
+        String saveAdvice = "save them with mysqlbinlog and run RESET REPLICA";
         boolean canApply = replica.positioning() != ReplicationChannel.Positioning.MARIADB_GTID
                 || replica.runningThreads().isPresent();
-        return canApply ? "let its SQL thread apply them first, or " + save : save;
+        return canApply ? "let its SQL thread apply them first, or " + saveAdvice : saveAdvice;
     }
 
     /**
@@ -113,7 +115,7 @@ public final class RelayLogLossCheck {
                         .noneMatch(member -> topology.isAncestor(member.key(), replica));
     }
 
-    private static Optional<GtidSet> received(Instance server) {
+    private static Optional<GtidSet> receivedGtids(Instance server) {
         Optional<GtidSet> retrieved = server.channel().flatMap(ReplicationChannel::retrievedGtids);
         return server.gtid()
                 .executed()

@@ -33,10 +33,10 @@ public record Relocate(InstanceKey replica, InstanceKey below) implements Operat
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return detour(known)
-                .map(detour -> detour.scope(known))
-                .orElseGet(() -> MoveMethods.scope(known, replica, below));
+    public OperationScope scope(Topology knownTopology) {
+        return detour(knownTopology)
+                .map(detour -> detour.scope(knownTopology))
+                .orElseGet(() -> MoveMethods.scope(knownTopology, replica, below));
     }
 
     /** Returns a detour only if no direct move is possible. */
@@ -56,26 +56,26 @@ public record Relocate(InstanceKey replica, InstanceKey below) implements Operat
     private PlanningResult planDirect(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .check(r -> Replica.checkNotGroupSecondary(r.instance()))
-                .then(r -> planContext
+                .check(probedReplica -> Replica.checkNotGroupSecondary(probedReplica.instance()))
+                .then(probedReplica -> planContext
                         .requireReachable(below)
-                        .check(d -> MoveChecks.checkDifferentGroup(r.instance(), d))
-                        .check(d -> MoveChecks.checkNoCycle(planContext, replica, below))
-                        .check(d -> MoveChecks.checkCompatible(planContext, r.instance(), d))
-                        .then(d -> chooseMethod(planContext, r)))
+                        .check(target -> MoveChecks.checkDifferentGroup(probedReplica.instance(), target))
+                        .check(target -> MoveChecks.checkNoCycle(planContext, replica, below))
+                        .check(target -> MoveChecks.checkCompatible(planContext, probedReplica.instance(), target))
+                        .then(target -> chooseMethod(planContext, probedReplica)))
                 .plan(operation -> operation.plan(planContext));
     }
 
-    private Checked<Operation> chooseMethod(PlanContext planContext, Replica r) {
+    private Checked<Operation> chooseMethod(PlanContext planContext, Replica probedReplica) {
         return MoveMethods.choose(planContext.topology(), replica, below)
                 .map(Checked::of)
-                .orElseGet(() -> Checked.refused(tooComplex(r)));
+                .orElseGet(() -> Checked.refused(noMethodRefusal(probedReplica)));
     }
 
-    private Refusal tooComplex(Replica r) {
+    private Refusal noMethodRefusal(Replica probedReplica) {
         return new Refusal(
-                        RefusalCode.TOO_COMPLEX,
-                        replica + " replicates by file and position from " + r.source() + ", and " + below
+                        RefusalCode.NO_MOVE_METHOD,
+                        replica + " replicates by file and position from " + probedReplica.source() + ", and " + below
                                 + " is neither its sibling nor its source's source: the matching binlog"
                                 + " coordinates are unknown",
                         "move it step by step, or run enable-gtid")

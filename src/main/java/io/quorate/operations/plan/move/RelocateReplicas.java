@@ -41,10 +41,10 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return isMoveUp(known)
-                ? new MoveReplicasUp(source, pattern).scope(known)
-                : OperationScope.changing(ReplicaSelection.replicas(known, source, pattern, below))
+    public OperationScope scope(Topology knownTopology) {
+        return isMoveUp(knownTopology)
+                ? new MoveReplicasUp(source, pattern).scope(knownTopology)
+                : OperationScope.changing(ReplicaSelection.replicas(knownTopology, source, pattern, below))
                         .alsoProbing(namedServers());
     }
 
@@ -62,8 +62,8 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
             return new MoveReplicasUp(source, pattern).plan(planContext);
         }
         return ReplicaSelection.validatePattern(pattern)
-                .then(p -> planContext.requireKnown(source))
-                .then(s -> planContext.requireReachable(below))
+                .then(validPattern -> planContext.requireKnown(source))
+                .then(sourceInstance -> planContext.requireReachable(below))
                 .plan(target -> plan(target, planContext));
     }
 
@@ -81,12 +81,12 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
         for (InstanceKey key : ReplicaSelection.replicas(planContext.topology(), source, pattern, below)) {
             Checked<Replica> replica = planContext.requireReplica(key);
             replica.refusal().ifPresent(refusal -> moveBatch.skip(key, refusal));
-            replica.value().ifPresent(r -> add(r, target, planContext, moveBatch));
+            replica.value().ifPresent(probedReplica -> addMove(probedReplica, target, planContext, moveBatch));
         }
         return moveBatch.toResult("Place replicas of " + source + " below " + below);
     }
 
-    private void add(Replica replica, Instance target, PlanContext planContext, MoveBatch moveBatch) {
+    private void addMove(Replica replica, Instance target, PlanContext planContext, MoveBatch moveBatch) {
         Optional<Operation> method = MoveMethods.choose(planContext.topology(), replica.key(), below);
         if (method.filter(Repoint.class::isInstance).isPresent()) {
             moveBatch.addRepoint(replica.key(), below);
@@ -98,7 +98,7 @@ public record RelocateReplicas(InstanceKey source, InstanceKey below, String pat
             moveBatch.skip(
                     replica.key(),
                     new Refusal(
-                                    RefusalCode.TOO_COMPLEX,
+                                    RefusalCode.NO_MOVE_METHOD,
                                     "it replicates by file and position",
                                     method.isPresent() && !needsUnreachableSource(method.get(), planContext)
                                             ? "relocate it separately, which stops replication on " + below

@@ -28,15 +28,17 @@ public record Rematch(InstanceKey replica) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
+    public OperationScope scope(Topology knownTopology) {
         return OperationScope.changing(namedServers())
-                .alsoProbing(known.sourceOf(replica).stream().map(Member::key).toList());
+                .alsoProbing(knownTopology.sourceOf(replica).stream()
+                        .map(Member::key)
+                        .toList());
     }
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .plan(r -> new Match(replica, r.source().reattached()).plan(planContext));
+                .plan(probedReplica -> new Match(replica, probedReplica.source().reattached()).plan(planContext));
     }
 }

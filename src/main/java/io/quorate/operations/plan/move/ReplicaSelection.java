@@ -22,28 +22,30 @@ final class ReplicaSelection {
      * Returns the direct replicas whose {@code host:port} matches the pattern; an empty pattern matches all. Group
      * Replication secondaries are excluded, because they follow the group's elected primary.
      */
-    static List<InstanceKey> replicas(Topology topology, InstanceKey source, String pattern, InstanceKey except) {
+    static List<InstanceKey> replicas(
+            Topology topology, InstanceKey source, String pattern, InstanceKey excludedServer) {
         Predicate<InstanceKey> matches = matcher(pattern);
         return topology.replicasOf(source).stream()
                 .filter(member -> !isGroupSecondary(member))
                 .map(Member::key)
-                .filter(key -> !key.equals(except))
+                .filter(key -> !key.equals(excludedServer))
                 .filter(matches)
                 .toList();
     }
 
     /** Like {@link #replicas}, but replaces each binlog server with its replicas, which read the same binary log. */
-    static List<InstanceKey> binlogReaders(Topology topology, InstanceKey source, String pattern, InstanceKey except) {
-        List<InstanceKey> all = new ArrayList<>();
+    static List<InstanceKey> binlogReaders(
+            Topology topology, InstanceKey source, String pattern, InstanceKey excludedServer) {
+        List<InstanceKey> readers = new ArrayList<>();
         topology.replicasOf(source).stream()
                 .filter(ReplicaSelection::isBinlogServer)
-                .forEach(server -> all.addAll(binlogReaders(topology, server.key(), pattern, except)));
-        replicas(topology, source, pattern, except).stream()
+                .forEach(server -> readers.addAll(binlogReaders(topology, server.key(), pattern, excludedServer)));
+        replicas(topology, source, pattern, excludedServer).stream()
                 .filter(key -> topology.member(key)
                         .filter(ReplicaSelection::isBinlogServer)
                         .isEmpty())
-                .forEach(all::add);
-        return all;
+                .forEach(readers::add);
+        return readers;
     }
 
     static boolean isBinlogServer(Member member) {
@@ -56,8 +58,8 @@ final class ReplicaSelection {
 
     private static Predicate<InstanceKey> matcher(String pattern) {
         try {
-            UserPattern compiled = UserPattern.compile(pattern);
-            return key -> compiled.isFoundIn(key.toString());
+            UserPattern compiledPattern = UserPattern.compile(pattern);
+            return key -> compiledPattern.isFoundIn(key.toString());
         } catch (PatternSyntaxException e) {
             return key -> false;
         }

@@ -49,9 +49,9 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
     }
 
     @Override
-    public OperationScope scope(Topology known) {
+    public OperationScope scope(Topology knownTopology) {
         List<InstanceKey> sources = new ArrayList<>(
-                known.sourceOf(replica).stream().map(m -> m.key()).toList());
+                knownTopology.sourceOf(replica).stream().map(m -> m.key()).toList());
         below.ifPresent(sources::add);
         return OperationScope.changing(List.of(replica)).alsoProbing(sources);
     }
@@ -60,21 +60,24 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .then(r -> check(r, below.orElse(r.source()), planContext))
-                .plan(pair -> ready(pair, planContext));
+                .then(probedReplica -> check(probedReplica, below.orElse(probedReplica.source()), planContext))
+                .plan(pair -> buildPlan(pair, planContext));
     }
 
-    record Pair(Replica replica, Instance source) {}
+    record ReplicaAndSource(Replica replica, Instance source) {}
 
-    static Checked<Pair> check(Replica replica, InstanceKey source, PlanContext planContext) {
+    static Checked<ReplicaAndSource> check(Replica replica, InstanceKey source, PlanContext planContext) {
         return Checked.of(replica)
-                .check(r -> Replica.checkNotGroupSecondary(r.instance()))
-                .check(r -> checkNotDetached(r, source))
-                .then(r -> planContext.requireKnown(source).map(instance -> new Pair(r, instance)))
-                .check(p -> MoveChecks.checkNoCycle(planContext, p.replica().key(), source))
-                .check(p -> MoveChecks.checkCompatible(planContext, p.replica().instance(), p.source()))
+                .check(probedReplica -> Replica.checkNotGroupSecondary(probedReplica.instance()))
+                .check(probedReplica -> checkNotDetached(probedReplica, source))
+                .then(probedReplica ->
+                        planContext.requireKnown(source).map(instance -> new ReplicaAndSource(probedReplica, instance)))
+                .check(pair ->
+                        MoveChecks.checkNoCycle(planContext, pair.replica().key(), source))
+                .check(pair ->
+                        MoveChecks.checkCompatible(planContext, pair.replica().instance(), pair.source()))
                 .check(Repoint::checkPosition)
-                .check(p -> RelayLogLossCheck.check(planContext.topology(), p.replica(), source));
+                .check(pair -> RelayLogLossCheck.check(planContext.topology(), pair.replica(), source));
     }
 
     private static Optional<Refusal> checkNotDetached(Replica replica, InstanceKey source) {
@@ -86,7 +89,7 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
                 : Optional.empty();
     }
 
-    private static Optional<Refusal> checkPosition(Pair pair) {
+    private static Optional<Refusal> checkPosition(ReplicaAndSource pair) {
         Replica replica = pair.replica();
         if (replica.channel().usesGtid()) {
             return MoveChecks.checkNotPurged(replica, pair.source());
@@ -109,7 +112,7 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
                 : Optional.empty();
     }
 
-    static PlanningResult ready(Pair pair, PlanContext planContext) {
+    static PlanningResult buildPlan(ReplicaAndSource pair, PlanContext planContext) {
         InstanceKey key = pair.replica().key();
         InstanceKey source = pair.source().key();
         return new PlanningResult.Ready(
@@ -117,45 +120,45 @@ public record Repoint(InstanceKey replica, Optional<InstanceKey> below) implemen
                 Prediction.of(key, source).withRisks(risks(pair, planContext)));
     }
 
-    static ServerSteps steps(Pair pair, PlanContext planContext, FailurePolicy failurePolicy) {
+    static ServerSteps steps(ReplicaAndSource pair, PlanContext planContext, FailurePolicy failurePolicy) {
         Replica replica = pair.replica();
         List<Step> steps = new ArrayList<>();
-        steps.add(replica.stop());
+        steps.add(replica.stopStep());
         if (replica.channel().usesGtid()) {
             steps.add(replica.changeSource(pair.source().key(), replica.positioning()));
         } else {
             steps.add(new Step.ReadPositions(replica.key()));
             steps.add(replica.changeSource(pair.source().key(), replica.executedPosition()));
         }
-        steps.addAll(replica.restart());
-        if (isReachable(pair, planContext)) {
-            GtidMove.verifyStep(replica, planContext.policy()).ifPresent(steps::add);
+        steps.addAll(replica.restartSteps());
+        if (isSourceReachable(pair, planContext)) {
+            GtidMove.verificationStep(replica, planContext.policy()).ifPresent(steps::add);
         }
         return new ServerSteps(replica.key(), failurePolicy, steps, PositionMove.rollback(replica));
     }
 
-    private static boolean isReachable(Pair pair, PlanContext planContext) {
+    private static boolean isSourceReachable(ReplicaAndSource pair, PlanContext planContext) {
         return planContext
                 .member(pair.source().key())
                 .map(m -> m.isLastCheckValid())
                 .orElse(false);
     }
 
-    static List<String> risks(Pair pair, PlanContext planContext) {
+    static List<String> risks(ReplicaAndSource pair, PlanContext planContext) {
         List<String> risks = new ArrayList<>();
         Replica replica = pair.replica();
-        boolean isNew = !replica.source().equals(pair.source().key());
-        if (isNew && !replica.channel().usesGtid()) {
+        boolean isNewSource = !replica.source().equals(pair.source().key());
+        if (isNewSource && !replica.channel().usesGtid()) {
             risks.add(replica.key() + " continues at the same file and position, which is correct only if "
                     + pair.source().key() + " has the same binary log as " + replica.source());
         }
-        if (!isReachable(pair, planContext)) {
+        if (!isSourceReachable(pair, planContext)) {
             risks.add(
                     pair.source().key() + " is unreachable: " + replica.key() + " will not replicate until it is back");
         }
         risks.addAll(Risks.ofStoppedThreads(replica));
         risks.addAll(Risks.ofVersions(replica.instance(), pair.source()));
-        if (isNew && replica.channel().usesGtid()) {
+        if (isNewSource && replica.channel().usesGtid()) {
             risks.addAll(Risks.ofErrantSource(replica.instance(), pair.source()));
         }
         return risks;

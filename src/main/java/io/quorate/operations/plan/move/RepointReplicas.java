@@ -32,16 +32,16 @@ public record RepointReplicas(InstanceKey source, InstanceKey below, String patt
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return OperationScope.changing(ReplicaSelection.replicas(known, source, pattern, below))
+    public OperationScope scope(Topology knownTopology) {
+        return OperationScope.changing(ReplicaSelection.replicas(knownTopology, source, pattern, below))
                 .alsoProbing(namedServers());
     }
 
     @Override
     public PlanningResult plan(PlanContext planContext) {
         return ReplicaSelection.validatePattern(pattern)
-                .then(p -> planContext.requireKnown(source))
-                .plan(s -> {
+                .then(validPattern -> planContext.requireKnown(source))
+                .plan(sourceInstance -> {
                     MoveBatch moveBatch = new MoveBatch(planContext, below);
                     ReplicaSelection.replicas(planContext.topology(), source, pattern, below)
                             .forEach(replica -> moveBatch.addRepoint(replica, below));

@@ -19,11 +19,12 @@ final class ReusedGtidCheck {
     static Optional<Refusal> check(InstanceKey server, Instance successor, PlanContext planContext) {
         return planContext
                 .member(server)
-                .flatMap(member -> LostTransactions.reusedByReplaced(member, successor, planContext.failedAt()))
-                .map(reused -> new Refusal(
-                        RefusalCode.OWN_TRANSACTIONS,
+                .flatMap(member ->
+                        LostTransactions.gtidsReusedByFormerPrimary(member, successor, planContext.failedAt()))
+                .map(reusedGtids -> new Refusal(
+                        RefusalCode.ERRANT_TRANSACTIONS,
                         server + " lost transactions in a restart and gave their GTIDs to new ones, which "
-                                + successor.key() + " never had: " + reused.toLine(),
+                                + successor.key() + " never had: " + reusedGtids.toLine(),
                         "keep it read-only and save them from its binary log. Then rejoin it with --clone, which deletes"
                                 + " all its data, or restore it from a backup and remove its tag "
                                 + LostTransactions.REUSED_TAG));

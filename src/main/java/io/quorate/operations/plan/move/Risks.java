@@ -17,16 +17,16 @@ final class Risks {
     /** Warns about stopped threads. Changing the source clears the last error, so the warning quotes it. */
     static List<String> ofStoppedThreads(Replica replica) {
         ReplicationChannel channel = replica.channel();
-        Optional<String> stopped = replica.runningThreads().isEmpty()
+        Optional<String> stoppedWarning = replica.runningThreads().isEmpty()
                 ? Optional.of(replica.key() + " is stopped and stays stopped")
                 : Optional.empty();
         boolean hasFailed =
                 !channel.sqlThread().isRunning() && channel.sqlError().isPresent();
-        Optional<String> failed = hasFailed
+        Optional<String> errorWarning = hasFailed
                 ? Optional.of("the SQL thread of " + replica.key() + " has stopped with error " + channel.sqlError()
                         + "; it stays stopped, and the server will not show this error any more")
                 : Optional.empty();
-        return Stream.concat(stopped.stream(), failed.stream()).toList();
+        return Stream.concat(stoppedWarning.stream(), errorWarning.stream()).toList();
     }
 
     /**

@@ -28,10 +28,11 @@ public record TakeSiblings(InstanceKey replica) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        return known.sourceOf(replica)
+    public OperationScope scope(Topology knownTopology) {
+        return knownTopology
+                .sourceOf(replica)
                 .map(Member::key)
-                .map(source -> new RelocateReplicas(source, replica, "").scope(known))
+                .map(source -> new RelocateReplicas(source, replica, "").scope(knownTopology))
                 .orElseGet(() -> OperationScope.changing(namedServers()));
     }
 
@@ -39,6 +40,6 @@ public record TakeSiblings(InstanceKey replica) implements Operation {
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .plan(r -> new RelocateReplicas(r.source(), replica, "").plan(planContext));
+                .plan(probedReplica -> new RelocateReplicas(probedReplica.source(), replica, "").plan(planContext));
     }
 }

@@ -46,13 +46,13 @@ public record TakeSource(InstanceKey replica) implements Operation {
     }
 
     @Override
-    public OperationScope scope(Topology known) {
-        List<InstanceKey> changed = new ArrayList<>(namedServers());
-        Optional<InstanceKey> source = known.sourceOf(replica).map(Member::key);
-        source.ifPresent(changed::add);
-        List<InstanceKey> probed = new ArrayList<>(changed);
-        source.flatMap(known::sourceOf).map(Member::key).ifPresent(probed::add);
-        return OperationScope.changing(changed).alsoProbing(probed);
+    public OperationScope scope(Topology knownTopology) {
+        List<InstanceKey> serversToChange = new ArrayList<>(namedServers());
+        Optional<InstanceKey> source = knownTopology.sourceOf(replica).map(Member::key);
+        source.ifPresent(serversToChange::add);
+        List<InstanceKey> serversToProbe = new ArrayList<>(serversToChange);
+        source.flatMap(knownTopology::sourceOf).map(Member::key).ifPresent(serversToProbe::add);
+        return OperationScope.changing(serversToChange).alsoProbing(serversToProbe);
     }
 
     @Override
@@ -66,22 +66,25 @@ public record TakeSource(InstanceKey replica) implements Operation {
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReplica(replica)
-                .check(r -> Replica.checkNotGroupSecondary(r.instance()))
-                .then(r -> MoveUp.source(r, planContext)
-                        .then(source ->
-                                planContext.requireReachable(source.source()).map(g -> new Chain(r, source, g))))
+                .check(probedReplica -> Replica.checkNotGroupSecondary(probedReplica.instance()))
+                .then(probedReplica -> MoveUp.requireIntermediateSource(probedReplica, planContext)
+                        .then(source -> planContext
+                                .requireReachable(source.source())
+                                .map(grandparent -> new Chain(probedReplica, source, grandparent))))
                 .check(TakeSource::checkNotCoPrimaries)
                 .check(chain ->
                         MoveChecks.checkCompatible(planContext, chain.replica().instance(), chain.grandparent()))
                 .check(chain -> MoveChecks.checkCompatible(
                         planContext, chain.source().instance(), chain.replica().instance()))
-                .plan(chain -> isByGtid(chain) ? byGtid(chain, planContext) : byPosition(chain, planContext));
+                .plan(chain -> isByGtid(chain)
+                        ? planByGtid(chain, planContext)
+                        : checkAndPlanByCoordinates(chain, planContext));
     }
 
     private static Optional<Refusal> checkNotCoPrimaries(Chain chain) {
         return chain.source().source().equals(chain.replica().key())
                 ? Optional.of(Refusal.of(
-                                RefusalCode.RING,
+                                RefusalCode.REPLICATION_CYCLE,
                                 chain.replica().key() + " and " + chain.source().key() + " replicate from each other")
                         .because(Cause.SOURCE_IS_CO_PRIMARY.of(chain.source().key())))
                 : Optional.empty();
@@ -92,69 +95,73 @@ public record TakeSource(InstanceKey replica) implements Operation {
                 && GtidMove.isPossible(chain.source(), chain.replica().instance());
     }
 
-    private PlanningResult byGtid(Chain chain, PlanContext planContext) {
+    private PlanningResult planByGtid(Chain chain, PlanContext planContext) {
         return Checked.of(chain)
-                .check(x -> MoveChecks.checkNotPurged(chain.replica(), chain.grandparent()))
-                .check(x -> MoveChecks.checkNotPurged(
+                .check(unused -> MoveChecks.checkNotPurged(chain.replica(), chain.grandparent()))
+                .check(unused -> MoveChecks.checkNotPurged(
                         chain.source(), chain.replica().instance()))
-                .plan(x -> ready(
+                .plan(unused -> withPrediction(
                         chain,
                         Plan.of(
-                                stage(chain.replica(), chain.grandparent().key(), planContext),
-                                stage(chain.source(), chain.replica().key(), planContext))));
+                                gtidMoveStage(
+                                        chain.replica(), chain.grandparent().key(), planContext),
+                                gtidMoveStage(chain.source(), chain.replica().key(), planContext))));
     }
 
-    private static Stage stage(Replica replica, InstanceKey target, PlanContext planContext) {
+    private static Stage gtidMoveStage(Replica replica, InstanceKey target, PlanContext planContext) {
         return Stage.of(
                 "Place " + replica.key() + " below " + target,
                 GtidMove.steps(replica, target, replica.positioning(), planContext.policy(), FailurePolicy.ABORT));
     }
 
-    private PlanningResult byPosition(Chain chain, PlanContext planContext) {
+    private PlanningResult checkAndPlanByCoordinates(Chain chain, PlanContext planContext) {
         return Checked.of(chain)
-                .check(x -> MoveChecks.checkKeepsGtid(
+                .check(unused -> MoveChecks.checkKeepsGtid(
                         chain.replica(), chain.grandparent().key()))
-                .check(x -> MoveChecks.checkKeepsGtid(chain.source(), replica))
-                .check(x -> MoveChecks.checkReplicatingWithinLag(chain.replica(), planContext))
-                .plan(x -> ready(chain, planByCoordinates(chain, planContext)));
+                .check(unused -> MoveChecks.checkKeepsGtid(chain.source(), replica))
+                .check(unused -> MoveChecks.checkReplicatingWithinLag(chain.replica(), planContext))
+                .plan(unused -> withPrediction(chain, planByCoordinates(chain, planContext)));
     }
 
     private Plan planByCoordinates(Chain chain, PlanContext planContext) {
-        Replica r = chain.replica();
+        Replica probedReplica = chain.replica();
         Replica source = chain.source();
         InstanceKey grandparent = chain.grandparent().key();
-        List<Step> catchUp =
-                new ArrayList<>(PositionMove.runUntil(r, new Position.EndOfLog(source.key()), planContext.policy()));
-        catchUp.add(new Step.ReadLogEnd(replica));
-        List<Step> repointSource =
+        List<Step> catchUpSteps = new ArrayList<>(
+                PositionMove.runUntil(probedReplica, new Position.EndOfLog(source.key()), planContext.policy()));
+        catchUpSteps.add(new Step.ReadLogEnd(replica));
+        List<Step> repointSourceSteps =
                 PositionMove.changeSource(source, replica, new Position.EndOfLog(replica), planContext.policy());
         return Plan.of(
                         Stage.of(
                                 "Stop replication on both servers",
                                 PositionMove.stopAndReadLogEnd(source),
-                                ServerSteps.of(replica, FailurePolicy.ABORT, r.stop())),
+                                ServerSteps.of(replica, FailurePolicy.ABORT, probedReplica.stopStep())),
                         Stage.of(
                                 "Let " + replica + " catch up with " + source.key(),
-                                new ServerSteps(replica, FailurePolicy.ABORT, catchUp)),
+                                new ServerSteps(replica, FailurePolicy.ABORT, catchUpSteps)),
                         Stage.of(
                                 "Place " + replica + " below " + grandparent,
                                 new ServerSteps(
                                         replica,
                                         FailurePolicy.ABORT,
                                         PositionMove.changeSource(
-                                                r, grandparent, source.executedPosition(), planContext.policy()),
-                                        PositionMove.rollback(r))),
+                                                probedReplica,
+                                                grandparent,
+                                                source.executedPosition(),
+                                                planContext.policy()),
+                                        PositionMove.rollback(probedReplica))),
                         Stage.of(
                                 "Place " + source.key() + " below " + replica,
                                 new ServerSteps(
                                         source.key(),
                                         FailurePolicy.ABORT,
-                                        repointSource,
+                                        repointSourceSteps,
                                         PositionMove.rollback(source))))
-                .finallySteps(PositionMove.restartSteps(r, source));
+                .finallySteps(PositionMove.restartSteps(probedReplica, source));
     }
 
-    private PlanningResult ready(Chain chain, Plan plan) {
+    private PlanningResult withPrediction(Chain chain, Plan plan) {
         return new PlanningResult.Ready(
                 plan,
                 Prediction.of(replica, chain.grandparent().key())

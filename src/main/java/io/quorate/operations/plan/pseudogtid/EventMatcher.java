@@ -30,7 +30,7 @@ public final class EventMatcher {
             "start_encryption",
             "annotate_rows");
 
-    private static final Pattern VERSION_OF_TYPE = Pattern.compile("(_compressed)?(_v\\d)?$");
+    private static final Pattern TYPE_VERSION_SUFFIX = Pattern.compile("(_compressed)?(_v\\d)?$");
     private static final Pattern XID = Pattern.compile("\\s*/\\* xid=\\d+ \\*/$");
     private static final Pattern TABLE_ID = Pattern.compile("^table_id: \\d+");
     /** From MySQL 9 on, row events carry a flag for foreign keys that are handled in the SQL layer. */
@@ -62,10 +62,10 @@ public final class EventMatcher {
         return skipTexts.stream().anyMatch(event.text()::contains);
     }
 
-    boolean matches(LoggedEvent one, LoggedEvent other) {
-        return one.serverId() == other.serverId()
-                && normalizedType(one).equals(normalizedType(other))
-                && normalizedText(one).equals(normalizedText(other));
+    boolean matches(LoggedEvent first, LoggedEvent second) {
+        return first.serverId() == second.serverId()
+                && normalizedType(first).equals(normalizedType(second))
+                && normalizedText(first).equals(normalizedText(second));
     }
 
     /**
@@ -73,8 +73,9 @@ public final class EventMatcher {
      * an Xid event for some storage engines and a Query event for others.
      */
     private static String normalizedType(LoggedEvent event) {
-        String type =
-                VERSION_OF_TYPE.matcher(event.type().toLowerCase(Locale.ROOT)).replaceFirst("");
+        String type = TYPE_VERSION_SUFFIX
+                .matcher(event.type().toLowerCase(Locale.ROOT))
+                .replaceFirst("");
         return type.equals("xid") ? "query" : type;
     }
 

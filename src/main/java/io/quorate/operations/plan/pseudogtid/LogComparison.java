@@ -30,17 +30,17 @@ public final class LogComparison {
     }
 
     /** The coordinates of one event in both logs. */
-    public record Pair(BinlogCoordinates replicaSide, BinlogCoordinates targetSide) {}
+    public record MatchedCoordinates(BinlogCoordinates replicaCoordinates, BinlogCoordinates targetCoordinates) {}
 
     private final EventMatcher matcher;
-    private final Deque<LoggedEvent> replicaSide = new ArrayDeque<>();
-    private final Deque<LoggedEvent> targetSide = new ArrayDeque<>();
+    private final Deque<LoggedEvent> replicaEvents = new ArrayDeque<>();
+    private final Deque<LoggedEvent> targetEvents = new ArrayDeque<>();
     private final Deque<LoggedEvent> skippedReplicaEvents = new ArrayDeque<>();
     private boolean hasReplicaLogEnded;
     private boolean isInsideTransaction;
     private long matchedCount;
     private Optional<BinlogCoordinates> targetEnd = Optional.empty();
-    private Optional<Pair> lastMatch = Optional.empty();
+    private Optional<MatchedCoordinates> lastMatch = Optional.empty();
     private Optional<String> difference = Optional.empty();
     private Optional<BinlogCoordinates> coordinates = Optional.empty();
 
@@ -50,7 +50,7 @@ public final class LogComparison {
 
     /** The events must not extend past the replica's executed position. */
     public void addReplicaEvents(List<LoggedEvent> events) {
-        replicaSide.addAll(events);
+        replicaEvents.addAll(events);
     }
 
     /** Signals that the replica has executed no further events. */
@@ -59,7 +59,7 @@ public final class LogComparison {
     }
 
     public void addTargetEvents(List<LoggedEvent> events) {
-        targetSide.addAll(events);
+        targetEvents.addAll(events);
         targetEnd = Optional.empty();
     }
 
@@ -71,25 +71,25 @@ public final class LogComparison {
     /** Compares the events that have been added so far. */
     public State advance() {
         while (difference.isEmpty() && coordinates.isEmpty()) {
-            dropIgnoredEvents(replicaSide, skippedReplicaEvents);
-            if (replicaSide.isEmpty()) {
+            dropIgnoredEvents(replicaEvents, skippedReplicaEvents);
+            if (replicaEvents.isEmpty()) {
                 return hasReplicaLogEnded ? conclude() : State.NEEDS_REPLICA_EVENTS;
             }
-            dropIgnoredEvents(targetSide, new ArrayDeque<>());
-            if (targetSide.isEmpty()) {
+            dropIgnoredEvents(targetEvents, new ArrayDeque<>());
+            if (targetEvents.isEmpty()) {
                 return State.NEEDS_TARGET_EVENTS;
             }
-            compare(replicaSide.remove(), targetSide.remove());
+            compare(replicaEvents.remove(), targetEvents.remove());
         }
         return coordinates.isPresent() ? State.FOUND : State.DIFFERENT;
     }
 
     private void dropIgnoredEvents(Deque<LoggedEvent> events, Deque<LoggedEvent> skipped) {
         while (!events.isEmpty()) {
-            LoggedEvent head = events.element();
-            if (matcher.isSkipped(head)) {
-                skipped.add(head);
-            } else if (!matcher.isHousekeeping(head)) {
+            LoggedEvent nextEvent = events.element();
+            if (matcher.isSkipped(nextEvent)) {
+                skipped.add(nextEvent);
+            } else if (!matcher.isHousekeeping(nextEvent)) {
                 return;
             }
             events.remove();
@@ -104,7 +104,7 @@ public final class LogComparison {
         }
         matchedCount++;
         skippedReplicaEvents.clear();
-        lastMatch = Optional.of(new Pair(replicaEvent.coordinates(), targetEvent.coordinates()));
+        lastMatch = Optional.of(new MatchedCoordinates(replicaEvent.coordinates(), targetEvent.coordinates()));
         if (EventMatcher.beginsTransaction(replicaEvent)) {
             isInsideTransaction = true;
         } else if (EventMatcher.endsTransaction(replicaEvent)) {
@@ -122,7 +122,7 @@ public final class LogComparison {
             return State.DIFFERENT;
         }
         skipSameEventsOnTarget();
-        coordinates = Optional.ofNullable(targetSide.peek())
+        coordinates = Optional.ofNullable(targetEvents.peek())
                 .map(LoggedEvent::coordinates)
                 .or(() -> targetEnd);
         return coordinates.isPresent() ? State.FOUND : State.NEEDS_TARGET_EVENTS;
@@ -134,20 +134,20 @@ public final class LogComparison {
      */
     private void skipSameEventsOnTarget() {
         while (!skippedReplicaEvents.isEmpty()) {
-            List<LoggedEvent> housekeeping = new ArrayList<>();
-            while (!targetSide.isEmpty() && matcher.isHousekeeping(targetSide.element())) {
-                housekeeping.add(targetSide.remove());
+            List<LoggedEvent> housekeepingEvents = new ArrayList<>();
+            while (!targetEvents.isEmpty() && matcher.isHousekeeping(targetEvents.element())) {
+                housekeepingEvents.add(targetEvents.remove());
             }
-            boolean isSame =
-                    !targetSide.isEmpty() && matcher.matches(skippedReplicaEvents.element(), targetSide.element());
-            if (!isSame) {
-                for (int i = housekeeping.size() - 1; i >= 0; i--) {
-                    targetSide.addFirst(housekeeping.get(i));
+            boolean isSameEvent =
+                    !targetEvents.isEmpty() && matcher.matches(skippedReplicaEvents.element(), targetEvents.element());
+            if (!isSameEvent) {
+                for (int i = housekeepingEvents.size() - 1; i >= 0; i--) {
+                    targetEvents.addFirst(housekeepingEvents.get(i));
                 }
                 return;
             }
             skippedReplicaEvents.remove();
-            targetSide.remove();
+            targetEvents.remove();
         }
     }
 
@@ -166,12 +166,12 @@ public final class LogComparison {
     }
 
     /** The last matched event, from which a later comparison can resume; empty before the first match. */
-    public Optional<Pair> lastMatch() {
+    public Optional<MatchedCoordinates> lastMatch() {
         return lastMatch;
     }
 
     /** The next replica event, for which no target event has been added yet. */
     public Optional<LoggedEvent> pendingReplicaEvent() {
-        return Optional.ofNullable(replicaSide.peek());
+        return Optional.ofNullable(replicaEvents.peek());
     }
 }

@@ -12,12 +12,12 @@ import io.quorate.model.BinlogCoordinates;
  */
 public record LoggedEvent(BinlogCoordinates coordinates, String type, long serverId, String text, long endPosition) {
 
-    private static final int MAX_SHOWN_LENGTH = 160;
+    private static final int MAX_DISPLAY_LENGTH = 160;
 
     /** For example, {@code bin.000003:120 Query 'BEGIN' of server 7}. */
     @Override
     public String toString() {
-        String shown = text.length() > MAX_SHOWN_LENGTH ? text.substring(0, MAX_SHOWN_LENGTH) + "…" : text;
-        return coordinates + " " + type + " '" + shown + "' of server " + serverId;
+        String displayText = text.length() > MAX_DISPLAY_LENGTH ? text.substring(0, MAX_DISPLAY_LENGTH) + "…" : text;
+        return coordinates + " " + type + " '" + displayText + "' of server " + serverId;
     }
 }

@@ -35,8 +35,8 @@ public record PseudoGtidPattern(Predicate<String> isEntry, String monotonicHint,
 
     /** Returns the part of the entry that determines its order; empty if entries are not ordered. */
     public Optional<String> sortKey(String text) {
-        int at = monotonicHint.isEmpty() ? -1 : text.indexOf(monotonicHint);
-        return at < 0 ? Optional.empty() : Optional.of(text.substring(at));
+        int hintIndex = monotonicHint.isEmpty() ? -1 : text.indexOf(monotonicHint);
+        return hintIndex < 0 ? Optional.empty() : Optional.of(text.substring(hintIndex));
     }
 
     /**

@@ -23,17 +23,18 @@ final class BinaryLogChecks {
 
     /** Refuses a file that has a different base name or is newer than the current binary log. */
     static Optional<Refusal> checkFileExists(Instance instance, String file) {
-        String current = instance.binaryLog().coordinates().file();
-        boolean hasSameBase = base(file).equals(base(current));
-        boolean exists = BinlogCoordinates.binary(file, 0).compareTo(BinlogCoordinates.binary(current, 0)) <= 0;
-        return hasSameBase && exists
+        String currentFile = instance.binaryLog().coordinates().file();
+        boolean hasSameBaseName = baseName(file).equals(baseName(currentFile));
+        boolean exists = BinlogCoordinates.binary(file, 0).compareTo(BinlogCoordinates.binary(currentFile, 0)) <= 0;
+        return hasSameBaseName && exists
                 ? Optional.empty()
                 : Optional.of(Refusal.of(
                         RefusalCode.BAD_ARGUMENT,
-                        "'" + file + "' is not a binary log of " + instance.key() + ", whose current binary log is " + current));
+                        "'" + file + "' is not a binary log of " + instance.key() + ", whose current binary log is "
+                                + currentFile));
     }
 
-    private static String base(String file) {
+    private static String baseName(String file) {
         return file.substring(0, Math.max(0, file.lastIndexOf('.')));
     }
 

@@ -45,7 +45,8 @@ public record DelayReplication(InstanceKey key, Duration delay) implements Opera
     public PlanningResult plan(PlanContext planContext) {
         if (delay.isNegative()) {
             return PlanningResult.Refusal.of(
-                            RefusalCode.BAD_ARGUMENT, "The delay must not be negative, but is " + delay.toSeconds() + " s")
+                            RefusalCode.BAD_ARGUMENT,
+                            "The delay must not be negative, but is " + delay.toSeconds() + " s")
                     .because(Cause.NEGATIVE_DELAY.of(delay.toSeconds()));
         }
         return planContext.requireReplica(key).plan(replica -> planDelay(replica, planContext));
@@ -55,20 +56,21 @@ public record DelayReplication(InstanceKey key, Duration delay) implements Opera
         if (replica.channel().configuredDelay().equals(delay)) {
             return SingleServerPlans.noChange();
         }
-        Optional<Threads> stopped = toStop(replica);
+        Optional<Threads> stoppedThreads = threadsToStop(replica);
         String channel = replica.channel().name();
         List<Step> steps = new ArrayList<>();
-        stopped.ifPresent(threads -> steps.add(new Step.StopReplication(key, channel, threads)));
+        stoppedThreads.ifPresent(threads -> steps.add(new Step.StopReplication(key, channel, threads)));
         steps.add(new Step.Perform(key, new ServerAction.SetDelay(channel, delay)));
-        List<Step> restart = stopped.map(threads -> List.<Step>of(new Step.StartReplication(key, channel, threads)))
+        List<Step> restartSteps = stoppedThreads
+                .map(threads -> List.<Step>of(new Step.StartReplication(key, channel, threads)))
                 .orElse(List.of());
-        steps.addAll(restart);
-        PlanningResult plan = SingleServerPlans.ready("Delay replication on " + key, key, steps, restart);
-        return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);
+        steps.addAll(restartSteps);
+        PlanningResult plan = SingleServerPlans.ready("Delay replication on " + key, key, steps, restartSteps);
+        return RelayLogLossCheck.refuseIfDataLoss(planContext.topology(), replica, steps, plan);
     }
 
     /** Changing the delay requires a stopped SQL thread on MySQL, and both threads stopped on MariaDB. */
-    private static Optional<Threads> toStop(Replica replica) {
+    private static Optional<Threads> threadsToStop(Replica replica) {
         if (replica.instance().version().isMariaDb()) {
             return replica.runningThreads();
         }

@@ -45,7 +45,8 @@ public record FlushLogs(InstanceKey key, int times) implements Operation {
     public PlanningResult plan(PlanContext planContext) {
         if (times < 0 || times > MAX_FLUSHES) {
             return PlanningResult.Refusal.of(
-                    RefusalCode.BAD_ARGUMENT, "Cannot flush the binary logs " + times + " times: the count must be between 0 and " + MAX_FLUSHES);
+                    RefusalCode.BAD_ARGUMENT,
+                    "Cannot flush the binary logs " + times + " times: the count must be between 0 and " + MAX_FLUSHES);
         }
         return planContext
                 .requireReachable(key)

@@ -48,14 +48,15 @@ public record FlushLogsUntil(InstanceKey key, String file) implements Operation 
     private PlanningResult flush(Instance instance, PlanContext planContext) {
         BinlogCoordinates current = instance.binaryLog().coordinates();
         BinlogCoordinates target = BinlogCoordinates.binary(file, current.position());
-        boolean isCurrentOrLater = target.equals(current) || target.follows(current);
-        long times = target.number() - current.number();
-        if (!isCurrentOrLater || times > Integer.MAX_VALUE) {
+        boolean isCurrentOrLater = target.equals(current) || target.isAfter(current);
+        long flushCount = target.fileNumber() - current.fileNumber();
+        if (!isCurrentOrLater || flushCount > Integer.MAX_VALUE) {
             return PlanningResult.Refusal.of(
                             RefusalCode.BAD_ARGUMENT,
-                            "'" + file + "' is not a later binary log of " + key + ", whose current binary log is " + current.file())
+                            "'" + file + "' is not a later binary log of " + key + ", whose current binary log is "
+                                    + current.file())
                     .because(Cause.EARLIER_BINARY_LOG.of(file));
         }
-        return new FlushLogs(key, (int) times).plan(planContext);
+        return new FlushLogs(key, (int) flushCount).plan(planContext);
     }
 }

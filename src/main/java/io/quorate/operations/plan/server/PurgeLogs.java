@@ -42,16 +42,18 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
     }
 
     @Override
-    public OperationScope scope(Topology known) {
+    public OperationScope scope(Topology knownTopology) {
         return OperationScope.changing(namedServers())
-                .alsoProbing(readers(known, key).stream().map(Member::key).toList());
+                .alsoProbing(replicasIncludingDetached(knownTopology, key).stream()
+                        .map(Member::key)
+                        .toList());
     }
 
     /**
      * Returns the replicas of the source, including detached replicas, which will need the binary logs if they are
      * reattached.
      */
-    private static List<Member> readers(Topology topology, InstanceKey source) {
+    private static List<Member> replicasIncludingDetached(Topology topology, InstanceKey source) {
         return topology.members().stream()
                 .filter(member -> member.instance().stream()
                         .flatMap(instance -> instance.channels().stream())
@@ -69,35 +71,38 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
         return planContext
                 .requireReachable(key)
                 .then(BinaryLogChecks::requireBinaryLog)
-                .check(instance -> BinaryLogChecks.checkFileExists(instance, fileOf(instance)))
-                .check(instance -> isForced ? Optional.empty() : checkNotNeeded(planContext, fileOf(instance)))
+                .check(instance -> BinaryLogChecks.checkFileExists(instance, firstFileToKeep(instance)))
+                .check(instance -> isForced ? Optional.empty() : checkNotNeeded(planContext, firstFileToKeep(instance)))
                 .plan(instance -> purge(instance, planContext));
     }
 
-    private String fileOf(Instance instance) {
+    private String firstFileToKeep(Instance instance) {
         return file.orElse(instance.binaryLog().coordinates().file());
     }
 
-    private Optional<Refusal> checkNotNeeded(PlanContext planContext, String upTo) {
-        return readers(planContext.topology(), key).stream()
-                .flatMap(replica -> BinaryLogChecks.reasonStillNeeded(replica, key, upTo).stream())
+    private Optional<Refusal> checkNotNeeded(PlanContext planContext, String firstRetainedFile) {
+        return replicasIncludingDetached(planContext.topology(), key).stream()
+                .flatMap(replica -> BinaryLogChecks.reasonStillNeeded(replica, key, firstRetainedFile).stream())
                 .findFirst()
                 .map(reason -> new Refusal(
                                 RefusalCode.WRONG_STATE,
-                                "The binary logs of " + key + " before " + upTo + " may still be needed: " + reason,
+                                "The binary logs of " + key + " before " + firstRetainedFile + " may still be needed: "
+                                        + reason,
                                 "name an older file, or force the purge with --force (force=true in an API request)")
                         .because(Cause.BINARY_LOGS_NEEDED.of(key)));
     }
 
     private PlanningResult purge(Instance instance, PlanContext planContext) {
-        int known = readers(planContext.topology(), key).size();
-        OptionalInt maxReaders = isForced ? OptionalInt.empty() : OptionalInt.of(known);
-        String upTo = fileOf(instance);
+        int knownReplicaCount =
+                replicasIncludingDetached(planContext.topology(), key).size();
+        OptionalInt maxReaders = isForced ? OptionalInt.empty() : OptionalInt.of(knownReplicaCount);
+        String firstRetainedFile = firstFileToKeep(instance);
         return SingleServerPlans.withRisks(
                 SingleServerPlans.ready(
                         "Purge the binary logs of " + key,
                         key,
-                        new Step.Perform(key, new ServerAction.PurgeBinaryLogs(upTo, maxReaders))),
-                List.of("Replicas that have not read up to " + upTo + " can no longer replicate from " + key));
+                        new Step.Perform(key, new ServerAction.PurgeBinaryLogs(firstRetainedFile, maxReaders))),
+                List.of("Replicas that have not read up to " + firstRetainedFile + " can no longer replicate from "
+                        + key));
     }
 }

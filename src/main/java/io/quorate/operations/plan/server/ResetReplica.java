@@ -63,18 +63,18 @@ public record ResetReplica(InstanceKey key) implements Operation {
                 "Reset replication on " + key,
                 key,
                 List.of(
-                        replica.stop(),
+                        replica.stopStep(),
                         new Step.ResetReplication(key, replica.channel().name())),
-                replica.restart());
+                replica.restartSteps());
         Prediction prediction = ready.prediction()
                 .withoutSource(key)
-                .withRisks(List.of("The account" + userOf(replica)
+                .withRisks(List.of("The account" + quotedUser(replica)
                         + " and the TLS settings with which " + key + " replicated from " + replica.source()
                         + " will be deleted"));
         return new PlanningResult.Ready(ready.plan(), prediction);
     }
 
-    private static String userOf(Replica replica) {
+    private static String quotedUser(Replica replica) {
         String user = replica.channel().user();
         return user.isEmpty() ? "" : " '" + user + "'";
     }

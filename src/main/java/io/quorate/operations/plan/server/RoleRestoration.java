@@ -14,24 +14,24 @@ import java.util.Optional;
 /**
  * The steps that restore the settings that a primary had before it restarted; see {@link PrimaryRole}.
  *
- * @param semiSync the steps that restore semi-sync; they must succeed before the server is made writable
- * @param events the plan that enables scheduled events. It runs after the server is writable, because an event that
+ * @param semiSyncSteps the steps that restore semi-sync; they must succeed before the server is made writable
+ * @param scheduledEventsPlan the plan that enables scheduled events. It runs after the server is writable, because an event that
  *     fires on a read-only server fails and can stop MySQL's event scheduler.
  */
-record RoleRestoration(List<Step> semiSync, Plan events) {
+record RoleRestoration(List<Step> semiSyncSteps, Plan scheduledEventsPlan) {
 
     static final RoleRestoration NONE = new RoleRestoration(List.of(), Plan.EMPTY);
 
     static RoleRestoration of(Instance server, PlanContext planContext) {
         InstanceKey key = server.key();
-        Optional<PrimaryRole> role = planContext.member(key).flatMap(PrimaryRole::toRestore);
+        Optional<PrimaryRole> role = planContext.member(key).flatMap(PrimaryRole::pendingRestore);
         return new RoleRestoration(
-                role.flatMap(before -> before.semiSyncFor(server))
+                role.flatMap(previousRole -> previousRole.semiSyncToRestoreOn(server))
                         .map(settings -> List.<Step>of(
                                 new Step.Perform(key, new ServerAction.ConfigureSemiSync(settings)),
                                 new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, true)))
                         .orElse(List.of()),
-                role.map(before -> EventHandover.switchPlan(key, before.eventsOf(server), true))
+                role.map(previousRole -> EventHandover.switchPlan(key, previousRole.eventsToRunOn(server), true))
                         .orElse(Plan.EMPTY));
     }
 }

@@ -24,16 +24,16 @@ import java.util.Optional;
 record SemiSyncAtStart(List<Step> steps, List<String> risks) {
 
     /** Returns the replica's source and that source's replicas; empty if the replica has no semi-sync priority. */
-    static List<InstanceKey> serversToProbe(Topology known, InstanceKey key) {
-        Optional<Member> member = known.member(key);
+    static List<InstanceKey> serversToProbe(Topology knownTopology, InstanceKey key) {
+        Optional<Member> member = knownTopology.member(key);
         boolean hasPriority = member.flatMap(Member::instance)
                 .map(instance -> instance.semiSync().priority() > 0)
                 .orElse(false);
         List<InstanceKey> keys = new ArrayList<>();
         if (hasPriority) {
-            known.sourceOf(key).map(Member::key).ifPresent(source -> {
+            knownTopology.sourceOf(key).map(Member::key).ifPresent(source -> {
                 keys.add(source);
-                known.replicasOf(source).stream().map(Member::key).forEach(keys::add);
+                knownTopology.replicasOf(source).stream().map(Member::key).forEach(keys::add);
             });
         }
         return keys;
@@ -54,11 +54,12 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
         if (hasPriority && semiSync.sourceEnabled()) {
             steps.add(new Step.SetSemiSync(replica.key(), Side.SOURCE, false));
         }
-        Optional<Boolean> desired = planContext.policy().semiSync() == SemiSyncRule.ALL
-                ? desiredByPriority(replica, planContext)
-                : desiredByBalance(replica, planContext, risks);
-        desired.filter(on -> on != semiSync.replicaEnabled())
-                .ifPresent(on -> steps.add(new Step.SetSemiSync(replica.key(), Side.REPLICA, on)));
+        Optional<Boolean> desiredSetting = planContext.policy().semiSync() == SemiSyncRule.ALL
+                ? desiredSettingByPriority(replica, planContext)
+                : desiredSettingByReplicaCount(replica, planContext, risks);
+        desiredSetting
+                .filter(shouldEnable -> shouldEnable != semiSync.replicaEnabled())
+                .ifPresent(shouldEnable -> steps.add(new Step.SetSemiSync(replica.key(), Side.REPLICA, shouldEnable)));
         return new SemiSyncAtStart(steps, risks);
     }
 
@@ -66,7 +67,7 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
      * Returns whether replica-side semi-sync should be on, judging by the replica's priority and promotion rule; empty
      * to leave the setting unchanged.
      */
-    private static Optional<Boolean> desiredByPriority(Replica replica, PlanContext planContext) {
+    private static Optional<Boolean> desiredSettingByPriority(Replica replica, PlanContext planContext) {
         if (replica.instance().semiSync().priority() <= 0) {
             return Optional.empty();
         }
@@ -80,7 +81,8 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
      * empty to leave the setting unchanged. If the source is unreachable, the setting is left unchanged and the replica
      * still starts.
      */
-    private static Optional<Boolean> desiredByBalance(Replica replica, PlanContext planContext, List<String> risks) {
+    private static Optional<Boolean> desiredSettingByReplicaCount(
+            Replica replica, PlanContext planContext, List<String> risks) {
         Optional<Instance> source =
                 planContext.requireReachable(replica.source()).value();
         if (source.isEmpty()) {
@@ -90,12 +92,12 @@ record SemiSyncAtStart(List<Step> steps, List<String> risks) {
         }
         SemiSync sourceSemiSync = source.get().semiSync();
         SemiSyncBalance balance = SemiSyncBalance.of(planContext.replicasOf(replica.source()), replica.key());
-        List<SemiSyncBalance.Switch> switches = planContext.policy().semiSync() == SemiSyncRule.EXACT
-                ? balance.switchesForExactly(sourceSemiSync.waitForReplicas())
-                : balance.switchesForAtLeast(sourceSemiSync.waitForReplicas(), sourceSemiSync.sourceClients());
+        List<SemiSyncBalance.SemiSyncChange> switches = planContext.policy().semiSync() == SemiSyncRule.EXACT
+                ? balance.changesToEnableExactly(sourceSemiSync.waitForReplicas())
+                : balance.changesToEnableAtLeast(sourceSemiSync.waitForReplicas(), sourceSemiSync.sourceClients());
         return switches.stream()
-                .filter(s -> s.key().equals(replica.key()))
-                .map(SemiSyncBalance.Switch::on)
+                .filter(change -> change.key().equals(replica.key()))
+                .map(SemiSyncBalance.SemiSyncChange::enable)
                 .findFirst();
     }
 }

@@ -25,12 +25,12 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
     /**
      * A running replica.
      *
-     * @param isOn whether replica-side semi-sync is enabled
+     * @param isSemiSyncEnabled whether replica-side semi-sync is enabled
      */
-    public record Candidate(InstanceKey key, boolean isOn, int priority, PromotionRule rule) {}
+    public record Candidate(InstanceKey key, boolean isSemiSyncEnabled, int priority, PromotionRule rule) {}
 
     /** Enables or disables replica-side semi-sync on one server. */
-    public record Switch(InstanceKey key, boolean on) {}
+    public record SemiSyncChange(InstanceKey key, boolean enable) {}
 
     private static final Comparator<Candidate> BEST_FIRST = Comparator.comparingInt((Candidate c) -> -c.priority())
             .thenComparing(Candidate::rule)
@@ -52,12 +52,12 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
     /**
      * Ignores replicas that are unreachable or not replicating, because they cannot acknowledge.
      *
-     * @param starting a replica that is about to start and therefore counts as replicating
+     * @param startingReplica a replica that is about to start and therefore counts as replicating
      */
-    public static SemiSyncBalance of(Collection<Member> replicas, InstanceKey starting) {
+    public static SemiSyncBalance of(Collection<Member> replicas, InstanceKey startingReplica) {
         return of(replicas.stream()
                 .filter(Member::isLastCheckValid)
-                .filter(member -> member.key().equals(starting) || member.isReplicating())
+                .filter(member -> member.key().equals(startingReplica) || member.isReplicating())
                 .flatMap(member -> candidate(member).stream())
                 .toList());
     }
@@ -65,28 +65,32 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
     private static Optional<Candidate> candidate(Member member) {
         return member.instance()
                 .map(Instance::semiSync)
-                .map(semi ->
-                        new Candidate(member.key(), semi.replicaEnabled(), semi.priority(), member.promotionRule()));
+                .map(semiSync -> new Candidate(
+                        member.key(), semiSync.replicaEnabled(), semiSync.priority(), member.promotionRule()));
     }
 
     /**
      * Returns the changes that enable semi-sync on the best {@code requiredReplicas} replicas and disable it on all others.
      * Changes that enable it come first.
      */
-    public List<Switch> switchesForExactly(int waitFor) {
-        List<Switch> on = new ArrayList<>();
-        List<Switch> off = new ArrayList<>();
+    public List<SemiSyncChange> changesToEnableExactly(int requiredReplicas) {
+        List<SemiSyncChange> enablingChanges = new ArrayList<>();
+        List<SemiSyncChange> disablingChanges = new ArrayList<>();
         for (int i = 0; i < eligible.size(); i++) {
-            decide(eligible.get(i), i < waitFor, on, off);
+            addChangeIfNeeded(eligible.get(i), i < requiredReplicas, enablingChanges, disablingChanges);
         }
-        asynchronous.forEach(candidate -> decide(candidate, false, on, off));
-        on.addAll(off);
-        return on;
+        asynchronous.forEach(candidate -> addChangeIfNeeded(candidate, false, enablingChanges, disablingChanges));
+        enablingChanges.addAll(disablingChanges);
+        return enablingChanges;
     }
 
-    private static void decide(Candidate candidate, boolean shouldBeOn, List<Switch> on, List<Switch> off) {
-        if (candidate.isOn() != shouldBeOn) {
-            (shouldBeOn ? on : off).add(new Switch(candidate.key(), shouldBeOn));
+    private static void addChangeIfNeeded(
+            Candidate candidate,
+            boolean shouldEnable,
+            List<SemiSyncChange> enablingChanges,
+            List<SemiSyncChange> disablingChanges) {
+        if (candidate.isSemiSyncEnabled() != shouldEnable) {
+            (shouldEnable ? enablingChanges : disablingChanges).add(new SemiSyncChange(candidate.key(), shouldEnable));
         }
     }
 
@@ -98,19 +102,19 @@ public record SemiSyncBalance(List<Candidate> eligible, List<Candidate> asynchro
         if (primary.waitingCommits() == 0) {
             return primary.sourceClients();
         }
-        long seen = Stream.concat(eligible.stream(), asynchronous.stream())
-                .filter(Candidate::isOn)
+        long probedCount = Stream.concat(eligible.stream(), asynchronous.stream())
+                .filter(Candidate::isSemiSyncEnabled)
                 .count();
-        return (int) Math.min(primary.sourceClients(), seen);
+        return (int) Math.min(primary.sourceClients(), probedCount);
     }
 
     /** Enables semi-sync on as many replicas as the primary lacks, and disables it on none. */
-    public List<Switch> switchesForAtLeast(int waitFor, int clients) {
-        int missing = Math.max(0, waitFor - clients);
+    public List<SemiSyncChange> changesToEnableAtLeast(int requiredReplicas, int connectedReplicas) {
+        int missing = Math.max(0, requiredReplicas - connectedReplicas);
         return eligible.stream()
-                .filter(candidate -> !candidate.isOn())
+                .filter(candidate -> !candidate.isSemiSyncEnabled())
                 .limit(missing)
-                .map(candidate -> new Switch(candidate.key(), true))
+                .map(candidate -> new SemiSyncChange(candidate.key(), true))
                 .toList();
     }
 }

@@ -54,9 +54,10 @@ public record SkipQuery(InstanceKey key) implements Operation {
 
     private Optional<Refusal> checkSqlThreadFailed(Replica replica) {
         if (replica.channel().sqlThread().isRunning()) {
-            return Optional.of(
-                    Refusal.of(RefusalCode.WRONG_STATE, "The SQL thread of " + key + " is running: there is nothing to skip")
-                            .because(Cause.SQL_THREAD_RUNNING.of(key)));
+            return Optional.of(Refusal.of(
+                            RefusalCode.WRONG_STATE,
+                            "The SQL thread of " + key + " is running: there is nothing to skip")
+                    .because(Cause.SQL_THREAD_RUNNING.of(key)));
         }
         return replica.channel().sqlError().isPresent()
                 ? Optional.empty()
@@ -75,15 +76,15 @@ public record SkipQuery(InstanceKey key) implements Operation {
         String channel = replica.channel().name();
         boolean isMariaDb = replica.instance().version().isMariaDb();
         boolean wasIoRunning = replica.channel().ioThread() != ThreadState.STOPPED;
-        boolean byGtid = replica.instance().gtid().mode().equals("ON");
+        boolean usesGtid = replica.instance().gtid().mode().equals("ON");
         List<Step> steps = new ArrayList<>();
         if (isMariaDb && wasIoRunning) {
-            steps.add(replica.stop());
+            steps.add(replica.stopStep());
         }
         steps.add(new Step.Perform(
                 key,
                 new ServerAction.SkipTransaction(
-                        channel, replica.channel().sqlError().number(), byGtid)));
+                        channel, replica.channel().sqlError().number(), usesGtid)));
         steps.add(new Step.StartReplication(key, channel, isMariaDb && wasIoRunning ? Threads.BOTH : Threads.SQL));
         if (wasIoRunning) {
             steps.add(Step.AwaitReplicating.withSettleTime(
@@ -95,6 +96,6 @@ public record SkipQuery(InstanceKey key) implements Operation {
                 SingleServerPlans.ready("Skip the failing transaction on " + key, key, steps, rollback),
                 List.of("The changes of the skipped transaction will be missing on " + key + " ("
                         + replica.channel().sqlError() + ")"));
-        return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);
+        return RelayLogLossCheck.refuseIfDataLoss(planContext.topology(), replica, steps, plan);
     }
 }

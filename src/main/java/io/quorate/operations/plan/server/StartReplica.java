@@ -58,7 +58,7 @@ public record StartReplica(InstanceKey key, boolean isRestart) implements Operat
         List<Step> steps = new ArrayList<>();
         boolean isIoRunning = replica.channel().ioThread() != ThreadState.STOPPED;
         if (isRestart) {
-            steps.add(replica.stop());
+            steps.add(replica.stopStep());
         } else if (isIoRunning && !semiSync.steps().isEmpty()) {
             steps.add(new Step.StopReplication(key, channel, Threads.IO));
         }
@@ -66,11 +66,11 @@ public record StartReplica(InstanceKey key, boolean isRestart) implements Operat
         steps.add(new Step.StartReplication(key, channel, Threads.BOTH));
         steps.add(Step.AwaitReplicating.withSettleTime(
                 key, channel, planContext.policy().replicaTimeout()));
-        List<Step> rollback = isRestart || isIoRunning ? replica.restart() : List.of();
+        List<Step> rollback = isRestart || isIoRunning ? replica.restartSteps() : List.of();
         PlanningResult plan = SingleServerPlans.withRisks(
                 SingleServerPlans.ready(
                         (isRestart ? "Restart" : "Start") + " replication on " + key, key, steps, rollback),
                 semiSync.risks());
-        return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);
+        return RelayLogLossCheck.refuseIfDataLoss(planContext.topology(), replica, steps, plan);
     }
 }

@@ -37,6 +37,6 @@ public record StopReplica(InstanceKey key) implements Operation {
     }
 
     private static PlanningResult stop(Replica replica) {
-        return SingleServerPlans.ready("Stop replication on " + replica.key(), replica.key(), replica.stop());
+        return SingleServerPlans.ready("Stop replication on " + replica.key(), replica.key(), replica.stopStep());
     }
 }

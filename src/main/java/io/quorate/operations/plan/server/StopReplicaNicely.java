@@ -74,7 +74,7 @@ public record StopReplicaNicely(InstanceKey key, Duration limit) implements Oper
         }
         steps.add(new Step.StopReplication(key, channel, Threads.BOTH));
         PlanningResult plan = SingleServerPlans.ready(
-                "Apply the relay logs and stop replication on " + key, key, steps, replica.restart());
-        return RelayLogLossCheck.guard(planContext.topology(), replica, steps, plan);
+                "Apply the relay logs and stop replication on " + key, key, steps, replica.restartSteps());
+        return RelayLogLossCheck.refuseIfDataLoss(planContext.topology(), replica, steps, plan);
     }
 }

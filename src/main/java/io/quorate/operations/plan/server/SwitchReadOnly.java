@@ -57,10 +57,10 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
     private PlanningResult change(Instance instance, PlanContext planContext) {
         Step change = new Step.SetReadOnly(
                 key, readOnly, readOnly && planContext.policy().useSuperReadOnly(), Step.STATEMENT_TIMEOUT);
-        RoleRestoration role = readOnly ? RoleRestoration.NONE : RoleRestoration.of(instance, planContext);
-        List<Step> steps = new ArrayList<>(role.semiSync());
+        RoleRestoration restoration = readOnly ? RoleRestoration.NONE : RoleRestoration.of(instance, planContext);
+        List<Step> steps = new ArrayList<>(restoration.semiSyncSteps());
         steps.add(change);
-        if (role.semiSync().isEmpty()
+        if (restoration.semiSyncSteps().isEmpty()
                 && instance.semiSync().isAvailable()
                 && instance.semiSync().priority() > 0) {
             Step semiSync = new Step.SetSemiSync(key, Side.SOURCE, !readOnly);
@@ -69,10 +69,10 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
         PlanningResult.Ready ready =
                 SingleServerPlans.ready("Make " + key + (readOnly ? " read-only" : " writable"), key, steps, List.of());
         List<Stage> stages = new ArrayList<>(ready.plan().stages());
-        stages.addAll(role.events().stages());
+        stages.addAll(restoration.scheduledEventsPlan().stages());
         List<String> risks = new ArrayList<>(
                 readOnly ? risksOfReadOnly(instance, planContext) : risksOfWritable(instance, planContext));
-        if (!role.semiSync().isEmpty()) {
+        if (!restoration.semiSyncSteps().isEmpty()) {
             risks.add(
                     "semi-sync is restored as it was before the restart, so commits wait for replicas; remove the tag "
                             + PrimaryRole.TAG + " first to prevent that");
@@ -81,12 +81,12 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
     }
 
     private List<String> risksOfReadOnly(Instance instance, PlanContext planContext) {
-        return !instance.isReadOnly() && otherWritable(planContext).isEmpty()
+        return !instance.isReadOnly() && otherWritableServers(planContext).isEmpty()
                 ? List.of("no other server of the cluster is writable: writes will be unavailable")
                 : List.of();
     }
 
-    private List<InstanceKey> otherWritable(PlanContext planContext) {
+    private List<InstanceKey> otherWritableServers(PlanContext planContext) {
         return planContext.topology().members().stream()
                 .filter(member -> !member.key().equals(key))
                 .filter(member -> member.instance().map(i -> !i.isReadOnly()).orElse(false))
@@ -99,7 +99,7 @@ public record SwitchReadOnly(InstanceKey key, boolean readOnly) implements Opera
         instance.channel()
                 .ifPresent(channel -> risks.add(
                         key + " replicates from " + channel.source() + ": writes to it become errant transactions"));
-        otherWritable(planContext).forEach(other -> risks.add(other + " is writable too"));
+        otherWritableServers(planContext).forEach(other -> risks.add(other + " is writable too"));
         return risks;
     }
 }

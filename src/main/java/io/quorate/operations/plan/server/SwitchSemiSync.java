@@ -61,21 +61,21 @@ public record SwitchSemiSync(InstanceKey key, Side side, boolean on) implements 
         steps.add(new Step.SetSemiSync(key, side, on));
         Optional<ReplicationChannel> runningChannel =
                 instance.channel().filter(c -> side == Side.REPLICA && c.ioThread() != ThreadState.STOPPED);
-        List<Step> restart = new ArrayList<>();
+        List<Step> restartSteps = new ArrayList<>();
         runningChannel.ifPresent(channel -> {
             steps.add(new Step.StopReplication(key, channel.name(), Threads.IO));
-            restart.add(new Step.StartReplication(key, channel.name(), Threads.IO));
+            restartSteps.add(new Step.StartReplication(key, channel.name(), Threads.IO));
         });
-        steps.addAll(restart);
+        steps.addAll(restartSteps);
         PlanningResult plan = SingleServerPlans.withRisks(
-                SingleServerPlans.ready("Switch semi-sync on " + key, key, steps, restart),
+                SingleServerPlans.ready("Switch semi-sync on " + key, key, steps, restartSteps),
                 instance.semiSync().isAvailable()
                         ? List.of()
                         : List.of(key + " has not loaded both semi-sync plugins: the operation fails without the "
                                 + (side == Side.SOURCE ? "source" : "replica") + " plugin"));
         return runningChannel
-                .map(channel ->
-                        RelayLogLossCheck.guard(planContext.topology(), new Replica(instance, channel), steps, plan))
+                .map(channel -> RelayLogLossCheck.refuseIfDataLoss(
+                        planContext.topology(), new Replica(instance, channel), steps, plan))
                 .orElse(plan);
     }
 }

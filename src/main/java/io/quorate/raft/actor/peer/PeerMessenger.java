@@ -45,7 +45,7 @@ public final class PeerMessenger {
     private final String self;
     private final Supplier<Directory> directory;
     private final Map<String, Function<byte[], CompletionStage<byte[]>>> handlers = new ConcurrentHashMap<>();
-    private final Map<UUID, CompletableFuture<byte[]>> pending = new ConcurrentHashMap<>();
+    private final Map<UUID, CompletableFuture<byte[]>> pendingReplies = new ConcurrentHashMap<>();
     private final Map<String, ActorRef<PeerMessage>> receivers = new ConcurrentHashMap<>();
 
     /** Flow control for each node, so that requests cannot fill the outbound queue that Raft also uses. */
@@ -67,42 +67,42 @@ public final class PeerMessenger {
         return messenger;
     }
 
-    public void serve(String topic, Function<byte[], CompletionStage<byte[]>> handler) {
+    public void registerHandler(String topic, Function<byte[], CompletionStage<byte[]>> handler) {
         handlers.put(topic, handler);
     }
 
     public CompletionStage<byte[]> ask(String node, String topic, byte[] request, Duration timeout) {
-        Directory known = directory.get();
-        String address = known.addresses().get(node);
+        Directory currentDirectory = directory.get();
+        String address = currentDirectory.addresses().get(node);
         if (address == null || !tryAcquire(node)) {
             return CompletableFuture.failedFuture(new IllegalStateException("node " + node + " is not available"));
         }
         UUID id = UUID.randomUUID();
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        pending.put(id, reply);
-        send(address, new PeerMessage(known.clusterId(), self, node, id, false, topic, Bytes.owning(request)));
+        pendingReplies.put(id, reply);
+        send(address, new PeerMessage(currentDirectory.clusterId(), self, node, id, false, topic, Bytes.wrap(request)));
         return reply.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((body, failure) -> pending.remove(id));
+                .whenComplete((body, failure) -> pendingReplies.remove(id));
     }
 
     private void receive(PeerMessage message) {
-        Directory known = directory.get();
-        String address = known.addresses().get(message.from());
+        Directory currentDirectory = directory.get();
+        String address = currentDirectory.addresses().get(message.from());
         if (address == null
-                || !message.clusterId().equals(known.clusterId())
+                || !message.clusterId().equals(currentDirectory.clusterId())
                 || !message.to().equals(self)) {
             return;
         }
-        onHeard(message.from());
+        onMessageReceived(message.from());
         if (message.isReply()) {
-            Optional.ofNullable(pending.get(message.id()))
+            Optional.ofNullable(pendingReplies.get(message.id()))
                     .ifPresent(reply -> reply.complete(message.body().toArray()));
         } else {
-            answer(message, address);
+            handleRequest(message, address);
         }
     }
 
-    private void answer(PeerMessage request, String address) {
+    private void handleRequest(PeerMessage request, String address) {
         Function<byte[], CompletionStage<byte[]>> handler = handlers.get(request.topic());
         if (handler == null) {
             return;
@@ -118,7 +118,7 @@ public final class PeerMessenger {
                                 request.id(),
                                 true,
                                 request.topic(),
-                                Bytes.owning(body)));
+                                Bytes.wrap(body)));
             } else {
                 LOG.debug("Failed to answer the {} request of {}", request.topic(), request.from(), failure);
             }
@@ -138,8 +138,8 @@ public final class PeerMessenger {
         return link(node).tryAcquire(System.nanoTime());
     }
 
-    private synchronized void onHeard(String node) {
-        link(node).onHeard(System.nanoTime());
+    private synchronized void onMessageReceived(String node) {
+        link(node).onMessageReceived(System.nanoTime());
     }
 
     private PeerLink link(String node) {

@@ -12,9 +12,9 @@ import java.util.Optional;
  *
  * @param identity the owner of the journal from this event on; present in the first event and when the owner changes
  * @param writes the writes that the core requested
- * @param base a summary of all earlier events, so that they can be deleted
+ * @param checkpoint a summary of all earlier events, so that they can be deleted
  */
-public record JournalEvent(Optional<Identity> identity, List<Write> writes, Optional<Base> base) {
+public record JournalEvent(Optional<Identity> identity, List<Write> writes, Optional<Checkpoint> checkpoint) {
 
     public JournalEvent {
         writes = List.copyOf(writes);
@@ -29,7 +29,7 @@ public record JournalEvent(Optional<Identity> identity, List<Write> writes, Opti
      * @param baseTerm the term of the entry just before {@code firstIndex}
      * @param lastIndex {@code firstIndex - 1} if no entry is kept
      */
-    public record Base(
+    public record Checkpoint(
             Identity identity,
             long term,
             Optional<NodeId> votedFor,

@@ -29,7 +29,7 @@ final class JournalEventCodec {
         out.putOptional(event.identity(), JournalEventCodec::putIdentity);
         out.putInt(event.writes().size());
         event.writes().forEach(write -> putWrite(out, write));
-        out.putOptional(event.base(), JournalEventCodec::putBase);
+        out.putOptional(event.checkpoint(), JournalEventCodec::putCheckpoint);
         return out.putChecksumFrom(0).toArray();
     }
 
@@ -51,23 +51,25 @@ final class JournalEventCodec {
         byte version = in.getByte();
         if (version != VERSION) {
             throw new IllegalArgumentException("the journal event has format version " + version
-            + ", but this node supports only version " + VERSION
-            + "; run the Quorate release that wrote the journal, or a newer one");
+                    + ", but this node supports only version " + VERSION
+                    + "; run the Quorate release that wrote the journal, or a newer one");
         }
         var identity = in.getOptional(JournalEventCodec::getIdentity);
         List<Write> writes = new ArrayList<>();
-        for (int left = in.getCount(1); left > 0; left--) {
+        for (int remaining = in.getCount(1); remaining > 0; remaining--) {
             writes.add(getWrite(in));
         }
-        var base = in.getOptional(JournalEventCodec::getBase);
+        var checkpoint = in.getOptional(JournalEventCodec::getCheckpoint);
         in.verifyChecksumFrom(0);
         in.requireEnd();
-        return new JournalEvent(identity, writes, base);
+        return new JournalEvent(identity, writes, checkpoint);
     }
 
     private static void putWrite(BinaryOut out, Write write) {
-        if (write instanceof Write.HardState hard) {
-            out.putByte(HARD_STATE).putLong(hard.term()).putOptional(hard.votedFor(), JournalEventCodec::putNode);
+        if (write instanceof Write.HardState hardState) {
+            out.putByte(HARD_STATE)
+                    .putLong(hardState.term())
+                    .putOptional(hardState.votedFor(), JournalEventCodec::putNode);
         } else if (write instanceof Write.Splice splice) {
             out.putByte(SPLICE).putLong(splice.from());
             EntryCodec.putEntries(out, splice.entries());
@@ -88,8 +90,7 @@ final class JournalEventCodec {
             case SPLICE -> new Write.Splice(in.getLong(), EntryCodec.getEntries(in));
             case INSTALL -> new Write.Install(EntryCodec.getSnapshotMeta(in));
             case COMPACT -> getCompact(in);
-            default ->
-                throw new IllegalArgumentException("the journal event contains an unknown write type: " + kind);
+            default -> throw new IllegalArgumentException("the journal event contains an unknown write type: " + kind);
         };
     }
 
@@ -107,18 +108,18 @@ final class JournalEventCodec {
         return new JournalEvent.Identity(getNode(in), new Incarnation(in.getUuid()));
     }
 
-    private static void putBase(BinaryOut out, JournalEvent.Base base) {
-        putIdentity(out, base.identity());
-        out.putLong(base.term())
-                .putOptional(base.votedFor(), JournalEventCodec::putNode)
-                .putOptional(base.snapshot(), EntryCodec::putSnapshotMeta)
-                .putLong(base.firstIndex())
-                .putLong(base.baseTerm())
-                .putLong(base.lastIndex());
+    private static void putCheckpoint(BinaryOut out, JournalEvent.Checkpoint checkpoint) {
+        putIdentity(out, checkpoint.identity());
+        out.putLong(checkpoint.term())
+                .putOptional(checkpoint.votedFor(), JournalEventCodec::putNode)
+                .putOptional(checkpoint.snapshot(), EntryCodec::putSnapshotMeta)
+                .putLong(checkpoint.firstIndex())
+                .putLong(checkpoint.baseTerm())
+                .putLong(checkpoint.lastIndex());
     }
 
-    private static JournalEvent.Base getBase(BinaryIn in) {
-        return new JournalEvent.Base(
+    private static JournalEvent.Checkpoint getCheckpoint(BinaryIn in) {
+        return new JournalEvent.Checkpoint(
                 getIdentity(in),
                 in.getLong(),
                 in.getOptional(JournalEventCodec::getNode),

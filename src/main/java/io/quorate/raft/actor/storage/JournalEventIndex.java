@@ -11,7 +11,7 @@ final class JournalEventIndex {
      * Maps the first log index in an event to the event's sequence number. An event covers the entries up to the next
      * key.
      */
-    private final TreeMap<Long, Long> events = new TreeMap<>();
+    private final TreeMap<Long, Long> sequenceNrByFirstIndex = new TreeMap<>();
 
     /**
      * Records the writes of one event.
@@ -21,38 +21,38 @@ final class JournalEventIndex {
     void record(List<Write> writes, long sequenceNr, boolean isLogEmpty) {
         for (Write write : writes) {
             if (write instanceof Write.Splice splice) {
-                spliced(splice.from(), sequenceNr);
+                recordSplice(splice.from(), sequenceNr);
             } else if (write instanceof Write.Install && isLogEmpty) {
                 clear();
             }
         }
     }
 
-    void spliced(long from, long sequenceNr) {
-        events.tailMap(from, true).clear();
-        events.put(from, sequenceNr);
+    void recordSplice(long from, long sequenceNr) {
+        sequenceNrByFirstIndex.tailMap(from, true).clear();
+        sequenceNrByFirstIndex.put(from, sequenceNr);
     }
 
     void clear() {
-        events.clear();
+        sequenceNrByFirstIndex.clear();
     }
 
     /**
      * The sequence number of the oldest event that is still needed. Earlier events may be deleted.
      *
-     * @param latest the sequence number of the event that holds {@code checkpoint}
+     * @param checkpointSequenceNr the sequence number of the event that holds {@code checkpoint}
      */
-    long firstNeeded(JournalEvent.Base base, long latest) {
-        var event = events.floorEntry(base.firstIndex());
-        if (base.lastIndex() < base.firstIndex() || event == null) {
-            return latest;
+    long firstNeededSequenceNr(JournalEvent.Checkpoint checkpoint, long checkpointSequenceNr) {
+        var event = sequenceNrByFirstIndex.floorEntry(checkpoint.firstIndex());
+        if (checkpoint.lastIndex() < checkpoint.firstIndex() || event == null) {
+            return checkpointSequenceNr;
         }
-        events.headMap(event.getKey(), false).clear();
+        sequenceNrByFirstIndex.headMap(event.getKey(), false).clear();
         return event.getValue();
     }
 
     @Override
     public String toString() {
-        return events.toString();
+        return sequenceNrByFirstIndex.toString();
     }
 }

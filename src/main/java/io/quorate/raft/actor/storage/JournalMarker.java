@@ -43,18 +43,21 @@ record JournalMarker(Incarnation incarnation, long lastIndex) {
 
     /** Syncs a temporary file and renames it, so that the marker is never partly written. */
     void write(Path file) {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Path temporaryFile = file.resolveSibling(file.getFileName() + ".new");
         String text = incarnation.id() + "\n" + lastIndex + "\n";
         createDirectory(file);
         try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+                temporaryFile,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
             channel.force(true);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write " + temporary + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot write " + temporaryFile + ": " + e.getMessage(), e);
         }
         try {
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(temporaryFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file + ": " + e.getMessage(), e);
         }

@@ -3,8 +3,8 @@ package io.quorate.raft.actor.storage;
 /** The journal's events do not form a valid Raft state. The message gives the remedy. */
 public final class JournalUnusable extends RuntimeException {
 
-    JournalUnusable(String finding) {
-        super(finding + ". This node's log cannot be trusted. Stop the node, move its journal away and start it again:"
+    JournalUnusable(String problem) {
+        super(problem + ". This node's log cannot be trusted. Stop the node, move its journal away and start it again:"
                 + " the other nodes rebuild it. On a standalone node, restore the journal from a backup");
     }
 }

@@ -46,13 +46,13 @@ public class LogWriter extends AbstractPersistentActor {
      * Bases the log on an older snapshot, or on none, because the newest snapshot is unreadable. Send only after
      * {@link Recovered} and before the first batch. Answered by {@link Rebased}.
      */
-    public record Rebase(DurableState older) implements Command {}
+    public record Rebase(DurableState fallbackState) implements Command {}
 
     /**
      * Assigns the journal to a new incarnation (storage identity) of this node. May be sent while a batch is being
      * written, and is not answered.
      */
-    public record Renew(Incarnation incarnation) implements Command {}
+    public record RenewIncarnation(Incarnation incarnation) implements Command {}
 
     /** A message from the log writer to its owner. */
     public sealed interface Event {}
@@ -62,10 +62,11 @@ public class LogWriter extends AbstractPersistentActor {
      *
      * @param warning why the node has a new incarnation: the journal was cloned or restored from a backup
      */
-    public record Recovered(Incarnation incarnation, DurableState durable, Optional<String> warning) implements Event {}
+    public record Recovered(Incarnation incarnation, DurableState durableState, Optional<String> warning)
+            implements Event {}
 
     /** The {@link Rebase} is on disk. */
-    public record Rebased(DurableState durable) implements Event {}
+    public record Rebased(DurableState durableState) implements Event {}
 
     /** All batches up to this token are on disk. */
     public record Written(long token) implements Event {}
@@ -79,17 +80,17 @@ public class LogWriter extends AbstractPersistentActor {
      * @param logName part of the persistence ID. The node ID is deliberately not part of that ID, so that a node reads
      *     a journal that was copied from another node and detects the copy
      * @param journalPlugin the configuration path of the Akka Persistence journal
-     * @param marker the {@link JournalMarker} file; empty if there is no data directory
+     * @param markerFile the {@link JournalMarker} file; empty if there is no data directory
      */
     public record Location(
-            String logName, NodeId node, String journalPlugin, String snapshotPlugin, Optional<Path> marker) {}
+            String logName, NodeId node, String journalPlugin, String snapshotPlugin, Optional<Path> markerFile) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
 
     private final Location location;
     private final ActorRef<Event> owner;
     private final Replay replay = new Replay();
-    private DurableState durable = DurableState.EMPTY;
+    private DurableState durableState = DurableState.EMPTY;
     private JournalEvent.@Nullable Identity identity;
     private JournalEventIndex eventIndex = new JournalEventIndex();
 
@@ -139,32 +140,32 @@ public class LogWriter extends AbstractPersistentActor {
     }
 
     private void onReplayed() {
-        durable = replay.result();
+        durableState = replay.result();
         eventIndex = replay.eventIndex();
-        Optional<JournalEvent.Identity> stored = replay.identity();
-        Optional<String> warning = stored.flatMap(this::reasonToDistrust);
-        if (stored.isPresent() && warning.isEmpty()) {
-            identity = stored.get();
+        Optional<JournalEvent.Identity> storedIdentity = replay.identity();
+        Optional<String> warning = storedIdentity.flatMap(this::reasonToDistrust);
+        if (storedIdentity.isPresent() && warning.isEmpty()) {
+            identity = storedIdentity.get();
             writeMarker();
-            owner.tell(new Recovered(stored.get().incarnation(), durable, Optional.empty()));
+            owner.tell(new Recovered(storedIdentity.get().incarnation(), durableState, Optional.empty()));
             return;
         }
         JournalEvent.Identity newIdentity =
                 new JournalEvent.Identity(location.node(), new Incarnation(UUID.randomUUID()));
         // The previous incarnation may have voted in this term. Recording a vote for this node itself prevents a second
         // vote for another candidate.
-        List<Write> selfVote = durable.term() == 0
+        List<Write> selfVote = durableState.term() == 0
                 ? List.of()
-                : List.of(new Write.HardState(durable.term(), Optional.of(location.node())));
+                : List.of(new Write.HardState(durableState.term(), Optional.of(location.node())));
         persist(new JournalEvent(Optional.of(newIdentity), selfVote, Optional.empty()), event -> {
             identity = newIdentity;
-            durable = new DurableState(
-                    durable.term(),
-                    durable.term() == 0 ? Optional.empty() : Optional.of(location.node()),
-                    durable.snapshot(),
-                    durable.log());
+            durableState = new DurableState(
+                    durableState.term(),
+                    durableState.term() == 0 ? Optional.empty() : Optional.of(location.node()),
+                    durableState.snapshot(),
+                    durableState.log());
             writeMarker();
-            owner.tell(new Recovered(newIdentity.incarnation(), durable, warning));
+            owner.tell(new Recovered(newIdentity.incarnation(), durableState, warning));
         });
     }
 
@@ -172,19 +173,19 @@ public class LogWriter extends AbstractPersistentActor {
      * The reason to suspect that this journal has lost votes or acknowledged entries; empty if there is none. The
      * content of a suspect journal is still usable.
      */
-    private Optional<String> reasonToDistrust(JournalEvent.Identity stored) {
-        if (!stored.node().equals(location.node())) {
-            return Optional.of(
-                    "the journal belongs to node " + stored.node() + ": it was copied, or this node was renamed");
+    private Optional<String> reasonToDistrust(JournalEvent.Identity storedIdentity) {
+        if (!storedIdentity.node().equals(location.node())) {
+            return Optional.of("the journal belongs to node " + storedIdentity.node()
+                    + ": it was copied, or this node was renamed");
         }
-        Optional<JournalMarker> marker = location.marker().flatMap(JournalMarker::read);
+        Optional<JournalMarker> marker = location.markerFile().flatMap(JournalMarker::read);
         if (marker.isEmpty() || isOnlyVoter()) {
             return Optional.empty();
         }
-        if (!marker.get().incarnation().equals(stored.incarnation())) {
+        if (!marker.get().incarnation().equals(storedIdentity.incarnation())) {
             return Optional.of("the journal's storage identity has changed: it was replaced or restored");
         }
-        return marker.get().lastIndex() > durable.snapshotIndex()
+        return marker.get().lastIndex() > durableState.snapshotIndex()
                 ? Optional.of("the journal had reached entry " + marker.get().lastIndex()
                         + " but is now behind that entry: it was restored from a backup")
                 : Optional.empty();
@@ -196,17 +197,19 @@ public class LogWriter extends AbstractPersistentActor {
      */
     private boolean isOnlyVoter() {
         return configuration()
-                .filter(c -> c.voters().size() == 1 && c.isVoter(location.node()))
+                .filter(configuration -> configuration.voters().size() == 1 && configuration.isVoter(location.node()))
                 .isPresent();
     }
 
     private Optional<Configuration> configuration() {
-        for (long index = durable.log().lastIndex(); index >= durable.log().firstIndex(); index--) {
-            if (durable.log().entry(index).content() instanceof Entry.Membership membership) {
+        for (long index = durableState.log().lastIndex();
+                index >= durableState.log().firstIndex();
+                index--) {
+            if (durableState.log().entry(index).content() instanceof Entry.Membership membership) {
                 return Optional.of(membership.configuration());
             }
         }
-        return durable.snapshot().map(SnapshotMeta::configuration);
+        return durableState.snapshot().map(SnapshotMeta::configuration);
     }
 
     @Override
@@ -214,8 +217,10 @@ public class LogWriter extends AbstractPersistentActor {
         return receiveBuilder()
                 .match(Append.class, this::onAppend)
                 .match(Rebase.class, this::onRebase)
-                .match(Renew.class, this::onRenew)
-                .match(DeleteMessagesSuccess.class, done -> LOG.debug("Journal trimmed to {}", done.toSequenceNr()))
+                .match(RenewIncarnation.class, this::onRenewIncarnation)
+                .match(
+                        DeleteMessagesSuccess.class,
+                        deletion -> LOG.debug("Journal trimmed to {}", deletion.toSequenceNr()))
                 .match(
                         DeleteMessagesFailure.class,
                         failure -> LOG.warn(
@@ -226,66 +231,68 @@ public class LogWriter extends AbstractPersistentActor {
 
     private void onAppend(Append append) {
         for (Write write : append.writes()) {
-            durable = durable.with(write);
+            durableState = durableState.with(write);
         }
-        boolean trims = append.writes().stream().anyMatch(LogWriter::needsBase);
-        Optional<JournalEvent.Base> base = trims ? Optional.of(base()) : Optional.empty();
-        persist(new JournalEvent(Optional.empty(), append.writes(), base), event -> {
-            eventIndex.record(append.writes(), lastSequenceNr(), durable.log().isEmpty());
+        boolean shouldTrim = append.writes().stream().anyMatch(LogWriter::needsCheckpoint);
+        Optional<JournalEvent.Checkpoint> checkpoint = shouldTrim ? Optional.of(checkpoint()) : Optional.empty();
+        persist(new JournalEvent(Optional.empty(), append.writes(), checkpoint), event -> {
+            eventIndex.record(
+                    append.writes(), lastSequenceNr(), durableState.log().isEmpty());
             owner.tell(new Written(append.token()));
-            base.ifPresent(this::trim);
+            checkpoint.ifPresent(this::trim);
         });
     }
 
     /** Writes the marker first, because a marker that is ahead of the journal looks like a restored backup. */
     private void onRebase(Rebase rebase) {
-        durable = rebase.older();
+        durableState = rebase.fallbackState();
         writeMarker();
         persist(
-                new JournalEvent(Optional.empty(), List.of(), Optional.of(base())),
-                event -> owner.tell(new Rebased(durable)));
+                new JournalEvent(Optional.empty(), List.of(), Optional.of(checkpoint())),
+                event -> owner.tell(new Rebased(durableState)));
     }
 
-    private void onRenew(Renew renew) {
-        JournalEvent.Identity newIdentity = new JournalEvent.Identity(location.node(), renew.incarnation());
+    private void onRenewIncarnation(RenewIncarnation renewal) {
+        JournalEvent.Identity newIdentity = new JournalEvent.Identity(location.node(), renewal.incarnation());
         persist(new JournalEvent(Optional.of(newIdentity), List.of(), Optional.empty()), event -> {
             identity = newIdentity;
             writeMarker();
         });
     }
 
-    private static boolean needsBase(Write write) {
+    private static boolean needsCheckpoint(Write write) {
         return write instanceof Write.Compact || write instanceof Write.Install;
     }
 
-    private JournalEvent.Base base() {
+    private JournalEvent.Checkpoint checkpoint() {
         if (identity == null) {
             throw new IllegalStateException("a batch of writes arrived before the journal was replayed");
         }
-        return new JournalEvent.Base(
+        return new JournalEvent.Checkpoint(
                 identity,
-                durable.term(),
-                durable.votedFor(),
-                durable.snapshot(),
-                durable.log().firstIndex(),
-                durable.log().termAt(durable.log().baseIndex()).orElse(0),
-                durable.log().lastIndex());
+                durableState.term(),
+                durableState.votedFor(),
+                durableState.snapshot(),
+                durableState.log().firstIndex(),
+                durableState.log().termAt(durableState.log().baseIndex()).orElse(0),
+                durableState.log().lastIndex());
     }
 
     /** Deletes the events before the one that holds the first kept entry. */
-    private void trim(JournalEvent.Base base) {
+    private void trim(JournalEvent.Checkpoint checkpoint) {
         writeMarker();
-        long firstNeeded = eventIndex.firstNeeded(base, lastSequenceNr());
-        if (firstNeeded > 1) {
-            deleteMessages(firstNeeded - 1);
+        long firstNeededSequenceNr = eventIndex.firstNeededSequenceNr(checkpoint, lastSequenceNr());
+        if (firstNeededSequenceNr > 1) {
+            deleteMessages(firstNeededSequenceNr - 1);
         }
     }
 
     private void writeMarker() {
-        long snapshotIndex = durable.snapshot().map(SnapshotMeta::index).orElse(0L);
-        JournalEvent.Identity current = identity;
-        if (current != null) {
-            location.marker().ifPresent(file -> new JournalMarker(current.incarnation(), snapshotIndex).write(file));
+        long snapshotIndex = durableState.snapshot().map(SnapshotMeta::index).orElse(0L);
+        JournalEvent.Identity currentIdentity = identity;
+        if (currentIdentity != null) {
+            location.markerFile()
+                    .ifPresent(file -> new JournalMarker(currentIdentity.incarnation(), snapshotIndex).write(file));
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * Rebuilds the durable state from the journal's remaining events. Old events are deleted, so the replay may start
  * anywhere in the log, and early events may refer to deleted entries. Gaps are therefore tolerated until the replay
- * reaches a {@link JournalEvent.Base}, a summary of all earlier events, that matches the replayed entries. After that,
+ * reaches a {@link JournalEvent.Checkpoint}, a summary of all earlier events, that matches the replayed entries. After that,
  * any inconsistency throws {@link JournalUnusable}. A matching summary always exists, because it is written before any
  * event is deleted. Not thread-safe.
  */
@@ -39,18 +39,18 @@ final class Replay {
             hasEvents = true;
             isPartial = sequenceNr != 1;
         }
-        event.identity().ifPresent(found -> identity = Optional.of(found));
+        event.identity().ifPresent(eventIdentity -> identity = Optional.of(eventIdentity));
         for (Write write : event.writes()) {
             apply(write, sequenceNr);
         }
-        event.base().ifPresent(this::apply);
+        event.checkpoint().ifPresent(this::apply);
     }
 
     private void apply(Write write, long sequenceNr) {
-        if (write instanceof Write.HardState hard) {
-            require(hard.term() >= term, "the term decreases from " + term + " to " + hard.term());
-            term = hard.term();
-            votedFor = hard.votedFor();
+        if (write instanceof Write.HardState hardState) {
+            require(hardState.term() >= term, "the term decreases from " + term + " to " + hardState.term());
+            term = hardState.term();
+            votedFor = hardState.votedFor();
         } else if (write instanceof Write.Splice splice) {
             splice(splice, sequenceNr);
         } else if (write instanceof Write.Install install) {
@@ -64,12 +64,12 @@ final class Replay {
 
     private void splice(Write.Splice splice, long sequenceNr) {
         if (isPartial && (splice.from() <= baseIndex || splice.from() > lastIndex() + 1)) {
-            beginAfter(splice.from() - 1);
+            resetLogToStartAfter(splice.from() - 1);
         }
         require(
                 splice.from() > baseIndex && splice.from() <= lastIndex() + 1,
                 "entries that start at index " + splice.from() + " cannot be added to a log with entries "
-                + (baseIndex + 1) + " to "
+                        + (baseIndex + 1) + " to "
                         + lastIndex());
         entries.subList((int) (splice.from() - baseIndex - 1), entries.size()).clear();
         for (Entry entry : splice.entries()) {
@@ -78,59 +78,59 @@ final class Replay {
                     "expected entry " + (lastIndex() + 1) + " but found entry " + entry.index());
             entries.add(entry);
         }
-        eventIndex.spliced(splice.from(), sequenceNr);
+        eventIndex.recordSplice(splice.from(), sequenceNr);
     }
 
-    private void install(SnapshotMeta newer) {
-        snapshot = Optional.of(newer);
-        if (isPartial && newer.index() <= baseIndex && !entries.isEmpty()) {
+    private void install(SnapshotMeta newSnapshot) {
+        snapshot = Optional.of(newSnapshot);
+        if (isPartial && newSnapshot.index() <= baseIndex && !entries.isEmpty()) {
             // All replayed entries come after this snapshot, so installing it did not discard them.
             return;
         }
-        boolean continues = newer.index() > baseIndex
-                && newer.index() <= lastIndex()
-                && entry(newer.index()).term() == newer.term();
-        if (continues) {
-            dropBefore(newer.index() + 1);
+        boolean logMatchesSnapshot = newSnapshot.index() > baseIndex
+                && newSnapshot.index() <= lastIndex()
+                && entry(newSnapshot.index()).term() == newSnapshot.term();
+        if (logMatchesSnapshot) {
+            dropBefore(newSnapshot.index() + 1);
         } else {
-            beginAfter(newer.index());
+            resetLogToStartAfter(newSnapshot.index());
         }
-        baseTerm = newer.term();
+        baseTerm = newSnapshot.term();
     }
 
-    private void beginAfter(long index) {
+    private void resetLogToStartAfter(long index) {
         entries.clear();
         eventIndex.clear();
         baseIndex = index;
     }
 
     private void dropBefore(long firstIndex) {
-        long drop = Math.min(firstIndex - 1, lastIndex()) - baseIndex;
-        if (drop > 0) {
-            baseTerm = entries.get((int) drop - 1).term();
-            baseIndex += drop;
-            entries.subList(0, (int) drop).clear();
+        long dropCount = Math.min(firstIndex - 1, lastIndex()) - baseIndex;
+        if (dropCount > 0) {
+            baseTerm = entries.get((int) dropCount - 1).term();
+            baseIndex += dropCount;
+            entries.subList(0, (int) dropCount).clear();
         }
     }
 
-    private void apply(JournalEvent.Base base) {
-        require(base.term() >= term, "the term decreases from " + term + " to " + base.term());
-        identity = Optional.of(base.identity());
-        term = base.term();
-        votedFor = base.votedFor();
-        snapshot = base.snapshot();
+    private void apply(JournalEvent.Checkpoint checkpoint) {
+        require(checkpoint.term() >= term, "the term decreases from " + term + " to " + checkpoint.term());
+        identity = Optional.of(checkpoint.identity());
+        term = checkpoint.term();
+        votedFor = checkpoint.votedFor();
+        snapshot = checkpoint.snapshot();
         if (isPartial && entries.isEmpty()) {
-            baseIndex = base.firstIndex() - 1;
+            baseIndex = checkpoint.firstIndex() - 1;
         }
-        dropBefore(base.firstIndex());
-        boolean fits = baseIndex == base.firstIndex() - 1 && lastIndex() == base.lastIndex();
+        dropBefore(checkpoint.firstIndex());
+        boolean matchesCheckpoint = baseIndex == checkpoint.firstIndex() - 1 && lastIndex() == checkpoint.lastIndex();
         require(
-                fits || isPartial,
-                "expected entries " + base.firstIndex() + " to " + base.lastIndex() + " but found "
+                matchesCheckpoint || isPartial,
+                "expected entries " + checkpoint.firstIndex() + " to " + checkpoint.lastIndex() + " but found "
                         + (baseIndex + 1) + " to " + lastIndex());
-        if (fits) {
+        if (matchesCheckpoint) {
             isPartial = false;
-            baseTerm = base.baseTerm();
+            baseTerm = checkpoint.baseTerm();
         }
     }
 

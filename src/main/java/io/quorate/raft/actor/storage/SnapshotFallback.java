@@ -16,14 +16,16 @@ public final class SnapshotFallback {
     /**
      * Returns the state to start from, or empty if the log does not reach back far enough.
      *
-     * @param older the newest readable snapshot; empty if there is none
+     * @param olderSnapshot the newest readable snapshot; empty if there is none
      */
-    public static Optional<DurableState> of(DurableState durable, Optional<SnapshotMeta> older) {
-        Log log = durable.log();
-        boolean isContiguous =
-                older.map(meta -> log.matches(meta.index(), meta.term())).orElse(log.baseIndex() == 0);
+    public static Optional<DurableState> startingState(
+            DurableState durableState, Optional<SnapshotMeta> olderSnapshot) {
+        Log log = durableState.log();
+        boolean isContiguous = olderSnapshot
+                .map(meta -> log.matches(meta.index(), meta.term()))
+                .orElse(log.baseIndex() == 0);
         return isContiguous
-                ? Optional.of(new DurableState(durable.term(), durable.votedFor(), older, log))
+                ? Optional.of(new DurableState(durableState.term(), durableState.votedFor(), olderSnapshot, log))
                 : Optional.empty();
     }
 }

@@ -17,13 +17,13 @@ public class SnapshotLoader extends AbstractPersistentActor {
 
     public record Loaded(long index, StoredSnapshot snapshot) implements Answer {}
 
-    public record NotLoaded(long index, String reason) implements Answer {}
+    public record LoadFailed(long index, String reason) implements Answer {}
 
     private final LogWriter.Location location;
     private final long index;
     private final SnapshotSelectionCriteria criteria;
     private final ActorRef<Answer> replyTo;
-    private Optional<Loaded> found = Optional.empty();
+    private Optional<Loaded> loadedSnapshot = Optional.empty();
 
     SnapshotLoader(
             LogWriter.Location location, long index, SnapshotSelectionCriteria criteria, ActorRef<Answer> replyTo) {
@@ -96,11 +96,12 @@ public class SnapshotLoader extends AbstractPersistentActor {
         return receiveBuilder()
                 .match(
                         SnapshotOffer.class,
-                        offer -> found = Optional.of(
+                        offer -> loadedSnapshot = Optional.of(
                                 new Loaded(offer.metadata().sequenceNr(), (StoredSnapshot) offer.snapshot())))
                 .match(RecoveryCompleted.class, completed -> {
-                    replyTo.tell(found.<Answer>map(loaded -> loaded)
-                            .orElseGet(() -> new NotLoaded(index, "the snapshot does not exist")));
+                    replyTo.tell(loadedSnapshot
+                            .<Answer>map(loaded -> loaded)
+                            .orElseGet(() -> new LoadFailed(index, "the snapshot does not exist")));
                     getContext().stop(getSelf());
                 })
                 .build();
@@ -108,11 +109,11 @@ public class SnapshotLoader extends AbstractPersistentActor {
 
     @Override
     public void onRecoveryFailure(Throwable cause, scala.Option<Object> event) {
-        replyTo.tell(new NotLoaded(index, String.valueOf(cause.getMessage())));
+        replyTo.tell(new LoadFailed(index, String.valueOf(cause.getMessage())));
     }
 
     @Override
     public Receive createReceive() {
-        return receiveBuilder().matchAny(nothing -> {}).build();
+        return receiveBuilder().matchAny(ignored -> {}).build();
     }
 }

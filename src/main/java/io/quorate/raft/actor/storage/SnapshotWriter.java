@@ -26,7 +26,7 @@ public class SnapshotWriter extends AbstractPersistentActor {
 
     public sealed interface Command {}
 
-    /** Stores a snapshot. Answered by {@link Stored} or {@link NotStored}. */
+    /** Stores a snapshot. Answered by {@link Stored} or {@link StoreFailed}. */
     public record Save(SnapshotMeta meta, Supplier<StreamedSnapshot> content, ActorRef<Answer> replyTo)
             implements Command {}
 
@@ -38,12 +38,12 @@ public class SnapshotWriter extends AbstractPersistentActor {
 
     public record Stored(SnapshotMeta meta, long bytes) implements Answer {}
 
-    public record NotStored(SnapshotMeta meta, String reason) implements Answer {}
+    public record StoreFailed(SnapshotMeta meta, String reason) implements Answer {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
 
     private final LogWriter.Location location;
-    private final Deque<Save> waiting = new ArrayDeque<>();
+    private final Deque<Save> pendingSaves = new ArrayDeque<>();
     private long savingIndex;
     private long savingBytes;
 
@@ -99,7 +99,7 @@ public class SnapshotWriter extends AbstractPersistentActor {
 
     @Override
     public Receive createReceiveRecover() {
-        return receiveBuilder().matchAny(nothing -> {}).build();
+        return receiveBuilder().matchAny(ignored -> {}).build();
     }
 
     @Override
@@ -108,16 +108,17 @@ public class SnapshotWriter extends AbstractPersistentActor {
                 .match(Save.class, this::onSave)
                 .match(
                         SaveSnapshotSuccess.class,
-                        saved -> answer(new Stored(waiting.element().meta(), savingBytes)))
+                        saved -> replyAndSaveNext(
+                                new Stored(pendingSaves.element().meta(), savingBytes)))
                 .match(
                         SaveSnapshotFailure.class,
-                        failure -> answer(new NotStored(
-                                waiting.element().meta(),
+                        failure -> replyAndSaveNext(new StoreFailed(
+                                pendingSaves.element().meta(),
                                 String.valueOf(failure.cause().getMessage()))))
                 .match(
                         RemoveBefore.class,
                         remove -> deleteSnapshots(SnapshotSelectionCriteria.create(remove.index() - 1, Long.MAX_VALUE)))
-                .match(DeleteSnapshotsSuccess.class, done -> {})
+                .match(DeleteSnapshotsSuccess.class, ignored -> {})
                 .match(
                         DeleteSnapshotsFailure.class,
                         failure -> LOG.warn(
@@ -127,27 +128,27 @@ public class SnapshotWriter extends AbstractPersistentActor {
     }
 
     private void onSave(Save save) {
-        waiting.add(save);
-        if (waiting.size() == 1) {
+        pendingSaves.add(save);
+        if (pendingSaves.size() == 1) {
             saveNext();
         }
     }
 
     private void saveNext() {
-        Save save = waiting.element();
+        Save save = pendingSaves.element();
         try {
             savingIndex = save.meta().index();
             StreamedSnapshot content = save.content().get();
             savingBytes = content.encoding().size();
             saveSnapshot(content);
         } catch (RuntimeException e) {
-            answer(new NotStored(save.meta(), String.valueOf(e.getMessage())));
+            replyAndSaveNext(new StoreFailed(save.meta(), String.valueOf(e.getMessage())));
         }
     }
 
-    private void answer(Answer answer) {
-        waiting.remove().replyTo().tell(answer);
-        if (!waiting.isEmpty()) {
+    private void replyAndSaveNext(Answer answer) {
+        pendingSaves.remove().replyTo().tell(answer);
+        if (!pendingSaves.isEmpty()) {
             saveNext();
         }
     }

@@ -32,7 +32,7 @@ public final class StorageSerializer extends SerializerWithStringManifest {
     public Object fromBinary(byte[] bytes, String manifest) {
         return switch (manifest) {
             case EVENT -> JournalEventCodec.decode(bytes);
-            case SNAPSHOT -> new StoredSnapshot(Bytes.owning(bytes));
+            case SNAPSHOT -> new StoredSnapshot(Bytes.wrap(bytes));
             default -> throw new IllegalArgumentException("unknown kind of stored value: " + manifest);
         };
     }

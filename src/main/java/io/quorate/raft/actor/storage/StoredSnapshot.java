@@ -24,14 +24,14 @@ public record StoredSnapshot(Bytes bytes) implements StreamedSnapshot {
     public record Content(SnapshotMeta meta, Bytes sessions, Bytes metadata, InputStream state) {}
 
     /** A snapshot that is encoded while it is stored, and is loaded as a {@link StoredSnapshot}. */
-    public record Unwritten(SnapshotEncoding encoding) implements StreamedSnapshot {}
+    public record PendingSnapshot(SnapshotEncoding encoding) implements StreamedSnapshot {}
 
-    public static Unwritten of(SnapshotMeta meta, Bytes sessions, Bytes metadata, SnapshotEncoding.Source state) {
+    public static PendingSnapshot of(SnapshotMeta meta, Bytes sessions, Bytes metadata, SnapshotEncoding.Source state) {
         BinaryOut header = new BinaryOut(1024 + sessions.size());
         header.putByte(VERSION);
         EntryCodec.putSnapshotMeta(header, meta);
         header.putBytes(sessions).putBytes(metadata);
-        return new Unwritten(SnapshotEncoding.framed(header.toArray(), state));
+        return new PendingSnapshot(SnapshotEncoding.framed(header.toArray(), state));
     }
 
     @Override
@@ -48,9 +48,8 @@ public record StoredSnapshot(Bytes bytes) implements StreamedSnapshot {
         BinaryIn in = new BinaryIn(bytes.unsafeArray());
         byte version = in.getByte();
         if (version != VERSION) {
-            throw new IllegalArgumentException(
-                    "the snapshot has format version " + version + ", but this node supports only version "
-                    + VERSION + "; upgrade this node");
+            throw new IllegalArgumentException("the snapshot has format version " + version
+                    + ", but this node supports only version " + VERSION + "; upgrade this node");
         }
         Content content = new Content(EntryCodec.getSnapshotMeta(in), in.getBytes(), in.getBytes(), in.getStream());
         in.requireEnd();

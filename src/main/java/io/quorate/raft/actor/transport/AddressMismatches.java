@@ -18,20 +18,19 @@ final class AddressMismatches {
 
     private static final int MAX_REPORTED = 100;
 
-    private final Set<String> reported = new HashSet<>();
+    private final Set<String> reportedExplanations = new HashSet<>();
 
     /** Returns the explanation when Akka's warning shows a mismatch for the first time. */
     Optional<String> explain(String warning) {
         Matcher match = DROPPED_HANDSHAKE.matcher(warning);
-        if (reported.size() >= MAX_REPORTED || !match.lookingAt()) {
+        if (reportedExplanations.size() >= MAX_REPORTED || !match.lookingAt()) {
             return Optional.empty();
         }
-        return Optional.of(
-                        "The node at " + match.group(1) + " connects to this node as " + match.group(2)
-                                + ", but this node advertises " + match.group(3)
-                                + ", so its messages are refused. Unless a node"
-                                + " has just moved, set RaftAdvertise on every node to that node's address,"
-                                + " exactly as it is written in RaftNodes")
-                .filter(reported::add);
+        return Optional.of("The node at " + match.group(1) + " connects to this node as " + match.group(2)
+                        + ", but this node advertises " + match.group(3)
+                        + ", so its messages are refused. Unless a node"
+                        + " has just moved, set RaftAdvertise on every node to that node's address,"
+                        + " exactly as it is written in RaftNodes")
+                .filter(reportedExplanations::add);
     }
 }

@@ -97,8 +97,8 @@ final class ArteryInternals {
      * forever.
      */
     void enableKeepAlive(ActorRef connectionActor) {
-        if (connectionActor instanceof ActorRefWithCell local
-                && local.underlying() instanceof ActorCell cell
+        if (connectionActor instanceof ActorRefWithCell localActor
+                && localActor.underlying() instanceof ActorCell cell
                 && cell.actor() instanceof TcpIncomingConnection connection) {
             SocketChannel channel = connection.channel();
             if (transport
@@ -106,19 +106,19 @@ final class ArteryInternals {
                     .address()
                     .port()
                     .contains(channel.socket().getLocalPort())) {
-                keepAlive(channel);
+                setKeepAliveOptions(channel);
             }
         }
     }
 
-    private static void keepAlive(SocketChannel channel) {
+    private static void setKeepAliveOptions(SocketChannel channel) {
         try {
             if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE)) {
                 channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
                 channel.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_SECONDS);
             }
             channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-        } catch (IOException closed) {
+        } catch (IOException e) {
             // The connection has ended meanwhile.
         }
     }
@@ -129,16 +129,17 @@ final class ArteryInternals {
      */
     boolean liftQuarantine(Address peer) {
         Association association = transport.association(peer);
-        AssociationState quarantined = association.associationState();
-        if (!quarantined.isQuarantined()) {
+        AssociationState quarantinedState = association.associationState();
+        if (!quarantinedState.isQuarantined()) {
             return false;
         }
-        AssociationState lifted =
-                AssociationState.apply().withControlIdleKillSwitch(quarantined.controlIdleKillSwitch());
-        while (lifted.incarnation() <= quarantined.incarnation()) {
-            lifted = lifted.newIncarnation(quarantined.uniqueRemoteAddress().get());
+        AssociationState liftedState =
+                AssociationState.apply().withControlIdleKillSwitch(quarantinedState.controlIdleKillSwitch());
+        while (liftedState.incarnation() <= quarantinedState.incarnation()) {
+            liftedState = liftedState.newIncarnation(
+                    quarantinedState.uniqueRemoteAddress().get());
         }
-        return association.swapState(quarantined, lifted);
+        return association.swapState(quarantinedState, liftedState);
     }
 
     /**
@@ -162,18 +163,18 @@ final class ArteryInternals {
      * Stops an outbound stream. The stop reason is chosen so that Artery restarts the stream on its next use, without
      * logging a warning or quarantining the peer.
      */
-    private void stopStream(Association association, int queue) {
+    private void stopStream(Association association, int queueIndex) {
         @SuppressWarnings("unchecked")
         var streams =
                 (AtomicReference<Map<Object, Association.OutboundStreamMatValues>>) outboundStreams.get(association);
         Option<Association.OutboundStreamMatValues> stream =
-                Objects.requireNonNull(streams.get()).get(queue);
+                Objects.requireNonNull(streams.get()).get(queueIndex);
         if (stream.isEmpty() || stream.get().streamKillSwitch() == null) {
             return;
         }
         var reason = Association.OutboundStreamStopQuarantinedSignal$.MODULE$;
         try {
-            setStopReason.invoke(association, queue, reason);
+            setStopReason.invoke(association, queueIndex, reason);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot reset the connection to " + association.remoteAddress(), e);
         }

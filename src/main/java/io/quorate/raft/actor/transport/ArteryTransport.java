@@ -23,7 +23,7 @@ public final class ArteryTransport implements RaftTransport {
 
     private static final String PATH = "/user/raft/" + RECEIVER_NAME;
 
-    static final String REPAIR_NAME = "links";
+    static final String LINK_REPAIR_ACTOR_NAME = "links";
 
     /** Holds the consumer of incoming messages. Messages are dropped until one is set. */
     private static final class Sink {
@@ -46,7 +46,8 @@ public final class ArteryTransport implements RaftTransport {
         Sink sink = new Sink();
         context.spawn(receiverActor(sink), RECEIVER_NAME, DispatcherSelector.fromConfig("quorate.raft-replica"));
         ArteryTransport transport = new ArteryTransport(context.getSystem(), sink);
-        context.spawn(LinkRepair.create(new ArteryInternals(context.getSystem()), transport.peers), REPAIR_NAME);
+        context.spawn(
+                LinkRepair.create(new ArteryInternals(context.getSystem()), transport.peers), LINK_REPAIR_ACTOR_NAME);
         return transport;
     }
 
@@ -63,9 +64,9 @@ public final class ArteryTransport implements RaftTransport {
     }
 
     @Override
-    public OptionalLong answeredAtNanos(String address) {
+    public OptionalLong lastReplyAtNanos(String address) {
         Destination peer = peers.get(address);
-        return peer == null ? OptionalLong.empty() : peer.answeredAtNanos();
+        return peer == null ? OptionalLong.empty() : peer.lastReplyAtNanos();
     }
 
     private Destination resolve(String address) {
@@ -73,7 +74,7 @@ public final class ArteryTransport implements RaftTransport {
     }
 
     @Override
-    public void receive(Consumer<WireMessage> newSink) {
+    public void setReceiver(Consumer<WireMessage> newSink) {
         sink.receiver = newSink;
     }
 }

@@ -43,12 +43,12 @@ final class ControlCodec {
     @JsonSubTypes({
         @JsonSubTypes.Type(value = Payload.Protocol.class, name = "raft"),
         @JsonSubTypes.Type(value = Payload.Hello.class, name = "hello"),
-        @JsonSubTypes.Type(value = Payload.Refused.class, name = "refused"),
-        @JsonSubTypes.Type(value = Payload.AskChange.class, name = "change?"),
-        @JsonSubTypes.Type(value = Payload.AskTransfer.class, name = "transfer?"),
-        @JsonSubTypes.Type(value = Payload.Answered.class, name = "answer"),
+        @JsonSubTypes.Type(value = Payload.ProposalRefused.class, name = "refused"),
+        @JsonSubTypes.Type(value = Payload.ChangeRequest.class, name = "change?"),
+        @JsonSubTypes.Type(value = Payload.TransferRequest.class, name = "transfer?"),
+        @JsonSubTypes.Type(value = Payload.LeaderResponse.class, name = "answer"),
         @JsonSubTypes.Type(value = Payload.MembershipReport.class, name = "census"),
-        @JsonSubTypes.Type(value = Payload.NotMember.class, name = "removed")
+        @JsonSubTypes.Type(value = Payload.RemovalNotice.class, name = "removed")
     })
     private interface PayloadNames {}
 
@@ -57,10 +57,10 @@ final class ControlCodec {
         @JsonSubTypes.Type(value = MembershipChange.AddLearner.class, name = "add"),
         @JsonSubTypes.Type(value = MembershipChange.Promote.class, name = "promote"),
         @JsonSubTypes.Type(value = MembershipChange.Remove.class, name = "remove"),
-        @JsonSubTypes.Type(value = MembershipChange.Replace.class, name = "replace"),
-        @JsonSubTypes.Type(value = MembershipChange.Bind.class, name = "bind"),
+        @JsonSubTypes.Type(value = MembershipChange.ReplaceIncarnation.class, name = "replace"),
+        @JsonSubTypes.Type(value = MembershipChange.BindIncarnation.class, name = "bind"),
         @JsonSubTypes.Type(value = MembershipChange.Relabel.class, name = "relabel"),
-        @JsonSubTypes.Type(value = MembershipChange.Prefer.class, name = "prefer")
+        @JsonSubTypes.Type(value = MembershipChange.SetPriority.class, name = "prefer")
     })
     private interface ChangeNames {}
 

@@ -14,8 +14,8 @@ final class Destination {
 
     private final ActorRef<WireMessage> receiver;
     private final AtomicLong sentBytes = new AtomicLong();
-    private final AtomicBoolean used = new AtomicBoolean(true);
-    private volatile OptionalLong answeredAtNanos = OptionalLong.empty();
+    private final AtomicBoolean usedSinceLastCheck = new AtomicBoolean(true);
+    private volatile OptionalLong lastReplyAtNanos = OptionalLong.empty();
 
     Destination(ActorRef<WireMessage> receiver) {
         this.receiver = receiver;
@@ -27,14 +27,14 @@ final class Destination {
     }
 
     void send(WireMessage message) {
-        used.set(true);
+        usedSinceLastCheck.set(true);
         sentBytes.addAndGet(dataBytes(message.payload()));
         receiver.tell(message);
     }
 
     private static long dataBytes(Payload payload) {
         long bytes = 0;
-        if (payload instanceof Payload.Forward forward) {
+        if (payload instanceof Payload.ForwardedProposal forward) {
             bytes = forward.data().size();
         } else if (payload instanceof Payload.Protocol protocol) {
             if (protocol.message() instanceof SnapshotChunk chunk) {
@@ -54,15 +54,15 @@ final class Destination {
     }
 
     /** Whether a message was sent since the previous call. */
-    boolean takeUsed() {
-        return used.getAndSet(false);
+    boolean getAndClearUsed() {
+        return usedSinceLastCheck.getAndSet(false);
     }
 
-    void answered(long nowNanos) {
-        answeredAtNanos = OptionalLong.of(nowNanos);
+    void recordReply(long nowNanos) {
+        lastReplyAtNanos = OptionalLong.of(nowNanos);
     }
 
-    OptionalLong answeredAtNanos() {
-        return answeredAtNanos;
+    OptionalLong lastReplyAtNanos() {
+        return lastReplyAtNanos;
     }
 }

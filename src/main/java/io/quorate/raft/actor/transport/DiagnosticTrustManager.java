@@ -19,15 +19,15 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 final class DiagnosticTrustManager extends X509ExtendedTrustManager {
 
-    static final class NotTrusted extends CertificateException {
+    static final class UntrustedCertificateException extends CertificateException {
 
         private static final long serialVersionUID = 1L;
 
         private final String description;
 
-        NotTrusted(X509Certificate certificate, CertificateException cause) {
+        UntrustedCertificateException(X509Certificate certificate, CertificateException cause) {
             super(cause.getMessage(), cause);
-            this.description = "the peer's certificate (" + names(certificate) + ", issued by "
+            this.description = "the peer's certificate (" + subjectNames(certificate) + ", issued by "
                     + certificate.getIssuerX500Principal() + ") "
                     + validityProblem(certificate)
                             .orElseGet(() -> isUnknownIssuer(cause)
@@ -63,7 +63,7 @@ final class DiagnosticTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    private static String names(X509Certificate certificate) {
+    private static String subjectNames(X509Certificate certificate) {
         String subject = certificate.getSubjectX500Principal().toString();
         try {
             Collection<List<?>> alternativeNames = certificate.getSubjectAlternativeNames();
@@ -92,7 +92,7 @@ final class DiagnosticTrustManager extends X509ExtendedTrustManager {
         try {
             delegate.checkClientTrusted(chain, authType, engine);
         } catch (CertificateException e) {
-            throw new NotTrusted(chain[0], e);
+            throw new UntrustedCertificateException(chain[0], e);
         }
     }
 

@@ -32,8 +32,8 @@ final class LinkMonitor {
     private static final long MAX_TRANSFER_TICKS = 150;
 
     private final int timeoutTicks;
-    private int messageSilence = MESSAGE_PING_TICKS - 1;
-    private int controlSilence;
+    private int ticksSinceMessageReply = MESSAGE_PING_TICKS - 1;
+    private int ticksSinceControlReply;
     private long deliveredBytes;
     private boolean repliedSinceReconnect;
 
@@ -48,13 +48,13 @@ final class LinkMonitor {
      * @param sentBytes the value that was passed to {@link #tick} when that ping was sent
      */
     void onMessageReply(long sentBytes) {
-        messageSilence = 0;
+        ticksSinceMessageReply = 0;
         deliveredBytes = Math.max(deliveredBytes, sentBytes);
         repliedSinceReconnect = true;
     }
 
     void onControlReply() {
-        controlSilence = 0;
+        ticksSinceControlReply = 0;
         repliedSinceReconnect = true;
     }
 
@@ -65,30 +65,30 @@ final class LinkMonitor {
 
     /** @param sentBytes the total size of all entries and snapshot chunks sent to the node so far */
     Set<Action> tick(long sentBytes) {
-        messageSilence++;
-        controlSilence++;
-        if (messageSilence >= MESSAGE_PING_TICKS + timeoutTicks + transferTicks(sentBytes)) {
-            messageSilence = MESSAGE_PING_TICKS - 1;
-            controlSilence = CONTROL_PING_TICKS - 1;
+        ticksSinceMessageReply++;
+        ticksSinceControlReply++;
+        if (ticksSinceMessageReply >= MESSAGE_PING_TICKS + timeoutTicks + transferTicks(sentBytes)) {
+            ticksSinceMessageReply = MESSAGE_PING_TICKS - 1;
+            ticksSinceControlReply = CONTROL_PING_TICKS - 1;
             deliveredBytes = sentBytes;
             repliedSinceReconnect = false;
             return EnumSet.of(Action.RECONNECT_MESSAGES, Action.RECONNECT_CONTROL);
         }
         Set<Action> actions = EnumSet.noneOf(Action.class);
-        if (messageSilence >= MESSAGE_PING_TICKS) {
+        if (ticksSinceMessageReply >= MESSAGE_PING_TICKS) {
             actions.add(Action.PING_MESSAGES);
         }
-        boolean messagesAreLate = messageSilence > MESSAGE_PING_TICKS;
+        boolean isMessagePingOverdue = ticksSinceMessageReply > MESSAGE_PING_TICKS;
         if (!repliedSinceReconnect) {
             // Control messages queue up while a node is down, so send only one control ping after each reconnect.
-            controlSilence--;
-            if (messageSilence == MESSAGE_PING_TICKS + 1) {
+            ticksSinceControlReply--;
+            if (ticksSinceMessageReply == MESSAGE_PING_TICKS + 1) {
                 actions.add(Action.PING_CONTROL);
             }
-        } else if (!messagesAreLate && controlSilence >= CONTROL_PING_TICKS + timeoutTicks) {
-            controlSilence = CONTROL_PING_TICKS - 1;
+        } else if (!isMessagePingOverdue && ticksSinceControlReply >= CONTROL_PING_TICKS + timeoutTicks) {
+            ticksSinceControlReply = CONTROL_PING_TICKS - 1;
             actions.add(Action.RECONNECT_CONTROL);
-        } else if (messagesAreLate || controlSilence >= CONTROL_PING_TICKS) {
+        } else if (isMessagePingOverdue || ticksSinceControlReply >= CONTROL_PING_TICKS) {
             actions.add(Action.PING_CONTROL);
         }
         return actions;
@@ -99,7 +99,7 @@ final class LinkMonitor {
      * works. Without the extension, a slow transfer would be restarted forever.
      */
     private long transferTicks(long sentBytes) {
-        return repliedSinceReconnect && controlSilence < timeoutTicks
+        return repliedSinceReconnect && ticksSinceControlReply < timeoutTicks
                 ? Math.min(MAX_TRANSFER_TICKS, (sentBytes - deliveredBytes) / MIN_BYTES_PER_TICK)
                 : 0;
     }

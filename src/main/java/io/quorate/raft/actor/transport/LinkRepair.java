@@ -56,7 +56,7 @@ final class LinkRepair {
      * The prefix of a control ping's ID. A message ping uses the number of bytes sent before it as the prefix. In both
      * cases a space and the peer's address follow.
      */
-    private static final String CONTROL = "control";
+    private static final String CONTROL_PING_PREFIX = "control";
 
     private enum Tick {
         INSTANCE
@@ -65,15 +65,15 @@ final class LinkRepair {
     private final class Link {
         private final Destination destination;
         private final LinkMonitor monitor = new LinkMonitor(timeoutTicks);
-        private final ActorRef messageEcho;
-        private final ActorRef controlEcho;
-        private long usedAtTick = ticks;
+        private final ActorRef messagePingTarget;
+        private final ActorRef controlPingTarget;
+        private long lastUsedAtTick = ticks;
         private long quarantineNoticeUntilTick;
 
         Link(Destination destination) {
             this.destination = destination;
-            this.messageEcho = system.provider().resolveActorRef(destination.address() + MESSAGE_PATH);
-            this.controlEcho = system.provider().resolveActorRef(destination.address() + CONTROL_PATH);
+            this.messagePingTarget = system.provider().resolveActorRef(destination.address() + MESSAGE_PATH);
+            this.controlPingTarget = system.provider().resolveActorRef(destination.address() + CONTROL_PATH);
         }
     }
 
@@ -137,7 +137,7 @@ final class LinkRepair {
         } else if (message instanceof ActorIdentity reply) {
             // When a reconnect discards a ping, this node's dead letter actor answers it. That reply has no actor
             // reference and must not count.
-            reply.getActorRef().ifPresent(echo -> onReply(String.valueOf(reply.correlationId())));
+            reply.getActorRef().ifPresent(responder -> onReply(String.valueOf(reply.correlationId())));
         } else if (message instanceof QuarantinedEvent event) {
             Address peer = event.uniqueAddress().address();
             artery.liftQuarantine(peer);
@@ -162,12 +162,12 @@ final class LinkRepair {
         if (link == null) {
             return;
         }
-        if (parts[0].equals(CONTROL)) {
+        if (parts[0].equals(CONTROL_PING_PREFIX)) {
             link.monitor.onControlReply();
         } else {
             link.monitor.onMessageReply(Long.parseLong(parts[0]));
         }
-        link.destination.answered(System.nanoTime());
+        link.destination.recordReply(System.nanoTime());
     }
 
     private void onTick() {
@@ -180,9 +180,9 @@ final class LinkRepair {
     }
 
     private void check(String address, Link link) {
-        if (link.destination.takeUsed()) {
-            link.usedAtTick = ticks;
-        } else if (ticks - link.usedAtTick > FORGET_AFTER_TICKS) {
+        if (link.destination.getAndClearUsed()) {
+            link.lastUsedAtTick = ticks;
+        } else if (ticks - link.lastUsedAtTick > FORGET_AFTER_TICKS) {
             destinations.remove(address);
             links.remove(address);
             return;
@@ -210,8 +210,9 @@ final class LinkRepair {
         }
         for (Action action : actions) {
             switch (action) {
-                case PING_MESSAGES -> link.messageEcho.tell(new Identify(sentBytes + " " + address), self);
-                case PING_CONTROL -> link.controlEcho.tell(new Identify(CONTROL + " " + address), self);
+                case PING_MESSAGES -> link.messagePingTarget.tell(new Identify(sentBytes + " " + address), self);
+                case PING_CONTROL ->
+                    link.controlPingTarget.tell(new Identify(CONTROL_PING_PREFIX + " " + address), self);
                 case RECONNECT_MESSAGES -> artery.reconnectMessages(peer);
                 case RECONNECT_CONTROL -> artery.reconnectControl(peer);
             }

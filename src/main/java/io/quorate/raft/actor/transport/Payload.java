@@ -44,12 +44,12 @@ public sealed interface Payload {
 
     /**
      * A proposal that a follower forwards to the leader. The follower learns of success by applying the entry, and of
-     * failure from {@link Refused}.
+     * failure from {@link ProposalRefused}.
      */
-    record Forward(RequestId request, Bytes data) implements Payload {}
+    record ForwardedProposal(RequestId request, Bytes data) implements Payload {}
 
     /** The forwarded proposal was not appended and never will be. */
-    record Refused(String request, String reason) implements Payload {}
+    record ProposalRefused(String request, String reason) implements Payload {}
 
     /**
      * The leader's view of the members, so that followers can report it too. Sent periodically to reachable nodes, and
@@ -71,16 +71,16 @@ public sealed interface Payload {
     }
 
     /** The leader's reply to a hello from a removed node. The committed configuration at this index omits the node. */
-    record NotMember(long index) implements Payload {}
+    record RemovalNotice(long index) implements Payload {}
 
-    /** Asks the leader for a membership change. The {@link Answered} repeats the request {@code number}. */
-    record AskChange(long number, MembershipChange change) implements Payload {}
+    /** Asks the leader for a membership change. The {@link LeaderResponse} repeats the request {@code number}. */
+    record ChangeRequest(long number, MembershipChange change) implements Payload {}
 
-    /** Asks the leader to transfer leadership. The {@link Answered} repeats the request {@code number}. */
-    record AskTransfer(long number, Optional<NodeId> to) implements Payload {}
+    /** Asks the leader to transfer leadership. The {@link LeaderResponse} repeats the request {@code number}. */
+    record TransferRequest(long number, Optional<NodeId> to) implements Payload {}
 
     /**
-     * The leader's reply to {@link AskChange} or {@link AskTransfer}.
+     * The leader's reply to {@link ChangeRequest} or {@link TransferRequest}.
      *
      * @param number the number of the request
      * @param done whether the request succeeded
@@ -88,18 +88,18 @@ public sealed interface Payload {
      * @param refused whether the leader refused the request; older nodes do not set this field
      * @param text the ID of the new leader, or the reason for the failure
      */
-    record Answered(long number, boolean done, boolean unknown, boolean refused, String text) implements Payload {
+    record LeaderResponse(long number, boolean done, boolean unknown, boolean refused, String text) implements Payload {
 
-        public static Answered done(long number, String text) {
-            return new Answered(number, true, false, false, text);
+        public static LeaderResponse done(long number, String text) {
+            return new LeaderResponse(number, true, false, false, text);
         }
 
-        public static Answered failed(long number, String reason, boolean unknown) {
-            return new Answered(number, false, unknown, false, reason);
+        public static LeaderResponse failed(long number, String reason, boolean unknown) {
+            return new LeaderResponse(number, false, unknown, false, reason);
         }
 
-        public static Answered refused(long number, String reason) {
-            return new Answered(number, false, false, true, reason);
+        public static LeaderResponse refused(long number, String reason) {
+            return new LeaderResponse(number, false, false, true, reason);
         }
     }
 }

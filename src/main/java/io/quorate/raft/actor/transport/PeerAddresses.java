@@ -21,7 +21,7 @@ final class PeerAddresses {
     private static final long WAIT_MILLIS = 500;
 
     private final Function<String, CompletableFuture<List<InetAddress>>> lookup;
-    private final Map<String, List<InetAddress>> lastKnown = new ConcurrentHashMap<>();
+    private final Map<String, List<InetAddress>> lastKnownAddresses = new ConcurrentHashMap<>();
 
     PeerAddresses(Function<String, CompletableFuture<List<InetAddress>>> lookup) {
         this.lookup = lookup;
@@ -30,14 +30,16 @@ final class PeerAddresses {
     /**
      * Never fails; the result is empty if the name has never resolved. A late DNS response is kept for the next call.
      */
-    CompletableFuture<List<InetAddress>> of(String host) {
+    CompletableFuture<List<InetAddress>> resolve(String host) {
         CompletableFuture<List<InetAddress>> result = lookup.apply(host)
-                .thenApply(found -> {
-                    lastKnown.put(host, found);
-                    return found;
+                .thenApply(addresses -> {
+                    lastKnownAddresses.put(host, addresses);
+                    return addresses;
                 })
-                .exceptionally(failure -> lastKnown.getOrDefault(host, List.of()));
-        List<InetAddress> known = lastKnown.get(host);
-        return known == null ? result : result.completeOnTimeout(known, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+                .exceptionally(failure -> lastKnownAddresses.getOrDefault(host, List.of()));
+        List<InetAddress> previousAddresses = lastKnownAddresses.get(host);
+        return previousAddresses == null
+                ? result
+                : result.completeOnTimeout(previousAddresses, WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

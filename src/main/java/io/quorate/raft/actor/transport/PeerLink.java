@@ -12,65 +12,65 @@ public final class PeerLink {
     /** The most messages to send without hearing from the node. Chosen below the size of Artery's outbound queue. */
     private static final int MAX_UNANSWERED = 2_000;
 
-    private final long silentAfterNanos;
-    private final long probeEveryNanos;
-    private boolean heardEver;
-    private long heardAtNanos;
-    private boolean probedEver;
-    private long probedAtNanos;
-    private int unanswered;
-    private long dropped;
+    private final long unreachableAfterNanos;
+    private final long probeIntervalNanos;
+    private boolean hasReceivedMessage;
+    private long lastMessageAtNanos;
+    private boolean hasSentMessage;
+    private long lastSentAtNanos;
+    private int unansweredCount;
+    private long droppedCount;
 
     /**
      * Creates a link to a node that has not been heard from yet.
      *
-     * @param silentAfterNanos the node is unreachable after this long without a message; for Raft, one election
+     * @param unreachableAfterNanos the node is unreachable after this long without a message; for Raft, one election
      *     timeout
-     * @param probeEveryNanos the interval between messages to an unreachable node; for Raft, one heartbeat interval
+     * @param probeIntervalNanos the interval between messages to an unreachable node; for Raft, one heartbeat interval
      */
-    public PeerLink(long silentAfterNanos, long probeEveryNanos) {
-        this.silentAfterNanos = silentAfterNanos;
-        this.probeEveryNanos = probeEveryNanos;
+    public PeerLink(long unreachableAfterNanos, long probeIntervalNanos) {
+        this.unreachableAfterNanos = unreachableAfterNanos;
+        this.probeIntervalNanos = probeIntervalNanos;
     }
 
     /** Records that a message arrived from the node. */
-    public void onHeard(long nowNanos) {
-        heardEver = true;
-        heardAtNanos = nowNanos;
-        unanswered = 0;
+    public void onMessageReceived(long nowNanos) {
+        hasReceivedMessage = true;
+        lastMessageAtNanos = nowNanos;
+        unansweredCount = 0;
     }
 
     /** Whether a message may be sent now. If so, the message is counted as sent. */
     public boolean tryAcquire(long nowNanos) {
-        boolean silent = !heardEver || nowNanos - heardAtNanos > silentAfterNanos;
-        boolean admitted;
-        if (silent) {
-            admitted = !probedEver || nowNanos - probedAtNanos >= probeEveryNanos;
+        boolean isUnreachable = !hasReceivedMessage || nowNanos - lastMessageAtNanos > unreachableAfterNanos;
+        boolean isAllowed;
+        if (isUnreachable) {
+            isAllowed = !hasSentMessage || nowNanos - lastSentAtNanos >= probeIntervalNanos;
         } else {
-            admitted = unanswered < MAX_UNANSWERED;
+            isAllowed = unansweredCount < MAX_UNANSWERED;
         }
-        if (!admitted) {
-            dropped++;
+        if (!isAllowed) {
+            droppedCount++;
             return false;
         }
-        probedEver = true;
-        probedAtNanos = nowNanos;
-        unanswered++;
+        hasSentMessage = true;
+        lastSentAtNanos = nowNanos;
+        unansweredCount++;
         return true;
     }
 
     /** Whether a message arrived from the node within {@code unreachableAfterNanos}. */
     public boolean isActive(long nowNanos) {
-        return heardEver && nowNanos - heardAtNanos <= silentAfterNanos;
+        return hasReceivedMessage && nowNanos - lastMessageAtNanos <= unreachableAfterNanos;
     }
 
     /** The time of the node's last message; empty if there was none. */
-    public OptionalLong heardAtNanos() {
-        return heardEver ? OptionalLong.of(heardAtNanos) : OptionalLong.empty();
+    public OptionalLong lastMessageAtNanos() {
+        return hasReceivedMessage ? OptionalLong.of(lastMessageAtNanos) : OptionalLong.empty();
     }
 
     /** The number of messages that {@link #tryAcquire} refused. */
-    public long dropped() {
-        return dropped;
+    public long droppedCount() {
+        return droppedCount;
     }
 }

@@ -52,12 +52,14 @@ public final class PeerResolver extends AbstractActor {
     private void resolve(DnsProtocol.Resolve request) {
         ActorRef sender = getSender();
         ActorRef self = getSelf();
-        var unused = addresses.of(request.name()).thenAccept(found -> sender.tell(reply(request.name(), found), self));
+        var unused = addresses
+                .resolve(request.name())
+                .thenAccept(resolvedAddresses -> sender.tell(reply(request.name(), resolvedAddresses), self));
     }
 
-    private static DnsProtocol.Resolved reply(String name, List<InetAddress> found) {
+    private static DnsProtocol.Resolved reply(String name, List<InetAddress> resolvedAddresses) {
         CachePolicy.Ttl ttl = CachePolicy.Ttl$.MODULE$.never();
-        List<ResourceRecord> records = found.stream()
+        List<ResourceRecord> records = resolvedAddresses.stream()
                 .<ResourceRecord>map(address -> address instanceof Inet6Address v6
                         ? new AAAARecord(name, ttl, v6)
                         : new ARecord(name, ttl, address))

@@ -31,25 +31,25 @@ public final class PemTlsEngines implements SSLEngineProvider {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
 
     /** A TLS context with the modification times of its files. */
-    private record Loaded(SSLContext context, X509Certificate ownCertificate, List<FileTime> modifiedTimes) {}
+    private record LoadedContext(SSLContext context, X509Certificate ownCertificate, List<FileTime> modifiedTimes) {}
 
     private final Path certificate;
     private final Path privateKey;
-    private final Path authority;
+    private final Path caCertificates;
     private final TlsFailureLog failureLog = new TlsFailureLog();
 
     /** Guarded by this. */
-    private Optional<Loaded> loaded = Optional.empty();
+    private Optional<LoadedContext> loadedContext = Optional.empty();
 
     /** Called by Akka. */
     public PemTlsEngines(ActorSystem system) {
         this(system.settings().config().getConfig("quorate.raft-tls"));
     }
 
-    PemTlsEngines(Config files) {
-        certificate = Path.of(files.getString("certificate"));
-        privateKey = Path.of(files.getString("private-key"));
-        authority = Path.of(files.getString("authority"));
+    PemTlsEngines(Config tlsConfig) {
+        certificate = Path.of(tlsConfig.getString("certificate"));
+        privateKey = Path.of(tlsConfig.getString("private-key"));
+        caCertificates = Path.of(tlsConfig.getString("authority"));
         // Report unusable files at startup instead of at the first connection.
         SSLContext unused = context();
     }
@@ -60,7 +60,7 @@ public final class PemTlsEngines implements SSLEngineProvider {
         engine.setUseClientMode(false);
         engine.setEnabledProtocols(PROTOCOLS);
         engine.setNeedClientAuth(true);
-        return new FailureReportingEngine(engine, failureLog::refused);
+        return new FailureReportingEngine(engine, failureLog::logRefusedConnection);
     }
 
     @Override
@@ -86,14 +86,14 @@ public final class PemTlsEngines implements SSLEngineProvider {
 
     private synchronized SSLContext context() {
         List<FileTime> modifiedTimes =
-                List.of(modifiedTime(certificate), modifiedTime(privateKey), modifiedTime(authority));
-        if (loaded.isEmpty() || !loaded.get().modifiedTimes().equals(modifiedTimes)) {
-            loaded = Optional.of(load(modifiedTimes));
+                List.of(modifiedTime(certificate), modifiedTime(privateKey), modifiedTime(caCertificates));
+        if (loadedContext.isEmpty() || !loadedContext.get().modifiedTimes().equals(modifiedTimes)) {
+            loadedContext = Optional.of(load(modifiedTimes));
         }
-        X509Certificate ownCertificate = loaded.get().ownCertificate();
+        X509Certificate ownCertificate = loadedContext.get().ownCertificate();
         DiagnosticTrustManager.validityProblem(ownCertificate)
-                .ifPresent(why -> failureLog.ownCertificateInvalid(ownCertificate, certificate + " " + why));
-        return loaded.get().context();
+                .ifPresent(problem -> failureLog.logInvalidOwnCertificate(ownCertificate, certificate + " " + problem));
+        return loadedContext.get().context();
     }
 
     private static FileTime modifiedTime(Path file) {
@@ -104,18 +104,18 @@ public final class PemTlsEngines implements SSLEngineProvider {
         }
     }
 
-    private Loaded load(List<FileTime> modifiedTimes) {
+    private LoadedContext load(List<FileTime> modifiedTimes) {
         try {
             SSLContext context = TlsContexts.of(
-                    Optional.of(TlsContexts.identity(certificate, privateKey, PassphrasePrompt::entered)),
-                    new DiagnosticTrustManager(TlsContexts.trust(Optional.of(authority), false)));
-            return new Loaded(context, Pem.certificates(certificate).get(0), modifiedTimes);
+                    Optional.of(TlsContexts.keyManager(certificate, privateKey, PassphrasePrompt::cachedPassphrase)),
+                    new DiagnosticTrustManager(TlsContexts.trustManager(Optional.of(caCertificates), false)));
+            return new LoadedContext(context, Pem.certificates(certificate).get(0), modifiedTimes);
         } catch (IllegalArgumentException e) {
             // A renewal replaces the files one at a time, so they may not match for a moment.
-            Loaded previous = loaded.orElseThrow(() -> e);
+            LoadedContext previousContext = loadedContext.orElseThrow(() -> e);
             LoggerFactory.getLogger(PemTlsEngines.class)
                     .warn("Raft keeps its previous certificate: {}", e.getMessage());
-            return previous;
+            return previousContext;
         }
     }
 }

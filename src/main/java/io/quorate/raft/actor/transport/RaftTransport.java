@@ -17,10 +17,10 @@ public interface RaftTransport {
      * The {@link System#nanoTime} of the last completed round trip to that address. On a working link it is at most
      * about two seconds old. Empty if there was no round trip, or if the transport does not measure round trips.
      */
-    default OptionalLong answeredAtNanos(String address) {
+    default OptionalLong lastReplyAtNanos(String address) {
         return OptionalLong.empty();
     }
 
     /** Sets the consumer of incoming messages, which runs on the transport's threads. Call once. */
-    void receive(Consumer<WireMessage> sink);
+    void setReceiver(Consumer<WireMessage> sink);
 }

@@ -15,7 +15,7 @@ import java.time.Duration;
  */
 public final class StaleMessageFilter {
 
-    private final long limitNanos;
+    private final long maxExtraDelayNanos;
     private final long windowNanos;
     private long connection;
     private long lastSequence;
@@ -25,15 +25,15 @@ public final class StaleMessageFilter {
     private long previousMinOffset;
 
     public StaleMessageFilter(Duration electionTimeout) {
-        this.limitNanos = 3 * electionTimeout.toNanos();
+        this.maxExtraDelayNanos = 3 * electionTimeout.toNanos();
         this.windowNanos = 2 * electionTimeout.toNanos();
     }
 
     /** Whether the message may be delivered. */
     public boolean accept(WireMessage.Header header, long nowNanos) {
         long offset = nowNanos - header.sentNanos();
-        if (!hasConnection || header.connection() != connection) {
-            begin(header.connection(), offset, nowNanos);
+        if (!hasConnection || header.connectionId() != connection) {
+            startConnection(header.connectionId(), offset, nowNanos);
         } else if (header.sequence() <= lastSequence) {
             return false;
         }
@@ -44,12 +44,12 @@ public final class StaleMessageFilter {
             minOffset = Long.MAX_VALUE;
         }
         long baseline = Math.min(minOffset, previousMinOffset);
-        boolean isLate = baseline != Long.MAX_VALUE && offset - baseline > limitNanos;
+        boolean isLate = baseline != Long.MAX_VALUE && offset - baseline > maxExtraDelayNanos;
         minOffset = Math.min(minOffset, offset);
         return !isLate;
     }
 
-    private void begin(long newConnection, long offset, long nowNanos) {
+    private void startConnection(long newConnection, long offset, long nowNanos) {
         hasConnection = true;
         connection = newConnection;
         lastSequence = Long.MIN_VALUE;

@@ -18,10 +18,10 @@ final class TlsFailureLog {
     /** Bounds memory use if a peer keeps causing new errors. */
     private static final int MAX_REASONS = 1_000;
 
-    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+    private final Set<String> loggedReasons = ConcurrentHashMap.newKeySet();
 
     /** Logs a failed inbound connection. */
-    void refused(SSLException failure) {
+    void logRefusedConnection(SSLException failure) {
         String reason = describe(failure);
         if (isNew(reason)) {
             LOG.warn("Refused a Raft peer connection (repeats are not logged): {}", reason);
@@ -32,20 +32,20 @@ final class TlsFailureLog {
      * Logs that this node's own certificate is invalid. Otherwise the problem would appear only in the logs of the
      * nodes that reject this node.
      */
-    void ownCertificateInvalid(X509Certificate own, String reason) {
-        if (isNew(own + reason)) {
+    void logInvalidOwnCertificate(X509Certificate certificate, String reason) {
+        if (isNew(certificate + reason)) {
             LOG.error("The certificate of this node is not valid, so other nodes refuse it: {}", reason);
         }
     }
 
     private boolean isNew(String key) {
-        return logged.size() < MAX_REASONS && logged.add(key);
+        return loggedReasons.size() < MAX_REASONS && loggedReasons.add(key);
     }
 
     static String describe(SSLException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof DiagnosticTrustManager.NotTrusted notTrusted) {
-                return notTrusted.description();
+            if (cause instanceof DiagnosticTrustManager.UntrustedCertificateException untrustedCertificate) {
+                return untrustedCertificate.description();
             }
         }
         String message = String.valueOf(failure.getMessage());

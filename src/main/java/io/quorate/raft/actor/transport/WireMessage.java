@@ -14,7 +14,7 @@ public record WireMessage(Header header, Payload payload) {
      * @param clusterId empty while the sender belongs to no Raft cluster
      * @param address the sender's {@code host:port}
      * @param to the intended recipient; any other node at that address ignores the message
-     * @param connection a random number that changes each time the sender starts
+     * @param connectionId a random number that changes each time the sender starts
      * @param sequence increases with each message of that connection
      * @param sentNanos the sender's monotonic clock; only differences are meaningful
      */
@@ -24,7 +24,7 @@ public record WireMessage(Header header, Payload payload) {
             Incarnation incarnation,
             String address,
             Optional<NodeId> to,
-            long connection,
+            long connectionId,
             long sequence,
             long sentNanos) {}
 }

@@ -56,16 +56,18 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     ? 4096 + chunk.data().size()
                     : 256;
         }
-        return payload instanceof Payload.Forward forward ? 256 + forward.data().size() : 512;
+        return payload instanceof Payload.ForwardedProposal forward
+                ? 256 + forward.data().size()
+                : 512;
     }
 
     private static void putHeader(BinaryOut out, WireMessage.Header header) {
-        out.putOptional(header.clusterId(), (o, clusterId) -> o.putUuid(clusterId.id()))
+        out.putOptional(header.clusterId(), (output, clusterId) -> output.putUuid(clusterId.id()))
                 .putText(header.from().text())
                 .putUuid(header.incarnation().id())
                 .putText(header.address())
-                .putOptional(header.to(), (o, node) -> o.putText(node.text()))
-                .putLong(header.connection())
+                .putOptional(header.to(), (output, node) -> output.putText(node.text()))
+                .putLong(header.connectionId())
                 .putLong(header.sequence())
                 .putLong(header.sentNanos());
     }
@@ -87,7 +89,7 @@ public final class WireSerializer extends SerializerWithStringManifest {
                     .putLong(chunk.round())
                     .putLong(chunk.offset())
                     .putBytes(chunk.data());
-        } else if (payload instanceof Payload.Forward forward) {
+        } else if (payload instanceof Payload.ForwardedProposal forward) {
             out.putByte(FORWARD).putText(forward.request().text()).putBytes(forward.data());
         } else {
             out.putByte(CONTROL).putRaw(ControlCodec.encode(payload));
@@ -100,7 +102,8 @@ public final class WireSerializer extends SerializerWithStringManifest {
         BinaryIn in = new BinaryIn(bytes);
         byte version = in.getByte();
         if (version != VERSION) {
-            throw new IllegalArgumentException("the message has format version " + version + ", but this node supports only version " + VERSION);
+            throw new IllegalArgumentException(
+                    "the message has format version " + version + ", but this node supports only version " + VERSION);
         }
         WireMessage message = new WireMessage(getHeader(in), getPayload(in));
         in.verifyChecksumFrom(0);
@@ -110,11 +113,11 @@ public final class WireSerializer extends SerializerWithStringManifest {
 
     private static WireMessage.Header getHeader(BinaryIn in) {
         return new WireMessage.Header(
-                in.getOptional(i -> new RaftClusterId(i.getUuid())),
+                in.getOptional(input -> new RaftClusterId(input.getUuid())),
                 new NodeId(in.getText()),
                 new Incarnation(in.getUuid()),
                 in.getText(),
-                in.getOptional(i -> new NodeId(i.getText())),
+                in.getOptional(input -> new NodeId(input.getText())),
                 in.getLong(),
                 in.getLong(),
                 in.getLong());
@@ -126,9 +129,8 @@ public final class WireSerializer extends SerializerWithStringManifest {
             case CONTROL -> ControlCodec.decode(in.getRaw());
             case APPEND -> new Payload.Protocol(getAppend(in));
             case CHUNK -> new Payload.Protocol(getChunk(in));
-            case FORWARD -> new Payload.Forward(new RequestId(in.getText()), in.getBytes());
-            default ->
-                throw new IllegalArgumentException("unknown Raft message type: " + kind);
+            case FORWARD -> new Payload.ForwardedProposal(new RequestId(in.getText()), in.getBytes());
+            default -> throw new IllegalArgumentException("unknown Raft message type: " + kind);
         };
     }
 
@@ -144,10 +146,10 @@ public final class WireSerializer extends SerializerWithStringManifest {
     private static SnapshotChunk getChunk(BinaryIn in) {
         long term = in.getLong();
         var meta = EntryCodec.getSnapshotMeta(in);
-        long total = in.getLong();
+        long totalBytes = in.getLong();
         int checksum = in.getInt();
         long round = in.getLong();
         long offset = in.getLong();
-        return new SnapshotChunk(term, meta, total, checksum, offset, in.getBytes(), round);
+        return new SnapshotChunk(term, meta, totalBytes, checksum, offset, in.getBytes(), round);
     }
 }

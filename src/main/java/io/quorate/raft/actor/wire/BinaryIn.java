@@ -51,7 +51,7 @@ public final class BinaryIn {
     }
 
     public Bytes getBytes() {
-        return Bytes.owning(getRaw());
+        return Bytes.wrap(getRaw());
     }
 
     public byte[] getRaw() {
@@ -102,7 +102,8 @@ public final class BinaryIn {
     /** Throws if any bytes are unread. */
     public void requireEnd() {
         if (position != bytes.length) {
-            throw new IllegalArgumentException((bytes.length - position) + " unexpected bytes follow the end of the data");
+            throw new IllegalArgumentException(
+                    (bytes.length - position) + " unexpected bytes follow the end of the data");
         }
     }
 

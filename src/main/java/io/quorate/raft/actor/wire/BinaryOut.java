@@ -63,7 +63,7 @@ public final class BinaryOut {
 
     public <T> BinaryOut putOptional(Optional<T> value, BiConsumer<BinaryOut, T> writer) {
         putBoolean(value.isPresent());
-        value.ifPresent(present -> writer.accept(this, present));
+        value.ifPresent(presentValue -> writer.accept(this, presentValue));
         return this;
     }
 

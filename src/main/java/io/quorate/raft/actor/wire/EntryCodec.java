@@ -48,7 +48,7 @@ public final class EntryCodec {
         out.putLong(entry.index()).putLong(entry.term()).putLong(entry.stampMillis());
         if (entry.content() instanceof Entry.Command command) {
             out.putByte(COMMAND)
-                    .putOptional(command.request(), (o, request) -> o.putText(request.text()))
+                    .putOptional(command.request(), (output, request) -> output.putText(request.text()))
                     .putBytes(command.data());
         } else if (entry.content() instanceof Entry.Membership membership) {
             out.putByte(MEMBERSHIP);
@@ -65,20 +65,20 @@ public final class EntryCodec {
     private static Entry.Content getContent(BinaryIn in) {
         byte kind = in.getByte();
         return switch (kind) {
-            case COMMAND -> new Entry.Command(in.getOptional(i -> new RequestId(i.getText())), in.getBytes());
+            case COMMAND -> new Entry.Command(in.getOptional(input -> new RequestId(input.getText())), in.getBytes());
             case NO_OP -> new Entry.NoOp();
             case MEMBERSHIP -> new Entry.Membership(getConfiguration(in));
             default ->
-                throw new IllegalArgumentException(
-                        "unknown Raft log entry type " + kind + "; upgrade this node");
+                throw new IllegalArgumentException("unknown Raft log entry type " + kind + "; upgrade this node");
         };
     }
 
     public static void putConfiguration(BinaryOut out, Configuration configuration) {
-        out.putUuid(configuration.group().id()).putInt(configuration.members().size());
+        out.putUuid(configuration.clusterId().id())
+                .putInt(configuration.members().size());
         for (Member member : configuration.members()) {
             out.putText(member.id().text())
-                    .putOptional(member.incarnation(), (o, incarnation) -> o.putUuid(incarnation.id()))
+                    .putOptional(member.incarnation(), (output, incarnation) -> output.putUuid(incarnation.id()))
                     .putBoolean(member.isVoter())
                     .putInt(member.priority())
                     .putInt(member.labels().size());
@@ -93,7 +93,7 @@ public final class EntryCodec {
         for (int i = 0; i < count; i++) {
             members.add(new Member(
                     new NodeId(in.getText()),
-                    in.getOptional(o -> new Incarnation(o.getUuid())),
+                    in.getOptional(input -> new Incarnation(input.getUuid())),
                     in.getBoolean() ? Suffrage.VOTER : Suffrage.LEARNER,
                     in.getInt(),
                     getLabels(in)));
@@ -103,7 +103,7 @@ public final class EntryCodec {
 
     private static SortedMap<String, String> getLabels(BinaryIn in) {
         SortedMap<String, String> labels = new TreeMap<>();
-        for (int left = in.getCount(8); left > 0; left--) {
+        for (int remaining = in.getCount(8); remaining > 0; remaining--) {
             labels.put(in.getText(), in.getText());
         }
         return labels;

@@ -14,7 +14,7 @@ public final class Bytes {
     }
 
     /** Wraps the array without copying it. The caller must not modify it afterwards. */
-    public static Bytes owning(byte[] content) {
+    public static Bytes wrap(byte[] content) {
         return content.length == 0 ? EMPTY : new Bytes(content);
     }
 

@@ -20,20 +20,21 @@ public record DurableState(long term, Optional<NodeId> votedFor, Optional<Snapsh
     public DurableState {
         long snapshotEnd = snapshot.map(SnapshotMeta::index).orElse(0L);
         if (log.baseIndex() > snapshotEnd || log.lastIndex() < snapshotEnd) {
-            throw new IllegalArgumentException("the " + log + " does not continue from the snapshot at index " + snapshotEnd);
+            throw new IllegalArgumentException(
+                    "the " + log + " does not continue from the snapshot at index " + snapshotEnd);
         }
     }
 
     /** Applies a write. Throws if no correct node could have made it. */
     public DurableState with(Write write) {
-        if (write instanceof Write.HardState hard) {
-            return withHardState(hard);
+        if (write instanceof Write.HardState hardState) {
+            return withHardState(hardState);
         }
         if (write instanceof Write.Splice splice) {
             return withSplice(splice);
         }
         if (write instanceof Write.Install install) {
-            return withInstalled(install.snapshot());
+            return withInstalledSnapshot(install.snapshot());
         }
         return withCompaction((Write.Compact) write);
     }
@@ -50,15 +51,15 @@ public record DurableState(long term, Optional<NodeId> votedFor, Optional<Snapsh
                 : log.entry(log.lastIndex()).stampMillis();
     }
 
-    private DurableState withHardState(Write.HardState hard) {
-        if (hard.term() < term) {
-            throw new IllegalArgumentException("the term cannot decrease from " + term + " to " + hard.term());
+    private DurableState withHardState(Write.HardState hardState) {
+        if (hardState.term() < term) {
+            throw new IllegalArgumentException("the term cannot decrease from " + term + " to " + hardState.term());
         }
-        if (hard.term() == term && votedFor.isPresent() && !votedFor.equals(hard.votedFor())) {
-            throw new IllegalArgumentException("cannot change the vote in term " + term + " from " + votedFor.get() + " to "
-            + hard.votedFor().map(NodeId::text).orElse("no vote"));
+        if (hardState.term() == term && votedFor.isPresent() && !votedFor.equals(hardState.votedFor())) {
+            throw new IllegalArgumentException("cannot change the vote in term " + term + " from " + votedFor.get()
+                    + " to " + hardState.votedFor().map(NodeId::text).orElse("no vote"));
         }
-        return new DurableState(hard.term(), hard.votedFor(), snapshot, log);
+        return new DurableState(hardState.term(), hardState.votedFor(), snapshot, log);
     }
 
     private DurableState withSplice(Write.Splice splice) {
@@ -67,40 +68,40 @@ public record DurableState(long term, Optional<NodeId> votedFor, Optional<Snapsh
             throw new IllegalArgumentException("the entries to write do not start at index " + splice.from());
         }
         if (splice.from() > log.lastIndex() + 1) {
-            throw new IllegalArgumentException("entries that start at index " + splice.from() + " would leave a gap after the " + log);
+            throw new IllegalArgumentException(
+                    "entries that start at index " + splice.from() + " would leave a gap after the " + log);
         }
         if (splice.from() <= snapshotIndex()) {
             throw new IllegalArgumentException("entries that start at index " + splice.from()
-            + " would overwrite part of the snapshot at index " + snapshotIndex());
+                    + " would overwrite part of the snapshot at index " + snapshotIndex());
         }
         return new DurableState(
                 term, votedFor, snapshot, log.truncate(splice.from()).append(entries));
     }
 
-    private DurableState withInstalled(SnapshotMeta newer) {
-        if (newer.index() <= snapshotIndex()) {
-            throw new IllegalArgumentException(
-                    "the snapshot to install, at index " + newer.index()
+    private DurableState withInstalledSnapshot(SnapshotMeta newSnapshot) {
+        if (newSnapshot.index() <= snapshotIndex()) {
+            throw new IllegalArgumentException("the snapshot to install, at index " + newSnapshot.index()
                     + ", is not newer than the current snapshot at index " + snapshotIndex());
         }
-        Log rest = log.matches(newer.index(), newer.term())
-                ? log.dropBefore(newer.index() + 1)
-                : Log.startingAfter(newer.index(), newer.term());
-        return new DurableState(term, votedFor, Optional.of(newer), rest);
+        Log remainingLog = log.matches(newSnapshot.index(), newSnapshot.term())
+                ? log.dropBefore(newSnapshot.index() + 1)
+                : Log.startingAfter(newSnapshot.index(), newSnapshot.term());
+        return new DurableState(term, votedFor, Optional.of(newSnapshot), remainingLog);
     }
 
     private DurableState withCompaction(Write.Compact compact) {
-        SnapshotMeta own = compact.snapshot();
-        if (own.index() < snapshotIndex() || !log.matches(own.index(), own.term())) {
-            throw new IllegalArgumentException("the snapshot at index " + own.index() + ", term " + own.term()
-            + ", does not match the " + log + ", or is older than the current snapshot at index "
-            + snapshotIndex());
-        }
-        if (compact.firstIndex() > own.index() + 1) {
+        SnapshotMeta newSnapshot = compact.snapshot();
+        if (newSnapshot.index() < snapshotIndex() || !log.matches(newSnapshot.index(), newSnapshot.term())) {
             throw new IllegalArgumentException(
-                    "a log that starts at index " + compact.firstIndex()
-                    + " would leave a gap after the snapshot at index " + own.index());
+                    "the snapshot at index " + newSnapshot.index() + ", term " + newSnapshot.term()
+                            + ", does not match the " + log + ", or is older than the current snapshot at index "
+                            + snapshotIndex());
         }
-        return new DurableState(term, votedFor, Optional.of(own), log.dropBefore(compact.firstIndex()));
+        if (compact.firstIndex() > newSnapshot.index() + 1) {
+            throw new IllegalArgumentException("a log that starts at index " + compact.firstIndex()
+                    + " would leave a gap after the snapshot at index " + newSnapshot.index());
+        }
+        return new DurableState(term, votedFor, Optional.of(newSnapshot), log.dropBefore(compact.firstIndex()));
     }
 }

@@ -18,7 +18,8 @@ public record Entry(long index, long term, long stampMillis, Content content) {
 
     public Entry {
         if (index < 1 || term < 1) {
-            throw new IllegalArgumentException("an entry's index and term must be at least 1, but are " + index + " and " + term);
+            throw new IllegalArgumentException(
+                    "an entry's index and term must be at least 1, but are " + index + " and " + term);
         }
     }
 
@@ -39,7 +40,7 @@ public record Entry(long index, long term, long stampMillis, Content content) {
         public int sizeBytes() {
             return OVERHEAD_BYTES
                     + data.size()
-                    + request.map(r -> r.text().length()).orElse(0);
+                    + request.map(requestId -> requestId.text().length()).orElse(0);
         }
     }
 

@@ -70,8 +70,8 @@ public final class Log {
 
     /** Whether the entry at this index has this term. If so, all earlier entries match too (§5.3). */
     public boolean matches(long index, long term) {
-        OptionalLong known = termAt(index);
-        return known.isPresent() && known.getAsLong() == term;
+        OptionalLong actualTerm = termAt(index);
+        return actualTerm.isPresent() && actualTerm.getAsLong() == term;
     }
 
     public boolean contains(long index) {
@@ -120,7 +120,7 @@ public final class Log {
      * The lowest index, not below {@code from}, such that the entries from that index up to {@code to} total at most
      * {@code maxBytes}.
      */
-    public long firstWithin(long from, long to, long maxBytes) {
+    public long firstIndexWithinByteLimit(long from, long to, long maxBytes) {
         if (bytes(from, to) <= maxBytes) {
             return from;
         }
@@ -167,8 +167,9 @@ public final class Log {
             index = entry.index();
             term = entry.term();
         }
-        boolean inPlace = start + size == store.used && store.used + entries.size() <= store.entries.length;
-        Log target = inPlace ? this : copied(2 * (size + entries.size()) + 16);
+        boolean canAppendInPlace =
+                start + size == store.usedSlots && store.usedSlots + entries.size() <= store.entries.length;
+        Log target = canAppendInPlace ? this : copyWithCapacity(2 * (size + entries.size()) + 16);
         target.store.append(entries);
         return new Log(target.store, target.start, size + entries.size(), baseIndex, baseTerm);
     }
@@ -176,29 +177,33 @@ public final class Log {
     /** Drops the entries from {@code from} on. Throws if {@code from} is not after the base. */
     public Log truncate(long from) {
         if (from <= baseIndex) {
-            throw new IllegalArgumentException("cannot truncate at index " + from + ": the log starts after index " + baseIndex);
+            throw new IllegalArgumentException(
+                    "cannot truncate at index " + from + ": the log starts after index " + baseIndex);
         }
         return from > lastIndex() ? this : new Log(store, start, (int) (from - firstIndex()), baseIndex, baseTerm);
     }
 
     /** Drops the entries before the given index. Throws if that index exceeds {@code lastIndex() + 1}. */
-    public Log dropBefore(long newFirst) {
-        if (newFirst <= firstIndex()) {
+    public Log dropBefore(long newFirstIndex) {
+        if (newFirstIndex <= firstIndex()) {
             return this;
         }
-        long newBase = newFirst - 1;
-        long newBaseTerm = termAt(newBase)
-                .orElseThrow(() -> new IllegalArgumentException("cannot drop the entries up to index " + newBase + " from the " + this));
-        int dropped = (int) (newBase - baseIndex);
-        Log rest = new Log(store, start + dropped, size - dropped, newBase, newBaseTerm);
-        return rest.start > rest.size + 64 ? rest.copied(rest.size + rest.size / 2 + 16) : rest;
+        long newBaseIndex = newFirstIndex - 1;
+        long newBaseTerm = termAt(newBaseIndex)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "cannot drop the entries up to index " + newBaseIndex + " from the " + this));
+        int droppedCount = (int) (newBaseIndex - baseIndex);
+        Log remainingLog = new Log(store, start + droppedCount, size - droppedCount, newBaseIndex, newBaseTerm);
+        return remainingLog.start > remainingLog.size + 64
+                ? remainingLog.copyWithCapacity(remainingLog.size + remainingLog.size / 2 + 16)
+                : remainingLog;
     }
 
     private int position(long index) {
         return start + (int) (index - firstIndex());
     }
 
-    private Log copied(int capacity) {
+    private Log copyWithCapacity(int capacity) {
         Store copy = new Store(capacity);
         copy.append(Arrays.asList(store.entries).subList(start, start + size));
         return new Log(copy, 0, size, baseIndex, baseTerm);
@@ -212,23 +217,23 @@ public final class Log {
     /** The array that logs share. Only unused slots are written, and no existing log reads those. */
     private static final class Store {
         final Entry[] entries;
-        private final long[] bytesUpTo;
-        int used;
+        private final long[] cumulativeBytes;
+        int usedSlots;
 
         Store(int capacity) {
             entries = new Entry[capacity];
-            bytesUpTo = new long[capacity];
+            cumulativeBytes = new long[capacity];
         }
 
-        void append(List<Entry> added) {
-            for (Entry entry : added) {
-                bytesUpTo[used] = bytesBefore(used) + entry.sizeBytes();
-                entries[used++] = entry;
+        void append(List<Entry> newEntries) {
+            for (Entry entry : newEntries) {
+                cumulativeBytes[usedSlots] = bytesBefore(usedSlots) + entry.sizeBytes();
+                entries[usedSlots++] = entry;
             }
         }
 
         long bytesBefore(int position) {
-            return position == 0 ? 0 : bytesUpTo[position - 1];
+            return position == 0 ? 0 : cumulativeBytes[position - 1];
         }
     }
 }

@@ -8,16 +8,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The members of a Raft cluster, sorted by ID. */
-public record Configuration(RaftClusterId group, List<Member> members) {
+public record Configuration(RaftClusterId clusterId, List<Member> members) {
 
     public Configuration {
-        NavigableMap<NodeId, Member> sorted = new TreeMap<>();
+        NavigableMap<NodeId, Member> membersById = new TreeMap<>();
         for (Member member : members) {
-            if (sorted.put(member.id(), member) != null) {
+            if (membersById.put(member.id(), member) != null) {
                 throw new IllegalArgumentException("node " + member.id() + " appears twice in the Raft configuration");
             }
         }
-        members = List.copyOf(sorted.values());
+        members = List.copyOf(membersById.values());
     }
 
     // Called several times per message. Streams here would account for a tenth of a leader's allocations, so loops are
@@ -51,26 +51,28 @@ public record Configuration(RaftClusterId group, List<Member> members) {
     }
 
     private int count(Predicate<Member> condition) {
-        int number = 0;
+        int count = 0;
         for (Member member : members) {
             if (condition.test(member)) {
-                number++;
+                count++;
             }
         }
-        return number;
+        return count;
     }
 
     /** Adds the member, or replaces the member with the same ID. */
-    public Configuration with(Member changed) {
+    public Configuration with(Member newMember) {
         return new Configuration(
-                group,
-                Stream.concat(members.stream().filter(member -> !member.id().equals(changed.id())), Stream.of(changed))
+                clusterId,
+                Stream.concat(
+                                members.stream().filter(member -> !member.id().equals(newMember.id())),
+                                Stream.of(newMember))
                         .toList());
     }
 
     public Configuration without(NodeId id) {
         return new Configuration(
-                group,
+                clusterId,
                 members.stream().filter(member -> !member.id().equals(id)).toList());
     }
 }

@@ -34,7 +34,7 @@ public record Member(
     }
 
     /** Whether this member is the given node and the given incarnation is the admitted one. */
-    public boolean is(NodeId node, Incarnation nodeIncarnation) {
+    public boolean hasIdentity(NodeId node, Incarnation nodeIncarnation) {
         return id.equals(node) && incarnation.filter(nodeIncarnation::equals).isPresent();
     }
 

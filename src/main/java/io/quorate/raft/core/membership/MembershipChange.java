@@ -9,7 +9,7 @@ import java.util.SortedMap;
  */
 public sealed interface MembershipChange {
 
-    /** Adds a node as a learner. Refused if the ID is already a member (see {@link Replace}). */
+    /** Adds a node as a learner. Refused if the ID is already a member (see {@link ReplaceIncarnation}). */
     record AddLearner(Member learner) implements MembershipChange {
         @Override
         public NodeId node() {
@@ -27,19 +27,19 @@ public sealed interface MembershipChange {
      * Replaces the incarnation (storage identity) of a node that returned with new storage, and makes the node a
      * learner.
      */
-    record Replace(NodeId node, Incarnation incarnation) implements MembershipChange {}
+    record ReplaceIncarnation(NodeId node, Incarnation incarnation) implements MembershipChange {}
 
     /**
      * Sets the incarnation of a member that makes first contact. The cluster has never relied on this member's votes or
      * acknowledgements, so the member counts at once, in its existing role.
      */
-    record Bind(NodeId node, Incarnation incarnation) implements MembershipChange {}
+    record BindIncarnation(NodeId node, Incarnation incarnation) implements MembershipChange {}
 
     /** Replaces a member's labels, for example with a new address. */
     record Relabel(NodeId node, SortedMap<String, String> labels) implements MembershipChange {}
 
     /** Sets a member's priority. */
-    record Prefer(NodeId node, int priority) implements MembershipChange {}
+    record SetPriority(NodeId node, int priority) implements MembershipChange {}
 
     /** The node that the change affects. */
     NodeId node();

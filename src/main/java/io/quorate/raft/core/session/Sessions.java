@@ -22,7 +22,7 @@ import org.pcollections.PQueue;
  * because a leader whose clock is hours ahead would otherwise clear the whole table. Adding a result takes logarithmic
  * time.
  *
- * <p>Call {@link #result} before applying a command with a request ID, and {@link #remember} afterwards. The check must
+ * <p>Call {@link #result} before applying a command with a request ID, and {@link #withResult} afterwards. The check must
  * happen when the command is applied, so that every node makes the same decision.
  */
 public final class Sessions {
@@ -33,15 +33,15 @@ public final class Sessions {
     /** Measured in log time. */
     public static final Duration MAX_AGE = Duration.ofHours(1);
 
-    public static final Sessions EMPTY = limited(MAX_REQUESTS, MAX_AGE);
+    public static final Sessions EMPTY = withLimits(MAX_REQUESTS, MAX_AGE);
 
-    public static final int EXTENDED_REQUESTS = 50_000;
+    public static final int EXTENDED_MAX_REQUESTS = 50_000;
 
     /**
-     * The size limit of an extended table. It fits {@link #EXTENDED_REQUESTS} requests with IDs of the maximum length,
+     * The size limit of an extended table. It fits {@link #EXTENDED_MAX_REQUESTS} requests with IDs of the maximum length,
      * unless their results contain long error messages.
      */
-    public static final long EXTENDED_BYTES = 16 * 1024 * 1024;
+    public static final long EXTENDED_MAX_BYTES = 16 * 1024 * 1024;
 
     private static final int ENTRY_OVERHEAD = 184;
     private static final byte VERSION = 1;
@@ -52,10 +52,10 @@ public final class Sessions {
      *
      * @param minRetained this many of the newest requests are never evicted by age
      */
-    private record Limits(byte version, int requests, int minRetained, long ageMillis, long bytes) {}
+    private record Limits(byte version, int maxRequests, int minRetained, long maxAgeMillis, long maxBytes) {}
 
-    private static final Limits EXTENDED =
-            new Limits(EXTENDED_VERSION, EXTENDED_REQUESTS, MAX_REQUESTS / 2, MAX_AGE.toMillis(), EXTENDED_BYTES);
+    private static final Limits EXTENDED_LIMITS = new Limits(
+            EXTENDED_VERSION, EXTENDED_MAX_REQUESTS, MAX_REQUESTS / 2, MAX_AGE.toMillis(), EXTENDED_MAX_BYTES);
 
     /** A result with its log time. */
     record StoredResult(RequestId request, Bytes result, long stampMillis) {
@@ -67,17 +67,17 @@ public final class Sessions {
     private final Limits limits;
     private final long bytes;
     private final PMap<String, Bytes> results;
-    private final PQueue<StoredResult> byAge;
+    private final PQueue<StoredResult> resultsByAge;
 
-    private Sessions(Limits limits, long bytes, PMap<String, Bytes> results, PQueue<StoredResult> byAge) {
+    private Sessions(Limits limits, long bytes, PMap<String, Bytes> results, PQueue<StoredResult> resultsByAge) {
         this.limits = limits;
         this.bytes = bytes;
         this.results = results;
-        this.byAge = byAge;
+        this.resultsByAge = resultsByAge;
     }
 
     /** An empty table with custom limits, which must be the same on all nodes. */
-    public static Sessions limited(int maxRequests, Duration maxAge) {
+    public static Sessions withLimits(int maxRequests, Duration maxAge) {
         return new Sessions(
                 new Limits(VERSION, maxRequests, maxRequests / 2, maxAge.toMillis(), Long.MAX_VALUE),
                 0,
@@ -91,7 +91,9 @@ public final class Sessions {
      * a snapshot that contains one.
      */
     public Sessions extended() {
-        return limits.version() == EXTENDED_VERSION ? this : new Sessions(EXTENDED, bytes, results, byAge);
+        return limits.version() == EXTENDED_VERSION
+                ? this
+                : new Sessions(EXTENDED_LIMITS, bytes, results, resultsByAge);
     }
 
     /** The result of the request; empty if it was never applied or has been evicted. */
@@ -104,27 +106,27 @@ public final class Sessions {
      *
      * @param stampMillis the log time of the entry; never lower than in an earlier call
      */
-    public Sessions remember(RequestId request, Bytes result, long stampMillis) {
+    public Sessions withResult(RequestId request, Bytes result, long stampMillis) {
         if (results.containsKey(request.text())) {
             return this;
         }
-        StoredResult added = new StoredResult(request, result, stampMillis);
-        long total = bytes + added.bytes();
-        PQueue<StoredResult> queue = byAge.plus(added);
+        StoredResult newResult = new StoredResult(request, result, stampMillis);
+        long totalBytes = bytes + newResult.bytes();
+        PQueue<StoredResult> queue = resultsByAge.plus(newResult);
         PMap<String, Bytes> table = results.plus(request.text(), result);
-        while (queue.size() > limits.requests()
-                || total > limits.bytes()
+        while (queue.size() > limits.maxRequests()
+                || totalBytes > limits.maxBytes()
                 || (queue.size() > limits.minRetained()
-                        && queue.element().stampMillis() < stampMillis - limits.ageMillis())) {
-            total -= queue.element().bytes();
+                        && queue.element().stampMillis() < stampMillis - limits.maxAgeMillis())) {
+            totalBytes -= queue.element().bytes();
             table = table.minus(queue.element().request().text());
             queue = queue.minus();
         }
-        return new Sessions(limits, total, table, queue);
+        return new Sessions(limits, totalBytes, table, queue);
     }
 
     public int size() {
-        return byAge.size();
+        return resultsByAge.size();
     }
 
     /** Encodes the table, oldest first. Equal tables give equal bytes. */
@@ -133,7 +135,7 @@ public final class Sessions {
         try (DataOutputStream out = new DataOutputStream(buffer)) {
             out.writeByte(limits.version());
             out.writeInt(size());
-            for (StoredResult entry : byAge) {
+            for (StoredResult entry : resultsByAge) {
                 out.writeUTF(entry.request().text());
                 out.writeInt(entry.result().size());
                 out.write(entry.result().unsafeArray());
@@ -142,7 +144,7 @@ public final class Sessions {
         } catch (IOException e) {
             throw new UncheckedIOException("unexpected I/O error while writing to a memory buffer", e);
         }
-        return Bytes.owning(buffer.toByteArray());
+        return Bytes.wrap(buffer.toByteArray());
     }
 
     /**
@@ -151,30 +153,33 @@ public final class Sessions {
      * @throws IllegalArgumentException if the bytes are not a valid table
      */
     public static Sessions decode(Bytes encoded) {
-        return EMPTY.decoded(encoded);
+        return EMPTY.decodeWithSameLimits(encoded);
     }
 
     /** As {@link #decode}, with this table's limits. */
-    public Sessions decoded(Bytes encoded) {
+    public Sessions decodeWithSameLimits(Bytes encoded) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(encoded.unsafeArray()))) {
             byte version = in.readByte();
             if (version != VERSION && version != EXTENDED_VERSION) {
                 throw new IllegalArgumentException("the request table has format version " + version
-                + ", but this node supports versions up to " + EXTENDED_VERSION + "; upgrade this node");
+                        + ", but this node supports versions up to " + EXTENDED_VERSION + "; upgrade this node");
             }
             Sessions table = new Sessions(
-                    version == EXTENDED_VERSION ? EXTENDED : limits, 0, HashTreePMap.empty(), AmortizedPQueue.empty());
-            for (int left = in.readInt(); left > 0; left--) {
+                    version == EXTENDED_VERSION ? EXTENDED_LIMITS : limits,
+                    0,
+                    HashTreePMap.empty(),
+                    AmortizedPQueue.empty());
+            for (int remaining = in.readInt(); remaining > 0; remaining--) {
                 RequestId request = new RequestId(in.readUTF());
                 byte[] result = new byte[in.readInt()];
                 in.readFully(result);
                 // Nothing is evicted here: the restored table must equal that of a node that kept running.
-                StoredResult entry = new StoredResult(request, Bytes.owning(result), in.readLong());
+                StoredResult entry = new StoredResult(request, Bytes.wrap(result), in.readLong());
                 table = new Sessions(
                         table.limits,
                         table.bytes + entry.bytes(),
                         table.results.plus(request.text(), entry.result()),
-                        table.byAge.plus(entry));
+                        table.resultsByAge.plus(entry));
             }
             return table;
         } catch (IOException | NegativeArraySizeException e) {
@@ -185,12 +190,12 @@ public final class Sessions {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Sessions that && List.copyOf(byAge).equals(List.copyOf(that.byAge));
+        return other instanceof Sessions that && List.copyOf(resultsByAge).equals(List.copyOf(that.resultsByAge));
     }
 
     @Override
     public int hashCode() {
-        return List.copyOf(byAge).hashCode();
+        return List.copyOf(resultsByAge).hashCode();
     }
 
     @Override

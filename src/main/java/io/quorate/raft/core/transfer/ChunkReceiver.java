@@ -22,21 +22,21 @@ import java.util.TreeMap;
 public final class ChunkReceiver {
 
     /** A complete snapshot with a valid checksum. */
-    public record Received(SnapshotMeta snapshot, Bytes content) {}
+    public record ReceivedSnapshot(SnapshotMeta snapshot, Bytes content) {}
 
     /**
      * The result of receiving a chunk.
      *
      * @param nextOffset the offset to acknowledge; all bytes before it have arrived
-     * @param complete the snapshot, if this chunk completed it
+     * @param completedSnapshot the snapshot, if this chunk completed it
      */
-    public record Progress(long nextOffset, Optional<Received> complete) {}
+    public record Progress(long nextOffset, Optional<ReceivedSnapshot> completedSnapshot) {}
 
     /**
      * An incomplete snapshot. {@code ranges} maps the start of each received range to its exclusive end; adjacent
      * ranges are merged.
      */
-    private static final class Assembly {
+    private static final class PartialSnapshot {
 
         private final SnapshotMeta snapshot;
         private long term;
@@ -44,11 +44,11 @@ public final class ChunkReceiver {
         private final byte[] buffer;
         private final NavigableMap<Long, Long> ranges = new TreeMap<>();
 
-        Assembly(SnapshotChunk first) {
-            this.snapshot = first.snapshot();
-            this.term = first.term();
-            this.checksum = first.checksum();
-            this.buffer = new byte[(int) first.totalBytes()];
+        PartialSnapshot(SnapshotChunk firstChunk) {
+            this.snapshot = firstChunk.snapshot();
+            this.term = firstChunk.term();
+            this.checksum = firstChunk.checksum();
+            this.buffer = new byte[(int) firstChunk.totalBytes()];
         }
 
         boolean matches(SnapshotChunk chunk) {
@@ -68,7 +68,7 @@ public final class ChunkReceiver {
         }
 
         /** The number of bytes received from the start without a gap. */
-        long contiguous() {
+        long contiguousBytes() {
             Long end = ranges.get(0L);
             return end == null ? 0 : end;
         }
@@ -83,26 +83,26 @@ public final class ChunkReceiver {
                     buffer,
                     (int) from,
                     chunk.data().size());
-            var before = ranges.floorEntry(from);
-            if (before != null && before.getValue() >= from) {
-                from = before.getKey();
-                to = Math.max(to, before.getValue());
+            var previousRange = ranges.floorEntry(from);
+            if (previousRange != null && previousRange.getValue() >= from) {
+                from = previousRange.getKey();
+                to = Math.max(to, previousRange.getValue());
             }
-            var after = ranges.ceilingEntry(from);
-            while (after != null && after.getKey() <= to) {
-                to = Math.max(to, after.getValue());
-                ranges.remove(after.getKey());
-                after = ranges.ceilingEntry(from);
+            var nextRange = ranges.ceilingEntry(from);
+            while (nextRange != null && nextRange.getKey() <= to) {
+                to = Math.max(to, nextRange.getValue());
+                ranges.remove(nextRange.getKey());
+                nextRange = ranges.ceilingEntry(from);
             }
             ranges.put(from, to);
         }
     }
 
     private final long maxBytes;
-    private Optional<Assembly> assembly = Optional.empty();
+    private Optional<PartialSnapshot> partialSnapshot = Optional.empty();
 
     /** The last completed snapshot, remembered so that its late chunks do not restart the assembly. */
-    private Optional<SnapshotMeta> completed = Optional.empty();
+    private Optional<SnapshotMeta> lastCompletedSnapshot = Optional.empty();
 
     /**
      * Creates a receiver.
@@ -122,35 +122,36 @@ public final class ChunkReceiver {
         if (!isValid(chunk)) {
             return Optional.empty();
         }
-        if (completed.equals(Optional.of(chunk.snapshot()))) {
+        if (lastCompletedSnapshot.equals(Optional.of(chunk.snapshot()))) {
             return Optional.of(new Progress(chunk.totalBytes(), Optional.empty()));
         }
-        Assembly current = assembly.orElse(null);
+        PartialSnapshot current = partialSnapshot.orElse(null);
         if (current == null || !current.matches(chunk)) {
             if (current != null && current.isAheadOf(chunk)) {
                 return Optional.empty();
             }
-            current = new Assembly(chunk);
-            assembly = Optional.of(current);
+            current = new PartialSnapshot(chunk);
+            partialSnapshot = Optional.of(current);
         }
         current.put(chunk);
-        if (current.contiguous() < current.buffer.length) {
-            return Optional.of(new Progress(current.contiguous(), Optional.empty()));
+        if (current.contiguousBytes() < current.buffer.length) {
+            return Optional.of(new Progress(current.contiguousBytes(), Optional.empty()));
         }
-        assembly = Optional.empty();
-        Bytes content = Bytes.owning(current.buffer);
+        partialSnapshot = Optional.empty();
+        Bytes content = Bytes.wrap(current.buffer);
         if (Checksums.crc32c(content) != current.checksum) {
             // The checksum does not match, so ask for the snapshot again from offset 0.
             return Optional.of(new Progress(0, Optional.empty()));
         }
-        completed = Optional.of(current.snapshot);
-        return Optional.of(new Progress(current.buffer.length, Optional.of(new Received(current.snapshot, content))));
+        lastCompletedSnapshot = Optional.of(current.snapshot);
+        return Optional.of(
+                new Progress(current.buffer.length, Optional.of(new ReceivedSnapshot(current.snapshot, content))));
     }
 
     /** Discards the partial and the completed snapshot, so that either can be received again. */
     public void reset() {
-        assembly = Optional.empty();
-        completed = Optional.empty();
+        partialSnapshot = Optional.empty();
+        lastCompletedSnapshot = Optional.empty();
     }
 
     private boolean isValid(SnapshotChunk chunk) {

@@ -19,7 +19,7 @@ public final class ChunkSender {
     public static final int CHUNK_BYTES = 128 * 1024;
 
     /** The size of the sliding window. */
-    public static final int WINDOW = 4;
+    public static final int MAX_UNACKNOWLEDGED_CHUNKS = 4;
 
     private final SnapshotMeta snapshot;
     private final Bytes content;
@@ -28,17 +28,17 @@ public final class ChunkSender {
     private final long resendNanos;
 
     /** All bytes before this offset have arrived. */
-    private long acknowledged;
+    private long acknowledgedOffset;
 
     /**
-     * The offset in the latest acknowledgement. It is below {@link #acknowledged} if the receiver restarted and lost
+     * The offset in the latest acknowledgement. It is below {@link #acknowledgedOffset} if the receiver restarted and lost
      * its chunks, but also if acknowledgements arrived out of order. The sender therefore goes back to this offset only
      * after progress has stopped.
      */
     private long lastAckOffset;
 
     /** All bytes before this offset were sent. */
-    private long sent;
+    private long sentOffset;
 
     /** Whether any chunk has been sent. An empty snapshot is one empty chunk, so the offsets cannot show this. */
     private boolean hasStarted;
@@ -79,23 +79,26 @@ public final class ChunkSender {
      * @param term the leader's term
      * @param round the leader's heartbeat round, which the receiver echoes
      */
-    public List<SnapshotChunk> next(long nowNanos, long maxBytes, long term, long round) {
+    public List<SnapshotChunk> nextChunks(long nowNanos, long maxBytes, long term, long round) {
         if (hasStarted && !done && nowNanos - lastProgressNanos >= resendNanos) {
-            acknowledged = lastAckOffset;
-            sent = acknowledged;
+            acknowledgedOffset = lastAckOffset;
+            sentOffset = acknowledgedOffset;
             hasStarted = false;
             lastProgressNanos = nowNanos;
         }
         List<SnapshotChunk> chunks = new ArrayList<>();
         long budget = maxBytes;
-        while (!done && budget > 0 && hasMore() && sent - acknowledged < (long) WINDOW * chunkBytes) {
+        while (!done
+                && budget > 0
+                && hasChunkToSend()
+                && sentOffset - acknowledgedOffset < (long) MAX_UNACKNOWLEDGED_CHUNKS * chunkBytes) {
             if (!hasStarted) {
                 lastProgressNanos = nowNanos;
             }
             SnapshotChunk chunk = nextChunk(term, round);
             chunks.add(chunk);
             hasStarted = true;
-            sent += chunk.data().size();
+            sentOffset += chunk.data().size();
             budget -= Math.max(1, chunk.data().size());
         }
         return chunks;
@@ -105,16 +108,16 @@ public final class ChunkSender {
      * Whether there is a chunk to send. Also true after a resend timeout if all bytes have arrived but the receiver has
      * not confirmed the installation.
      */
-    private boolean hasMore() {
-        return sent < content.size() || !hasStarted;
+    private boolean hasChunkToSend() {
+        return sentOffset < content.size() || !hasStarted;
     }
 
     private SnapshotChunk nextChunk(long term, long round) {
         // If only the final acknowledgement is missing, send the last chunk again.
-        long from = sent < content.size() ? sent : Math.max(0, content.size() - (long) chunkBytes);
+        long from = sentOffset < content.size() ? sentOffset : Math.max(0, content.size() - (long) chunkBytes);
         int to = (int) Math.min(content.size(), from + chunkBytes);
-        Bytes data = Bytes.owning(Arrays.copyOfRange(content.unsafeArray(), (int) from, to));
-        sent = from;
+        Bytes data = Bytes.wrap(Arrays.copyOfRange(content.unsafeArray(), (int) from, to));
+        sentOffset = from;
         return new SnapshotChunk(term, snapshot, content.size(), checksum, from, data, round);
     }
 
@@ -127,9 +130,9 @@ public final class ChunkSender {
             done = true;
         } else if (ack.nextOffset() <= content.size()) {
             lastAckOffset = ack.nextOffset();
-            if (lastAckOffset > acknowledged) {
-                acknowledged = lastAckOffset;
-                sent = Math.max(sent, acknowledged);
+            if (lastAckOffset > acknowledgedOffset) {
+                acknowledgedOffset = lastAckOffset;
+                sentOffset = Math.max(sentOffset, acknowledgedOffset);
                 lastProgressNanos = nowNanos;
             }
         }

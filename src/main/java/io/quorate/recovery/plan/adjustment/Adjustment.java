@@ -19,14 +19,14 @@ public sealed interface Adjustment permits SemiSyncAdjustment, WritabilityAdjust
     PlanningResult plan(PlanContext planContext);
 
     /** The servers whose current state determines the plan. */
-    List<InstanceKey> serversToProbe(Topology known);
+    List<InstanceKey> serversToProbe(Topology knownTopology);
 
     /** Empty for kinds of recovery that are not adjustments. */
     static Optional<Adjustment> of(RecoveryKind kind, FailureSummary failure, RecoveryPolicy policy) {
         return switch (kind) {
             case SEMI_SYNC ->
                 Optional.of(new SemiSyncAdjustment(
-                        failure.key(), policy.otherFailures().moves().semiSync()));
+                        failure.key(), policy.otherFailures().operationPolicy().semiSync()));
             case WRITABILITY -> Optional.of(new WritabilityAdjustment(failure.key()));
             case PRIMARY, CO_PRIMARY, INTERMEDIATE_SOURCE, GROUP_MEMBER, TAKEOVER -> Optional.empty();
         };
@@ -36,18 +36,18 @@ public sealed interface Adjustment permits SemiSyncAdjustment, WritabilityAdjust
      * The rule for starting a recovery of this kind. If the recovery is an adjustment that would change nothing, the
      * rule carries an objection, so that the recovery does not start.
      */
-    static RecoveryKindRule rule(
+    static RecoveryKindRule startRule(
             RecoveryKind kind, FailureSummary failure, Topology topology, RecoveryPolicy policy, Instant now) {
         RecoveryKindRule rule = RecoveryKindRule.of(kind, policy);
         PlanContext planContext =
-                new PlanContext(topology, policy.otherFailures().moves(), now);
-        return rule.objection().isPresent()
+                new PlanContext(topology, policy.otherFailures().operationPolicy(), now);
+        return rule.rejectionReason().isPresent()
                 ? rule
                 : of(kind, failure, policy)
                         .flatMap(adjustment -> adjustment
                                 .plan(planContext)
                                 .fold(ready -> Optional.<String>empty(), refusal -> Optional.of(refusal.message())))
-                        .map(rule::withObjection)
+                        .map(rule::withRejectionReason)
                         .orElse(rule);
     }
 }

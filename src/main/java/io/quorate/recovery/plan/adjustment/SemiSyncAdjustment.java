@@ -39,9 +39,9 @@ import java.util.Optional;
 public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements Adjustment {
 
     @Override
-    public List<InstanceKey> serversToProbe(Topology known) {
+    public List<InstanceKey> serversToProbe(Topology knownTopology) {
         List<InstanceKey> keys = new ArrayList<>(List.of(key));
-        known.replicasOf(key).stream()
+        knownTopology.replicasOf(key).stream()
                 .filter(Member::isLastCheckValid)
                 .map(Member::key)
                 .forEach(keys::add);
@@ -55,27 +55,31 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
 
     private PlanningResult plan(Instance primary, PlanContext planContext) {
         SemiSync semiSync = primary.semiSync();
-        List<SemiSyncBalance.Switch> switches = switches(semiSync, planContext);
-        if (!semiSync.sourceEnabled() || semiSync.waitForReplicas() == 0 || switches.isEmpty()) {
-            return Refusal.of(RefusalCode.NOBODY, describeNoChange(semiSync, planContext));
+        List<SemiSyncBalance.SemiSyncChange> requiredChanges = requiredChanges(semiSync, planContext);
+        if (!semiSync.sourceEnabled() || semiSync.waitForReplicas() == 0 || requiredChanges.isEmpty()) {
+            return Refusal.of(RefusalCode.NO_SUITABLE_SERVER, describeNoChange(semiSync, planContext));
         }
         List<Stage> stages = new ArrayList<>();
-        add(stages, "Disable source-side semi-sync on replicas", disableSourceSide(planContext));
-        add(stages, "Enable semi-sync on replicas", servers(switches, true, planContext));
+        addStageIfNotEmpty(stages, "Disable source-side semi-sync on replicas", disableSourceSideSteps(planContext));
+        addStageIfNotEmpty(stages, "Enable semi-sync on replicas", stepsForChanges(requiredChanges, true, planContext));
         if (balance(planContext).countSemiSyncReplicas(semiSync) < semiSync.waitForReplicas()) {
-            Step release = new Step.Perform(key, new ServerAction.ReleaseCommits());
+            Step releaseStep = new Step.Perform(key, new ServerAction.ReleaseCommits());
             stages.add(Stage.of(
-                    "Release waiting commits", ServerSteps.of(key, ServerSteps.FailurePolicy.REPORT_ONLY, release)));
+                    "Release waiting commits",
+                    ServerSteps.of(key, ServerSteps.FailurePolicy.REPORT_ONLY, releaseStep)));
         }
-        add(stages, "Disable semi-sync on the other replicas", servers(switches, false, planContext));
+        addStageIfNotEmpty(
+                stages,
+                "Disable semi-sync on the other replicas",
+                stepsForChanges(requiredChanges, false, planContext));
         return new Ready(new Plan(stages), Prediction.UNCHANGED);
     }
 
-    private List<SemiSyncBalance.Switch> switches(SemiSync semiSync, PlanContext planContext) {
+    private List<SemiSyncBalance.SemiSyncChange> requiredChanges(SemiSync semiSync, PlanContext planContext) {
         SemiSyncBalance balance = balance(planContext);
         return rule == SemiSyncRule.EXACT
-                ? balance.switchesForExactly(semiSync.waitForReplicas())
-                : balance.switchesForAtLeast(semiSync.waitForReplicas(), balance.countSemiSyncReplicas(semiSync));
+                ? balance.changesToEnableExactly(semiSync.waitForReplicas())
+                : balance.changesToEnableAtLeast(semiSync.waitForReplicas(), balance.countSemiSyncReplicas(semiSync));
     }
 
     private SemiSyncBalance balance(PlanContext planContext) {
@@ -88,46 +92,47 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
                 + Plurals.of(balance.countSemiSyncReplicas(semiSync), "replica") + " with semi-sync; "
                 + (balance.eligible().isEmpty()
                         ? "no other running replica has a semi-sync priority (DetectSemiSyncEnforcedQuery)"
-                        : "none of the running replicas with a semi-sync priority (" + names(balance)
+                        : "none of the running replicas with a semi-sync priority (" + eligibleReplicaNames(balance)
                                 + ") needs a change");
     }
 
-    private static String names(SemiSyncBalance balance) {
-        List<String> names =
+    private static String eligibleReplicaNames(SemiSyncBalance balance) {
+        List<String> eligibleReplicaNames =
                 balance.eligible().stream().map(c -> c.key().toString()).toList();
-        return String.join(", ", names);
+        return String.join(", ", eligibleReplicaNames);
     }
 
-    private static void add(List<Stage> stages, String purpose, List<ServerSteps> servers) {
-        if (!servers.isEmpty()) {
-            stages.add(new Stage(purpose, servers));
+    private static void addStageIfNotEmpty(List<Stage> stages, String purpose, List<ServerSteps> serverSteps) {
+        if (!serverSteps.isEmpty()) {
+            stages.add(new Stage(purpose, serverSteps));
         }
     }
 
-    private List<ServerSteps> disableSourceSide(PlanContext planContext) {
+    private List<ServerSteps> disableSourceSideSteps(PlanContext planContext) {
         return planContext.replicasOf(key).stream()
                 .filter(Member::isLastCheckValid)
                 .flatMap(member -> member.instance().stream())
-                .filter(i -> i.semiSync().priority() > 0 && i.semiSync().sourceEnabled())
-                .map(i -> ServerSteps.of(
-                        i.key(),
+                .filter(replica ->
+                        replica.semiSync().priority() > 0 && replica.semiSync().sourceEnabled())
+                .map(replica -> ServerSteps.of(
+                        replica.key(),
                         ServerSteps.FailurePolicy.REPORT_ONLY,
-                        new Step.SetSemiSync(i.key(), Side.SOURCE, false)))
+                        new Step.SetSemiSync(replica.key(), Side.SOURCE, false)))
                 .toList();
     }
 
-    private static List<ServerSteps> servers(
-            List<SemiSyncBalance.Switch> switches, boolean on, PlanContext planContext) {
-        return switches.stream()
-                .filter(s -> s.on() == on)
-                .flatMap(s -> plan(s, planContext).stream())
+    private static List<ServerSteps> stepsForChanges(
+            List<SemiSyncBalance.SemiSyncChange> requiredChanges, boolean isEnabling, PlanContext planContext) {
+        return requiredChanges.stream()
+                .filter(change -> change.enable() == isEnabling)
+                .flatMap(change -> plan(change, planContext).stream())
                 .flatMap(plan -> plan.stages().stream())
                 .flatMap(stage -> stage.stepsPerServer().stream())
                 .toList();
     }
 
-    private static Optional<Plan> plan(SemiSyncBalance.Switch change, PlanContext planContext) {
-        return new SwitchSemiSync(change.key(), Side.REPLICA, change.on())
+    private static Optional<Plan> plan(SemiSyncBalance.SemiSyncChange change, PlanContext planContext) {
+        return new SwitchSemiSync(change.key(), Side.REPLICA, change.enable())
                 .plan(planContext)
                 .<PlanningResult>fold(ready -> AccountCheck.check(ready, planContext.topology()), refusal -> refusal)
                 .fold(ready -> Optional.of(ready.plan()), refusal -> Optional.empty());

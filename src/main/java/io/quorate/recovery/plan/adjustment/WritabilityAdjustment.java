@@ -31,10 +31,10 @@ import java.util.stream.Stream;
 public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
 
     @Override
-    public List<InstanceKey> serversToProbe(Topology known) {
+    public List<InstanceKey> serversToProbe(Topology knownTopology) {
         return Stream.concat(
                         Stream.of(key),
-                        known.replicasOf(key).stream()
+                        knownTopology.replicasOf(key).stream()
                                 .filter(Member::isLastCheckValid)
                                 .map(Member::key))
                 .toList();
@@ -44,27 +44,28 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
     public PlanningResult plan(PlanContext planContext) {
         return planContext
                 .requireReachable(key)
-                .check(instance -> reasonAgainst(instance, planContext))
+                .check(instance -> findRefusal(instance, planContext))
                 .plan(instance -> new SwitchReadOnly(key, false).plan(planContext));
     }
 
-    private Optional<Refusal> reasonAgainst(Instance instance, PlanContext planContext) {
-        Optional<PrimaryRole> role = planContext.member(key).flatMap(PrimaryRole::toRestore);
+    private Optional<Refusal> findRefusal(Instance instance, PlanContext planContext) {
+        Optional<PrimaryRole> role = planContext.member(key).flatMap(PrimaryRole::pendingRestore);
         if (!instance.isReadOnly()) {
-            if (role.filter(before -> !before.isRestoredOn(instance)).isEmpty()) {
-                return refused(key + " is already writable");
+            if (role.filter(previousRole -> !previousRole.isRestoredOn(instance))
+                    .isEmpty()) {
+                return refusal(key + " is already writable");
             }
-            int required = role.flatMap(before -> before.semiSyncFor(instance))
+            int requiredReplicaCount = role.flatMap(previousRole -> previousRole.semiSyncToRestoreOn(instance))
                     .map(SemiSyncSettings::waitForReplicas)
                     .orElse(0);
-            if (semiSyncReplicaCount(planContext) < required) {
-                return refused("restoring semi-sync would block the commits of " + key + ": it needs "
-                        + Plurals.of(required, "running semi-sync replica") + " and has "
+            if (semiSyncReplicaCount(planContext) < requiredReplicaCount) {
+                return refusal("restoring semi-sync would block the commits of " + key + ": it needs "
+                        + Plurals.of(requiredReplicaCount, "running semi-sync replica") + " and has "
                         + semiSyncReplicaCount(planContext));
             }
         }
         if (instance.isReplica()) {
-            return refused(key + " is now a replica of "
+            return refusal(key + " is now a replica of "
                     + instance.channel().map(c -> c.source().toString()).orElse(""));
         }
         // Skip this check while commits wait for a semi-sync acknowledgement. Such a commit reaches a replica before it
@@ -72,17 +73,17 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
         if (instance.isReadOnly() && instance.semiSync().waitingCommits() == 0) {
             for (Member replica : planContext.replicasOf(key)) {
                 if (replica.instance()
-                        .filter(other -> holdsLostWrites(other, instance))
+                        .filter(other -> hasTransactionsLostByPrimary(other, instance))
                         .isPresent()) {
-                    return refused(key + " has lost transactions that it wrote and that " + replica.key()
+                    return refusal(key + " has lost transactions that it wrote and that " + replica.key()
                             + " received, and would reuse their GTIDs; replace it with force-master-failover");
                 }
-                Optional<GtidSet> inherited = replica.instance()
+                Optional<GtidSet> missingGtids = replica.instance()
                         .filter(other -> replica.observation().otherChannels().isEmpty())
-                        .flatMap(other -> missingInheritedWrites(other, instance));
-                if (inherited.isPresent()) {
-                    return refused(key + " lacks transactions of an earlier primary that " + replica.key() + " holds: "
-                            + inherited.get().toLine() + ". Replace it with force-master-failover, or run"
+                        .flatMap(other -> missingTransactionsOfEarlierPrimary(other, instance));
+                if (missingGtids.isPresent()) {
+                    return refusal(key + " lacks transactions of an earlier primary that " + replica.key() + " holds: "
+                            + missingGtids.get().toLine() + ". Replace it with force-master-failover, or run"
                             + " set-writeable if those transactions are errant");
                 }
             }
@@ -90,20 +91,21 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
         return planContext.topology().roots().stream()
                 .filter(member -> !member.key().equals(key) && isWritable(member))
                 .findFirst()
-                .flatMap(other -> refused(other.key() + " is already writable in the same cluster"));
+                .flatMap(other -> refusal(other.key() + " is already writable in the same cluster"));
     }
 
     /**
      * Whether the replica holds transactions that the primary wrote but no longer has. The analysis checks this too,
      * but it may have used replica probes from before the crash, which do not show the last transactions.
      */
-    private static boolean holdsLostWrites(Instance replica, Instance primary) {
+    private static boolean hasTransactionsLostByPrimary(Instance replica, Instance primary) {
         Optional<GtidSet> executed = primary.gtid().executed();
         return executed.isPresent()
                 && Stream.of(replica.gtid().executed(), replica.channel().flatMap(ReplicationChannel::retrievedGtids))
                         .flatMap(Optional::stream)
-                        .map(held -> writtenBy(primary, held))
-                        .anyMatch(own -> !own.isEmpty() && !executed.get().contains(own));
+                        .map(receivedGtids -> transactionsWrittenBy(primary, receivedGtids))
+                        .anyMatch(primaryWrites ->
+                                !primaryWrites.isEmpty() && !executed.get().contains(primaryWrites));
     }
 
     /**
@@ -111,26 +113,27 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
      * without its predecessor's last commits. Only origins that appear in the primary's GTID set are compared.
      * Transactions that the replica wrote itself count as errant instead.
      */
-    private static Optional<GtidSet> missingInheritedWrites(Instance replica, Instance primary) {
+    private static Optional<GtidSet> missingTransactionsOfEarlierPrimary(Instance replica, Instance primary) {
         GtidSet executed = primary.gtid().executed().orElse(null);
-        GtidSet held = LostTransactions.received(replica).orElse(null);
+        GtidSet receivedGtids = LostTransactions.receivedGtids(replica).orElse(null);
         GtidSet missing = OracleGtidSet.empty();
-        if (executed instanceof OracleGtidSet known && held instanceof OracleGtidSet all) {
-            missing = all.onlyUuids(Set.copyOf(known.sourceUuids()))
-                    .subtract(known)
-                    .subtract(writtenBy(replica, all));
-        } else if (executed instanceof MariaDbGtidSet known && held instanceof MariaDbGtidSet all) {
+        if (executed instanceof OracleGtidSet primaryGtids && receivedGtids instanceof OracleGtidSet replicaGtids) {
+            missing = replicaGtids
+                    .onlyUuids(Set.copyOf(primaryGtids.sourceUuids()))
+                    .subtract(primaryGtids)
+                    .subtract(transactionsWrittenBy(replica, replicaGtids));
+        } else if (executed instanceof MariaDbGtidSet known && receivedGtids instanceof MariaDbGtidSet all) {
             missing = MariaDbGtidSet.of(all.lastGtids().stream()
                     .filter(gtid -> gtid.server() != replica.serverId())
                     .filter(gtid -> known.last(gtid.domain())
-                            .filter(last -> last.sequence() < gtid.sequence())
+                            .filter(lastGtid -> lastGtid.sequence() < gtid.sequence())
                             .isPresent())
                     .toList());
         }
         return Optional.of(missing).filter(set -> !set.isEmpty());
     }
 
-    private static GtidSet writtenBy(Instance server, GtidSet transactions) {
+    private static GtidSet transactionsWrittenBy(Instance server, GtidSet transactions) {
         return transactions.<GtidSet>fold(
                 oracle -> oracle.onlyUuids(oracle.sourceUuids().stream()
                         .filter(uuid -> uuid.toString().equalsIgnoreCase(server.serverUuid()))
@@ -152,7 +155,7 @@ public record WritabilityAdjustment(InstanceKey key) implements Adjustment {
         return member.instance().map(i -> !i.isReadOnly()).orElse(false);
     }
 
-    private static Optional<Refusal> refused(String reason) {
+    private static Optional<Refusal> refusal(String reason) {
         return Optional.of(Refusal.of(RefusalCode.WRONG_STATE, reason));
     }
 }

@@ -22,33 +22,33 @@ import java.util.stream.Collectors;
  *
  * @param instance the replica's state at its last probe
  * @param channel the channel from the failed primary, as last measured
- * @param wasStopped whether an operator had stopped the replica before the failure; it is then repointed but not
+ * @param wasStoppedByOperator whether an operator had stopped the replica before the failure; it is then repointed but not
  *     started
  * @param executed the executed GTID set; empty without GTIDs
  * @param errant executed transactions that the primary never had
  * @param binlogOwner the server whose binary log the replica reads, if replicas are compared by binlog coordinates;
  *     empty if they are compared by GTID
- * @param blockedBy what would delay the replica's promotion
- * @param incompleteness why the replica may lack rows of transactions that are in its GTID set
+ * @param blockage what would delay the replica's promotion
+ * @param incompleteDataReason why the replica may lack rows of transactions that are in its GTID set
  * @param gap transactions that the replica lacks and cannot get by continuing to replicate
  */
 record Candidate(
         Member member,
         Instance instance,
         ReplicationChannel channel,
-        boolean wasStopped,
+        boolean wasStoppedByOperator,
         Optional<GtidSet> executed,
         Optional<GtidSet> errant,
         Optional<InstanceKey> binlogOwner,
-        Optional<Blockage> blockedBy,
-        Optional<String> incompleteness,
+        Optional<Blockage> blockage,
+        Optional<String> incompleteDataReason,
         Optional<ReplicationGap> gap) {
 
     InstanceKey key() {
         return member.key();
     }
 
-    PromotionRule rule() {
+    PromotionRule promotionRule() {
         return member.promotionRule();
     }
 
@@ -66,18 +66,27 @@ record Candidate(
                 member,
                 instance,
                 channel,
-                wasStopped,
+                wasStoppedByOperator,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(owner),
-                blockedBy,
-                incompleteness,
+                blockage,
+                incompleteDataReason,
                 gap);
     }
 
-    Candidate withGap(Optional<ReplicationGap> found) {
+    Candidate withGap(Optional<ReplicationGap> newGap) {
         return new Candidate(
-                member, instance, channel, wasStopped, executed, errant, binlogOwner, blockedBy, incompleteness, found);
+                member,
+                instance,
+                channel,
+                wasStoppedByOperator,
+                executed,
+                errant,
+                binlogOwner,
+                blockage,
+                incompleteDataReason,
+                newGap);
     }
 
     /** Whether the replica lacks transactions that no catch-up can supply. */
@@ -91,30 +100,30 @@ record Candidate(
                 member,
                 instance,
                 channel,
-                wasStopped,
+                wasStoppedByOperator,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                blockedBy,
-                incompleteness,
+                blockage,
+                incompleteDataReason,
                 gap);
     }
 
     /** Transactions that are executed, or are in relay logs that can still be applied; empty if unknown. */
-    Optional<ReplicationProgress> received() {
+    Optional<ReplicationProgress> receivedProgress() {
         return receivedGtids()
                 .<ReplicationProgress>map(ReplicationProgress.Transactions::new)
                 .or(this::binlogPosition);
     }
 
     private Optional<ReplicationProgress> binlogPosition() {
-        BinlogCoordinates read = channel.readCoordinates();
+        BinlogCoordinates readCoordinates = channel.readCoordinates();
         return binlogOwner
-                .filter(owner -> !read.isEmpty())
-                .map(owner -> new ReplicationProgress.BinlogPosition(owner, read));
+                .filter(owner -> !readCoordinates.isEmpty())
+                .map(owner -> new ReplicationProgress.BinlogPosition(owner, readCoordinates));
     }
 
-    /** As {@link #received()}; empty without GTIDs. */
+    /** As {@link #receivedProgress()}; empty without GTIDs. */
     Optional<GtidSet> receivedGtids() {
         return executed.map(
                 executedGtids -> relayLogGtids().map(executedGtids::union).orElse(executedGtids));
@@ -141,10 +150,10 @@ record Candidate(
                 && channel.usesGtid()
                 && channel.sqlError().isPresent()
                 && !channel.sqlThread().isRunning()
-                && !isApplied();
+                && !areRelayLogsApplied();
     }
 
-    /** As {@link #received()}, without errant transactions. */
+    /** As {@link #receivedProgress()}, without errant transactions. */
     Optional<ReplicationProgress> progress() {
         return progressGtids()
                 .<ReplicationProgress>map(ReplicationProgress.Transactions::new)
@@ -168,15 +177,15 @@ record Candidate(
      * The failed primary's transactions that other replicas can copy from this replica's binary log; empty without
      * GTIDs.
      */
-    Optional<GtidSet> offeredGtids() {
+    Optional<GtidSet> copyableGtids() {
         return (leavesRelayLogsUnapplied() ? executed : receivedGtids()).map(this::withoutErrant);
     }
 
-    /** As {@link #offeredGtids()}, by GTID or by binlog coordinates. */
-    Optional<ReplicationProgress> offered() {
-        return offeredGtids()
+    /** As {@link #copyableGtids()}, by GTID or by binlog coordinates. */
+    Optional<ReplicationProgress> copyableProgress() {
+        return copyableGtids()
                 .<ReplicationProgress>map(ReplicationProgress.Transactions::new)
-                .or(() -> binlogPosition().filter(at -> isApplied() || !leavesRelayLogsUnapplied()));
+                .or(() -> binlogPosition().filter(position -> areRelayLogsApplied() || !leavesRelayLogsUnapplied()));
     }
 
     /**
@@ -184,33 +193,33 @@ record Candidate(
      * returned unchanged: the errant GTIDs have replaced those of the primary, so the replica's real progress is
      * unknown.
      */
-    private GtidSet withoutErrant(GtidSet all) {
-        if (!hasErrant()) {
-            return all;
+    private GtidSet withoutErrant(GtidSet gtids) {
+        if (!hasErrantTransactions()) {
+            return gtids;
         }
-        if (all instanceof MariaDbGtidSet state && errant.get() instanceof MariaDbGtidSet local) {
-            GtidSet rest = state.withoutServers(
-                    local.lastGtids().stream().map(MariaDbGtid::server).collect(Collectors.toSet()));
-            return rest.isEmpty() ? all : rest;
+        if (gtids instanceof MariaDbGtidSet mariaDbGtids && errant.get() instanceof MariaDbGtidSet errantGtids) {
+            GtidSet remainingGtids = mariaDbGtids.withoutServers(
+                    errantGtids.lastGtids().stream().map(MariaDbGtid::server).collect(Collectors.toSet()));
+            return remainingGtids.isEmpty() ? gtids : remainingGtids;
         }
-        return all.subtract(errant.get());
+        return gtids.subtract(errant.get());
     }
 
-    boolean hasErrant() {
+    boolean hasErrantTransactions() {
         return errant.isPresent() && !errant.get().isEmpty();
     }
 
     /** Whether {@link #progress()} is free of errant transactions. */
-    boolean isProgressClean() {
-        return !hasErrant()
+    boolean isProgressFreeOfErrant() {
+        return !hasErrantTransactions()
                 || receivedGtids()
-                        .filter(all -> all instanceof OracleGtidSet
-                                || !withoutErrant(all).equals(all))
+                        .filter(gtids -> gtids instanceof OracleGtidSet
+                                || !withoutErrant(gtids).equals(gtids))
                         .isPresent();
     }
 
     /** The kind of GTID with which the replica can be repointed; empty if it cannot use GTIDs. */
-    Optional<Positioning> positioning() {
+    Optional<Positioning> gtidPositioning() {
         if (executed.isEmpty()) {
             return Optional.empty();
         }
@@ -223,20 +232,21 @@ record Candidate(
     }
 
     /** Whether the replica has executed everything it received, as far as its status shows. */
-    boolean isApplied() {
+    boolean areRelayLogsApplied() {
         return executed.flatMap(executedGtids -> receivedGtids().map(executedGtids::contains))
                 .filter(applied -> channel.retrievedGtids().isPresent())
                 .orElseGet(channel::isSqlThreadUpToDate);
     }
 
     /** Whether the replica will apply its relay logs if given time. */
-    boolean canApply() {
-        return !wasStopped && !isDelayed() && !channel.sqlError().isPresent();
+    boolean canApplyRelayLogs() {
+        return !wasStoppedByOperator && !isDelayed() && !channel.sqlError().isPresent();
     }
 
     /** The number of unapplied transactions in the relay logs; 0 if unknown. */
-    long backlog() {
-        return executed.flatMap(executedGtids -> relayLogGtids().map(r -> r.countBeyond(executedGtids)))
+    long unappliedTransactionCount() {
+        return executed.flatMap(
+                        executedGtids -> relayLogGtids().map(relayGtids -> relayGtids.countNotIn(executedGtids)))
                 .orElse(0L);
     }
 

@@ -24,54 +24,55 @@ final class CandidateGaps {
 
     static List<Candidate> withGaps(PrimaryFailure failure, List<Candidate> candidates) {
         Topology topology = failure.topology();
-        if (IncompleteData.sharesGaps(failure.failedMember(), topology)) {
+        if (IncompleteData.isIntermediateWithPermanentGap(failure.failedMember(), topology)) {
             return candidates;
         }
-        GtidSet held = heldByMariaDbReplicas(failure, candidates);
+        GtidSet replicaGtids = gtidsOfMariaDbReplicas(failure, candidates);
         return candidates.stream()
-                .map(candidate -> candidate.withGap(gap(candidate, held, topology)))
+                .map(candidate -> candidate.withGap(findGap(candidate, replicaGtids, topology)))
                 .toList();
     }
 
-    private static Optional<ReplicationGap> gap(Candidate candidate, GtidSet held, Topology topology) {
-        Optional<ReplicationGap> probed = ReplicationGaps.of(candidate.member(), topology);
-        return probed.filter(ReplicationGap::isPermanent)
+    private static Optional<ReplicationGap> findGap(Candidate candidate, GtidSet replicaGtids, Topology topology) {
+        Optional<ReplicationGap> gapAtLastProbe = ReplicationGaps.of(candidate.member(), topology);
+        return gapAtLastProbe
+                .filter(ReplicationGap::isPermanent)
                 .or(() -> candidate.executed().orElse(null) instanceof OracleGtidSet
-                        ? ReplicationGaps.observed(asMeasured(candidate), topology)
-                        : ReplicationGaps.against(candidate.member(), held, topology));
+                        ? ReplicationGaps.observedGapOf(withMeasuredState(candidate), topology)
+                        : ReplicationGaps.relativeTo(candidate.member(), replicaGtids, topology));
     }
 
     /**
      * The member with its measured channel and GTID set instead of the probed values. A MySQL replica may have read
      * past a gap since its probe.
      */
-    private static Member asMeasured(Candidate candidate) {
+    private static Member withMeasuredState(Candidate candidate) {
         Member member = candidate.member();
         GtidState gtid = candidate.instance().gtid();
-        Instance measured = candidate
+        Instance measuredInstance = candidate
                 .instance()
                 .withChannels(List.of(candidate.channel()))
                 .withGtid(new GtidState(gtid.mode(), candidate.executed(), gtid.purged(), gtid.errant()));
         return new Member(
-                member.observation().withInstance(measured),
+                member.observation().withInstance(measuredInstance),
                 member.annotations(),
                 member.depth(),
                 member.isCoPrimary());
     }
 
     /** The transactions that the MariaDB replicas hold, without errant ones. */
-    private static GtidSet heldByMariaDbReplicas(PrimaryFailure failure, List<Candidate> candidates) {
-        Stream<GtidSet> measured =
-                candidates.stream().filter(Candidate::isProgressClean).flatMap(c -> c.progressGtids().stream());
-        Stream<GtidSet> indirect = candidates.stream()
-                .filter(candidate -> !candidate.hasErrant())
+    private static GtidSet gtidsOfMariaDbReplicas(PrimaryFailure failure, List<Candidate> candidates) {
+        Stream<GtidSet> candidateGtids =
+                candidates.stream().filter(Candidate::isProgressFreeOfErrant).flatMap(c -> c.progressGtids().stream());
+        Stream<GtidSet> indirectReplicaGtids = candidates.stream()
+                .filter(candidate -> !candidate.hasErrantTransactions())
                 .flatMap(candidate -> failure.topology().replicasOf(candidate.key()).stream())
                 .filter(Member::isLastCheckValid)
                 .flatMap(member -> member.instance().stream())
                 .filter(replica ->
                         !replica.gtid().hasErrant() && replica.channels().size() == 1)
                 .flatMap(replica -> replica.gtid().executed().stream());
-        return Stream.concat(measured, indirect)
+        return Stream.concat(candidateGtids, indirectReplicaGtids)
                 .filter(MariaDbGtidSet.class::isInstance)
                 .reduce(MariaDbGtidSet.empty(), GtidSet::union);
     }

@@ -21,41 +21,42 @@ final class CandidateOrder {
 
     static List<Candidate> sort(CandidateSet candidateSet, PrimaryFailure failure) {
         Member primary = failure.failedMember();
-        Optional<ReplicationProgress> lastProbed =
-                LastWrites.of(primary.observation()).flatMap(last -> last.progress(primary, false));
-        Comparator<Candidate> order = Comparator.comparingLong(c -> distance(c, candidateSet, lastProbed));
+        Optional<ReplicationProgress> primaryProgress =
+                LastWrites.of(primary.observation()).flatMap(lastWrites -> lastWrites.progress(primary, false));
+        Comparator<Candidate> order = Comparator.comparingLong(c -> amountBehind(c, candidateSet, primaryProgress));
         if (candidateSet.areComparedByCoordinates()) {
             order = order.thenComparing(c -> c.channel().readCoordinates(), Comparator.reverseOrder())
                     .thenComparing(c -> c.channel().executedCoordinates(), Comparator.reverseOrder());
         }
-        return candidateSet.all().stream()
-                .sorted(order.thenComparing(Candidate::wasStopped).thenComparing(stableOrder(primary.place())))
+        return candidateSet.candidates().stream()
+                .sorted(order.thenComparing(Candidate::wasStoppedByOperator)
+                        .thenComparing(stableOrder(primary.location())))
                 .toList();
     }
 
-    private static long distance(
-            Candidate replica, CandidateSet candidateSet, Optional<ReplicationProgress> lastProbed) {
-        long missing = candidateSet.missing(replica);
-        boolean keptUp = !replica.wasStopped()
-                && missing < LARGE_BACKLOG
+    private static long amountBehind(
+            Candidate replica, CandidateSet candidateSet, Optional<ReplicationProgress> primaryProgress) {
+        long missingAmount = candidateSet.missingAmount(replica);
+        boolean hasKeptUp = !replica.wasStoppedByOperator()
+                && missingAmount < LARGE_BACKLOG
                 && replica.progress()
-                        .flatMap(progress -> lastProbed.map(progress::covers))
+                        .flatMap(progress -> primaryProgress.map(progress::covers))
                         .orElse(false);
-        return keptUp ? 0 : missing;
+        return hasKeptUp ? 0 : missingAmount;
     }
 
     /**
      * The part of the order that ignores received transactions, which change between probes while the primary is alive.
      */
     static Comparator<Candidate> stableOrder(ServerLocation failedLocation) {
-        return Comparator.<Candidate, Boolean>comparing(c -> c.backlog() >= LARGE_BACKLOG)
-                .thenComparing(c -> !c.instance().binaryLog().canFeedReplicas())
+        return Comparator.<Candidate, Boolean>comparing(c -> c.unappliedTransactionCount() >= LARGE_BACKLOG)
+                .thenComparing(c -> !c.instance().binaryLog().canBeIntermediateSource())
                 .thenComparingInt(c -> c.instance().version().major())
                 .thenComparingInt(c -> c.instance().version().minor())
                 .thenComparingInt(c -> c.instance().binaryLog().formatRank())
-                .thenComparing(c -> !c.member().place().dataCenter().equals(failedLocation.dataCenter()))
-                .thenComparing(Candidate::hasErrant)
-                .thenComparing(Candidate::rule)
+                .thenComparing(c -> !c.member().location().dataCenter().equals(failedLocation.dataCenter()))
+                .thenComparing(Candidate::hasErrantTransactions)
+                .thenComparing(Candidate::promotionRule)
                 .thenComparing(Candidate::key);
     }
 }

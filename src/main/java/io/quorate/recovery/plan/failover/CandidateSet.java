@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
  */
 final class CandidateSet {
 
-    private final List<Candidate> all;
-    private final Optional<ReplicationProgress> total;
+    private final List<Candidate> candidates;
+    private final Optional<ReplicationProgress> combinedProgress;
 
     /**
      * Computes the combined progress.
@@ -33,46 +33,46 @@ final class CandidateSet {
      * @param binlogOwner without GTIDs, the server whose binlog coordinates count; replicas that read another log
      *     cannot be compared
      */
-    private CandidateSet(List<Candidate> all, Optional<InstanceKey> binlogOwner) {
-        this.all = all;
-        this.total = all.stream()
-                .filter(c -> c.isProgressClean() && c.binlogOwner().equals(binlogOwner))
+    private CandidateSet(List<Candidate> candidates, Optional<InstanceKey> binlogOwner) {
+        this.candidates = candidates;
+        this.combinedProgress = candidates.stream()
+                .filter(c -> c.isProgressFreeOfErrant() && c.binlogOwner().equals(binlogOwner))
                 .flatMap(c -> c.progress().stream())
                 .reduce(ReplicationProgress::union);
     }
 
     static CandidateSet of(PrimaryFailure failure, Map<InstanceKey, ReplicaPosition> positions) {
         Optional<Instance> primary = failure.failedMember().instance();
-        List<Candidate> found = new ArrayList<>();
+        List<Candidate> candidates = new ArrayList<>();
         for (Member member : OrphanedReplicas.reachable(failure.topology(), failure.failed())) {
             ReplicaPosition replicaPosition = positions.get(member.key());
             if (replicaPosition != null) {
                 member.instance()
                         .ifPresent(instance -> toCandidate(failure, member, instance, replicaPosition, primary)
-                                .ifPresent(found::add));
+                                .ifPresent(candidates::add));
             }
         }
-        return comparable(failure, CandidateGaps.withGaps(failure, ofOneFlavor(found)));
+        return withCommonComparisonBasis(failure, CandidateGaps.withGaps(failure, withMajorityGtidFlavor(candidates)));
     }
 
-    private static CandidateSet comparable(PrimaryFailure failure, List<Candidate> found) {
-        if (found.stream().anyMatch(c -> c.positioning().isPresent())) {
-            return new CandidateSet(found, Optional.empty());
+    private static CandidateSet withCommonComparisonBasis(PrimaryFailure failure, List<Candidate> candidates) {
+        if (candidates.stream().anyMatch(c -> c.gtidPositioning().isPresent())) {
+            return new CandidateSet(candidates, Optional.empty());
         }
-        List<Candidate> byCoordinates = found.stream()
+        List<Candidate> coordinateCandidates = candidates.stream()
                 .map(c -> c.comparedByCoordinates(failure.binlogOwnerOf(c.channel())))
                 .toList();
-        return new CandidateSet(byCoordinates, mainBinlogOwner(failure.failed(), byCoordinates));
+        return new CandidateSet(coordinateCandidates, mainBinlogOwner(failure.failed(), coordinateCandidates));
     }
 
     /** The failed primary if any replica reads its binary log, otherwise the server whose log most replicas read. */
-    private static Optional<InstanceKey> mainBinlogOwner(InstanceKey failed, List<Candidate> byCoordinates) {
-        Map<InstanceKey, Long> readers = byCoordinates.stream()
+    private static Optional<InstanceKey> mainBinlogOwner(InstanceKey failed, List<Candidate> coordinateCandidates) {
+        Map<InstanceKey, Long> readerCountByOwner = coordinateCandidates.stream()
                 .flatMap(c -> c.binlogOwner().stream())
                 .collect(Collectors.groupingBy(binlogOwner -> binlogOwner, TreeMap::new, Collectors.counting()));
-        return readers.containsKey(failed)
+        return readerCountByOwner.containsKey(failed)
                 ? Optional.of(failed)
-                : readers.entrySet().stream()
+                : readerCountByOwner.entrySet().stream()
                         .max(Map.Entry.<InstanceKey, Long>comparingByValue()
                                 .thenComparing(Map.Entry.comparingByKey(Comparator.reverseOrder())))
                         .map(Map.Entry::getKey);
@@ -84,21 +84,21 @@ final class CandidateSet {
             Instance instance,
             ReplicaPosition replicaPosition,
             Optional<Instance> primary) {
-        Optional<ReplicationChannel> before = instance.channel();
-        return before.map(channel -> {
+        Optional<ReplicationChannel> probedChannel = instance.channel();
+        return probedChannel.map(channel -> {
             Optional<GtidSet> executed = replicaPosition.executed();
             return new Candidate(
                     member,
                     instance,
                     replicaPosition.channel(channel),
-                    failure.isStopped(instance, channel),
+                    failure.isStoppedByOperator(instance, channel),
                     executed,
                     failure.isOtherCoPrimary(member.key())
                             ? instance.gtid().errant()
                             : ErrantSinceProbe.of(instance, executed, primary),
                     Optional.empty(),
                     replicaPosition.blockage(),
-                    IncompleteData.apartFromGaps(member, failure.failedMember(), failure.topology())
+                    IncompleteData.describeFilteredRows(member, failure.failedMember(), failure.topology())
                             .or(() -> replicaPosition.channel(channel).isFiltered()
                                     ? Optional.of("replication filters were added to it after the last probe")
                                     : Optional.empty()),
@@ -106,46 +106,47 @@ final class CandidateSet {
         });
     }
 
-    private static List<Candidate> ofOneFlavor(List<Candidate> found) {
-        long oracle = found.stream().filter(CandidateSet::isOracle).count();
-        long mariaDb = found.stream()
-                .filter(c -> c.executed().isPresent() && !isOracle(c))
+    private static List<Candidate> withMajorityGtidFlavor(List<Candidate> candidates) {
+        long oracleCount =
+                candidates.stream().filter(CandidateSet::hasOracleGtids).count();
+        long mariaDbCount = candidates.stream()
+                .filter(c -> c.executed().isPresent() && !hasOracleGtids(c))
                 .count();
-        boolean useOracle = oracle >= mariaDb;
-        return found.stream()
-                .map(c -> c.executed().isEmpty() || isOracle(c) == useOracle ? c : c.withoutGtids())
+        boolean useOracle = oracleCount >= mariaDbCount;
+        return candidates.stream()
+                .map(c -> c.executed().isEmpty() || hasOracleGtids(c) == useOracle ? c : c.withoutGtids())
                 .toList();
     }
 
-    private static boolean isOracle(Candidate c) {
+    private static boolean hasOracleGtids(Candidate c) {
         return c.executed().map(OracleGtidSet.class::isInstance).orElse(false);
     }
 
-    List<Candidate> all() {
-        return all;
+    List<Candidate> candidates() {
+        return candidates;
     }
 
     /** The candidates' instances. Omits binlog servers, unless there are no other replicas. */
     List<Instance> instances() {
-        List<Instance> servers = all.stream()
+        List<Instance> servers = candidates.stream()
                 .map(Candidate::instance)
                 .filter(instance -> !instance.isBinlogServer())
                 .toList();
-        return servers.isEmpty() ? all.stream().map(Candidate::instance).toList() : servers;
+        return servers.isEmpty() ? candidates.stream().map(Candidate::instance).toList() : servers;
     }
 
     boolean isEmpty() {
-        return all.isEmpty();
+        return candidates.isEmpty();
     }
 
     /** Whether the replicas are compared by binlog coordinates, which is the case if none of them uses GTIDs. */
     boolean areComparedByCoordinates() {
-        return all.stream().anyMatch(c -> c.binlogOwner().isPresent());
+        return candidates.stream().anyMatch(c -> c.binlogOwner().isPresent());
     }
 
     /** Orchestrator's name for the way replicas are compared and repointed. */
-    String method() {
-        if (all.stream().anyMatch(c -> c.positioning().isPresent())) {
+    String recoveryMethodName() {
+        if (candidates.stream().anyMatch(c -> c.gtidPositioning().isPresent())) {
             return "MasterRecoveryGTID";
         }
         return areComparedByCoordinates() ? "MasterRecoveryPseudoGTID" : "NotMasterRecovery";
@@ -154,28 +155,30 @@ final class CandidateSet {
     /** Whether the replica read a different binary log from the others, so that their positions cannot be compared. */
     boolean isIncomparable(Candidate candidate) {
         return candidate.binlogOwner().isPresent()
-                && total.isPresent()
-                && !candidate.progress().map(total.get()::covers).orElse(false);
+                && combinedProgress.isPresent()
+                && !candidate.progress().map(combinedProgress.get()::covers).orElse(false);
     }
 
     /** The union of what the replicas received from the primary; empty if unknown. */
-    Optional<ReplicationProgress> total() {
-        return total;
+    Optional<ReplicationProgress> combinedProgress() {
+        return combinedProgress;
     }
 
     /**
-     * How much of {@link #total()} the replica has not received, in the unit of
+     * How much of {@link #combinedProgress()} the replica has not received, in the unit of
      * {@link ReplicationProgress#amountBeyond}; {@code Long.MAX_VALUE} if unknown.
      */
-    long missing(Candidate candidate) {
+    long missingAmount(Candidate candidate) {
         return candidate
                 .progress()
-                .filter(own -> !isIncomparable(candidate))
-                .flatMap(own -> total.map(t -> t.amountBeyond(own)))
+                .filter(progress -> !isIncomparable(candidate))
+                .flatMap(progress -> combinedProgress.map(combined -> combined.amountBeyond(progress)))
                 .orElse(Long.MAX_VALUE);
     }
 
     String describeAmount(long amount) {
-        return total.map(t -> t.describeAmount(amount)).orElseGet(() -> Plurals.of(amount, "transaction"));
+        return combinedProgress
+                .map(combined -> combined.describeAmount(amount))
+                .orElseGet(() -> Plurals.of(amount, "transaction"));
     }
 }

@@ -20,11 +20,11 @@ import java.util.Optional;
  * caught up. A candidate that cannot catch up in time is excluded, and the plan is made again.
  *
  * @param donors in order of use; empty if the candidate lacks nothing that can be copied
- * @param reached the candidate's progress after the catch-up; empty if unknown
- * @param unobtainable how much other replicas received that the candidate cannot get, in the unit of
+ * @param reachedProgress the candidate's progress after the catch-up; empty if unknown
+ * @param unobtainableAmount how much other replicas received that the candidate cannot get, in the unit of
  *     {@link ReplicationProgress#amountBeyond}
  */
-record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reached, long unobtainable) {
+record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reachedProgress, long unobtainableAmount) {
 
     /** For a candidate whose progress is unknown. */
     static final CatchUp NONE = new CatchUp(List.of(), Optional.empty(), 0);
@@ -34,22 +34,26 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reached, lo
     }
 
     static CatchUp of(Candidate candidate, CandidateSet candidateSet, RecoveryPolicy policy) {
-        boolean isMeasured =
-                candidate.positioning().isPresent() || candidate.binlogOwner().isPresent();
-        if (!isMeasured || candidate.received().isEmpty()) {
+        boolean isMeasured = candidate.gtidPositioning().isPresent()
+                || candidate.binlogOwner().isPresent();
+        if (!isMeasured || candidate.receivedProgress().isEmpty()) {
             return NONE;
         }
-        ReplicationProgress reached = candidate.received().get();
+        ReplicationProgress reachedProgress = candidate.receivedProgress().get();
         List<Candidate> donors = new ArrayList<>();
-        Optional<Candidate> next = nextDonor(candidate, reached, candidateSet, policy);
-        while (next.isPresent() && !donors.contains(next.get())) {
-            donors.add(next.get());
-            reached = reached.union(next.get().offered().orElseThrow());
-            next = nextDonor(candidate, reached, candidateSet, policy);
+        Optional<Candidate> nextDonor = nextDonor(candidate, reachedProgress, candidateSet, policy);
+        while (nextDonor.isPresent() && !donors.contains(nextDonor.get())) {
+            donors.add(nextDonor.get());
+            reachedProgress =
+                    reachedProgress.union(nextDonor.get().copyableProgress().orElseThrow());
+            nextDonor = nextDonor(candidate, reachedProgress, candidateSet, policy);
         }
-        ReplicationProgress all = reached;
-        long unobtainable = candidateSet.total().map(t -> missingAmount(all, t)).orElse(0L);
-        return new CatchUp(donors, Optional.of(reached), unobtainable);
+        ReplicationProgress finalProgress = reachedProgress;
+        long unobtainableAmount = candidateSet
+                .combinedProgress()
+                .map(combinedProgress -> missingAmount(finalProgress, combinedProgress))
+                .orElse(0L);
+        return new CatchUp(donors, Optional.of(reachedProgress), unobtainableAmount);
     }
 
     /**
@@ -57,44 +61,50 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reached, lo
      * is returned, so the caller's loop ends.
      */
     private static Optional<Candidate> nextDonor(
-            Candidate candidate, ReplicationProgress reached, CandidateSet candidateSet, RecoveryPolicy policy) {
+            Candidate candidate,
+            ReplicationProgress reachedProgress,
+            CandidateSet candidateSet,
+            RecoveryPolicy policy) {
         // A candidate with a permanent gap cannot catch up: its wait would never end, or would end without the missing
         // transactions.
         if (candidate.hasPermanentGap()) {
             return Optional.empty();
         }
-        return candidateSet.all().stream()
+        return candidateSet.candidates().stream()
                 .filter(donor -> !candidateSet.isIncomparable(donor))
-                .filter(donor -> gain(donor, reached) > 0 && canDonate(donor, candidate, policy))
-                .max(Comparator.<Candidate>comparingLong(donor -> gain(donor, reached))
-                        .thenComparing(donor -> donor.incompleteness().isEmpty())
-                        .thenComparing(
-                                donor -> donor.isApplied() || donor.blockedBy().isEmpty())
-                        .thenComparing(donor -> !donor.hasErrant())
-                        .thenComparing(Candidate::backlog, Comparator.reverseOrder())
+                .filter(donor ->
+                        obtainableAmount(donor, reachedProgress) > 0 && canBeDonorFor(donor, candidate, policy))
+                .max(Comparator.<Candidate>comparingLong(donor -> obtainableAmount(donor, reachedProgress))
+                        .thenComparing(donor -> donor.incompleteDataReason().isEmpty())
+                        .thenComparing(donor ->
+                                donor.areRelayLogsApplied() || donor.blockage().isEmpty())
+                        .thenComparing(donor -> !donor.hasErrantTransactions())
+                        .thenComparing(Candidate::unappliedTransactionCount, Comparator.reverseOrder())
                         .thenComparing(Candidate::key, Comparator.reverseOrder()));
     }
 
-    private static long gain(Candidate donor, ReplicationProgress reached) {
-        return donor.offered().map(p -> missingAmount(reached, p)).orElse(0L);
+    private static long obtainableAmount(Candidate donor, ReplicationProgress reachedProgress) {
+        return donor.copyableProgress()
+                .map(progress -> missingAmount(reachedProgress, progress))
+                .orElse(0L);
     }
 
     /** How much of the target is missing; at least 1 if the two cannot be compared. */
-    private static long missingAmount(ReplicationProgress reached, ReplicationProgress target) {
-        return reached.covers(target) ? 0 : Math.max(1, target.amountBeyond(reached));
+    private static long missingAmount(ReplicationProgress reachedProgress, ReplicationProgress target) {
+        return reachedProgress.covers(target) ? 0 : Math.max(1, target.amountBeyond(reachedProgress));
     }
 
     /** Whether the candidate can copy complete transactions from the donor's binary log. */
-    static boolean canDonate(Candidate donor, Candidate candidate, RecoveryPolicy policy) {
+    static boolean canBeDonorFor(Candidate donor, Candidate candidate, RecoveryPolicy policy) {
         // A filtered donor would pass on GTIDs without their rows.
-        boolean isComplete = donor.incompleteness().isEmpty()
-                || (policy.constraints().lastResort().allowsFiltered()
-                        && candidate.incompleteness().isPresent());
+        boolean isComplete = donor.incompleteDataReason().isEmpty()
+                || (policy.constraints().lastResort().allowsFilteredReplicas()
+                        && candidate.incompleteDataReason().isPresent());
         return isComplete
                 && !donor.hasPermanentGap()
                 && !ClusterScope.isMultiSource(donor.instance())
-                && (!donor.hasErrant() || mayPassOnErrant(donor, policy))
-                && (donor.instance().binaryLog().canFeedReplicas()
+                && (!donor.hasErrantTransactions() || mayCopyErrantTransactions(donor, policy))
+                && (donor.instance().binaryLog().canBeIntermediateSource()
                         || donor.instance().isBinlogServer())
                 && policy.compatibility().canReplicateFrom(candidate.instance(), donor.instance())
                 && PositioningMethod.forCatchUp(candidate, donor, policy).isPresent();
@@ -105,8 +115,8 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reached, lo
      * promoting the donor would spread them. A replica that must never be promoted may hold different data on purpose,
      * so it is used only if it is a semi-sync replica and may therefore hold acknowledged commits.
      */
-    private static boolean mayPassOnErrant(Candidate donor, RecoveryPolicy policy) {
-        boolean isExcluded = donor.rule() == PromotionRule.MUST_NOT
+    private static boolean mayCopyErrantTransactions(Candidate donor, RecoveryPolicy policy) {
+        boolean isExcluded = donor.promotionRule() == PromotionRule.MUST_NOT
                 || policy.constraints().ignoredHosts().stream()
                         .anyMatch(host -> host.mayBeFoundIn(donor.key().toString()));
         return !policy.constraints().lastResort().isPrevented()
@@ -121,15 +131,18 @@ record CatchUp(List<Candidate> donors, Optional<ReplicationProgress> reached, lo
      */
     private static boolean hasAmbiguousPosition(Candidate donor) {
         return donor.errant().orElse(null) instanceof MariaDbGtidSet errant
-                && donor.offeredGtids().orElse(null) instanceof MariaDbGtidSet offered
+                && donor.copyableGtids().orElse(null) instanceof MariaDbGtidSet copyableGtids
                 && errant.lastGtids().stream()
-                        .anyMatch(local -> offered.last(local.domain())
-                                .filter(last -> last.sequence() <= local.sequence())
+                        .anyMatch(errantGtid -> copyableGtids
+                                .last(errantGtid.domain())
+                                .filter(lastGtid -> lastGtid.sequence() <= errantGtid.sequence())
                                 .isPresent());
     }
 
     /** Whether the candidate will have everything that the other replica received. */
     boolean covers(Candidate other) {
-        return other.progress().flatMap(p -> reached.map(r -> r.covers(p))).orElse(false);
+        return other.progress()
+                .flatMap(progress -> reachedProgress.map(ownProgress -> ownProgress.covers(progress)))
+                .orElse(false);
     }
 }

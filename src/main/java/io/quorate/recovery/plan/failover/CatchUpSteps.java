@@ -33,10 +33,10 @@ final class CatchUpSteps {
                     PositioningMethod.forCatchUp(successor, donor, policy).orElseThrow();
             stages.addAll(
                     positioningMethod == PositioningMethod.GTID
-                            ? List.of(byGtid(successor, donor, stages.isEmpty()))
-                            : byCoordinates(successor, donor, positioningMethod));
+                            ? List.of(gtidStage(successor, donor, stages.isEmpty()))
+                            : coordinateStages(successor, donor, positioningMethod));
         }
-        List<Step> applySteps = stages.isEmpty() ? applyRelayLogs(successor) : List.of();
+        List<Step> applySteps = stages.isEmpty() ? relayLogApplySteps(successor) : List.of();
         if (!applySteps.isEmpty()) {
             stages.add(PromotionSteps.requiredStage(
                     "Apply the relay logs on " + successor.key(), successor.key(), applySteps));
@@ -48,25 +48,25 @@ final class CatchUpSteps {
      * The catch-up from one donor by GTID. Before the first donor, the candidate applies its own relay logs, because
      * changing the source discards them.
      */
-    private Stage byGtid(Candidate successor, Candidate donor, boolean isFirst) {
+    private Stage gtidStage(Candidate successor, Candidate donor, boolean isFirstDonor) {
         InstanceKey key = successor.key();
         String channel = successor.channel().name();
-        List<Step> steps = new ArrayList<>(isFirst ? applyRelayLogs(successor) : List.of());
+        List<Step> steps = new ArrayList<>(isFirstDonor ? relayLogApplySteps(successor) : List.of());
         steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
         steps.addAll(PositioningMethod.GTID.changeSourceSteps(successor, donor.instance(), policy));
         steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
-        steps.add(new Step.AwaitExecuted(key, donor.offeredGtids().orElseThrow(), timeout));
-        List<ServerSteps> servers = new ArrayList<>();
-        servers.add(new ServerSteps(key, FailurePolicy.ABORT, steps));
-        if (!donor.isApplied()
+        steps.add(new Step.AwaitExecuted(key, donor.copyableGtids().orElseThrow(), timeout));
+        List<ServerSteps> serverSteps = new ArrayList<>();
+        serverSteps.add(new ServerSteps(key, FailurePolicy.ABORT, steps));
+        if (!donor.areRelayLogsApplied()
                 && !donor.leavesRelayLogsUnapplied()
                 && !donor.channel().sqlThread().isRunning()) {
-            servers.add(ServerSteps.of(
+            serverSteps.add(ServerSteps.of(
                     donor.key(),
                     FailurePolicy.REPORT_ONLY,
                     new Step.StartReplication(donor.key(), donor.channel().name(), Step.Threads.SQL)));
         }
-        return new Stage("Let " + key + " catch up from " + donor.key(), servers);
+        return new Stage("Let " + key + " catch up from " + donor.key(), serverSteps);
     }
 
     /**
@@ -74,14 +74,14 @@ final class CatchUpSteps {
      * up to the end of the donor's binary log. The candidate need not apply its own relay logs first, because the
      * donor's log holds those transactions too.
      */
-    private List<Stage> byCoordinates(Candidate successor, Candidate donor, PositioningMethod positioningMethod) {
+    private List<Stage> coordinateStages(Candidate successor, Candidate donor, PositioningMethod positioningMethod) {
         InstanceKey key = successor.key();
         String channel = successor.channel().name();
         List<Stage> stages = new ArrayList<>();
-        Position end = new Position.Fixed(donor.channel().readCoordinates());
+        Position endPosition = new Position.Fixed(donor.channel().readCoordinates());
         if (positioningMethod != PositioningMethod.SAME_LOG) {
-            end = new Position.EndOfLog(donor.key());
-            List<Step> donorSteps = new ArrayList<>(applyRelayLogs(donor));
+            endPosition = new Position.EndOfLog(donor.key());
+            List<Step> donorSteps = new ArrayList<>(relayLogApplySteps(donor));
             donorSteps.add(new Step.ReadLogEnd(donor.key()));
             stages.add(Stage.of(
                     "Read the binlog coordinates of " + donor.key(),
@@ -91,7 +91,7 @@ final class CatchUpSteps {
         steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
         steps.add(new Step.ReadPositions(key));
         steps.addAll(positioningMethod.changeSourceSteps(successor, donor.instance(), policy));
-        steps.add(new Step.RunUntil(key, channel, end, timeout));
+        steps.add(new Step.RunUntil(key, channel, endPosition, timeout));
         stages.add(PromotionSteps.requiredStage("Let " + key + " catch up from " + donor.key(), key, steps));
         return stages;
     }
@@ -100,9 +100,9 @@ final class CatchUpSteps {
      * The steps that let the replica apply its relay logs. The executed GTIDs are verified afterwards, because empty
      * relay logs do not prove that their transactions were executed.
      */
-    List<Step> applyRelayLogs(Candidate replica) {
+    List<Step> relayLogApplySteps(Candidate replica) {
         List<Step> steps = new ArrayList<>();
-        if (replica.isApplied()) {
+        if (replica.areRelayLogsApplied()) {
             return steps;
         }
         String channel = replica.channel().name();
@@ -110,7 +110,9 @@ final class CatchUpSteps {
             steps.add(new Step.StartReplication(replica.key(), channel, Step.Threads.SQL));
         }
         steps.add(new Step.AwaitRelayLogsApplied(replica.key(), channel, timeout));
-        replica.progressGtids().ifPresent(all -> steps.add(new Step.AwaitExecuted(replica.key(), all, VERIFY_TIMEOUT)));
+        replica.progressGtids()
+                .ifPresent(expectedGtids ->
+                        steps.add(new Step.AwaitExecuted(replica.key(), expectedGtids, VERIFY_TIMEOUT)));
         return steps;
     }
 }

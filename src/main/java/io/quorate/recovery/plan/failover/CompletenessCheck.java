@@ -20,37 +20,39 @@ final class CompletenessCheck {
     /**
      * Describes the transactions that the successor received, or could copy from other replicas, but has not executed.
      */
-    static Optional<String> shortfall(CandidateSet frozen, ReplicaPosition current, RecoveryPolicy policy) {
-        Candidate successor = frozen.all().stream()
-                .filter(candidate -> candidate.key().equals(current.key()))
+    static Optional<String> describeShortfall(
+            CandidateSet stoppedCandidates, ReplicaPosition currentPosition, RecoveryPolicy policy) {
+        Candidate successor = stoppedCandidates.candidates().stream()
+                .filter(candidate -> candidate.key().equals(currentPosition.key()))
                 .findFirst()
                 .orElseThrow();
-        if (CatchUp.of(successor, frozen, policy).reached().orElse(null)
+        if (CatchUp.of(successor, stoppedCandidates, policy).reachedProgress().orElse(null)
                 instanceof ReplicationProgress.Transactions expected) {
-            return describeMissing(expected.set(), current, frozen);
+            return describeMissing(expected.set(), currentPosition, stoppedCandidates);
         }
-        ReplicationChannel before = successor.channel();
-        ReplicationChannel after = current.channel(before);
-        boolean wentBack = after.source().equals(before.source())
-                && after.executedCoordinates().compareTo(before.executedCoordinates()) < 0;
-        return wentBack
-                ? Optional.of("its position went back from " + before.executedCoordinates() + " to "
-                        + after.executedCoordinates())
+        ReplicationChannel channelBefore = successor.channel();
+        ReplicationChannel channelAfter = currentPosition.channel(channelBefore);
+        boolean hasMovedBackwards = channelAfter.source().equals(channelBefore.source())
+                && channelAfter.executedCoordinates().compareTo(channelBefore.executedCoordinates()) < 0;
+        return hasMovedBackwards
+                ? Optional.of("its position went back from " + channelBefore.executedCoordinates() + " to "
+                        + channelAfter.executedCoordinates())
                 : Optional.empty();
     }
 
-    private static Optional<String> describeMissing(GtidSet expected, ReplicaPosition current, CandidateSet frozen) {
-        GtidSet missing = expected.subtract(current.executed().orElse(OracleGtidSet.empty()));
+    private static Optional<String> describeMissing(
+            GtidSet expected, ReplicaPosition currentPosition, CandidateSet stoppedCandidates) {
+        GtidSet missing = expected.subtract(currentPosition.executed().orElse(OracleGtidSet.empty()));
         if (missing.isEmpty()) {
             return Optional.empty();
         }
-        List<String> holders = frozen.all().stream()
+        List<String> receivingReplicas = stoppedCandidates.candidates().stream()
                 .filter(replica -> replica.receivedGtids()
                         .filter(received -> received.contains(missing))
                         .isPresent())
                 .map(replica -> replica.key().toString())
                 .toList();
         return Optional.of("after its catch-up it still lacks " + missing.toLine()
-                + (holders.isEmpty() ? "" : ", received by " + String.join(", ", holders)));
+                + (receivingReplicas.isEmpty() ? "" : ", received by " + String.join(", ", receivingReplicas)));
     }
 }

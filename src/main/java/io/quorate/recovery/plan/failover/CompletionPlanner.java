@@ -42,8 +42,8 @@ public final class CompletionPlanner {
         }
         return successor
                 .channel()
-                .map(channelOfServer -> !channelOfServer.source().equals(failure.failed())
-                        && failure.topology().member(channelOfServer.source()).isEmpty())
+                .map(channel -> !channel.source().equals(failure.failed())
+                        && failure.topology().member(channel.source()).isEmpty())
                 .orElse(true);
     }
 
@@ -52,36 +52,41 @@ public final class CompletionPlanner {
      *
      * @param successor the current state of the promoted server
      * @param measurement the positions of the remaining replicas
-     * @param moved replicas that are already repointed to the successor; the plan starts those that are stopped
+     * @param repointedReplicas replicas that are already repointed to the successor; the plan starts those that are stopped
      */
     public RecoveryPlan plan(
-            PrimaryFailure failure, Instance successor, Measurement measurement, List<Instance> moved) {
-        SortedMap<InstanceKey, String> unreachable = new TreeMap<>(measurement.failures());
+            PrimaryFailure failure, Instance successor, Measurement measurement, List<Instance> repointedReplicas) {
+        SortedMap<InstanceKey, String> unreachableReplicas = new TreeMap<>(measurement.failures());
         OrphanedReplicas.unreachable(failure.topology(), failure.failed())
-                .forEach(member -> unreachable.putIfAbsent(member.key(), "it is unreachable"));
-        CandidateSet remaining = CandidateSet.of(failure, withoutRepointed(measurement.positions(), successor.key()));
-        Optional<ReplicationProgress> reached = remaining.areComparedByCoordinates()
+                .forEach(member -> unreachableReplicas.putIfAbsent(member.key(), "it is unreachable"));
+        CandidateSet remainingCandidates =
+                CandidateSet.of(failure, withoutRepointed(measurement.positions(), successor.key()));
+        Optional<ReplicationProgress> successorProgress = remainingCandidates.areComparedByCoordinates()
                 ? Optional.empty()
                 : successor.gtid().executed().map(ReplicationProgress.Transactions::new);
         RepointPlan repointPlan = new RepointPlan(
-                new RepointPlan.NewPrimary(successor, reached, false), remaining.all(), unreachable, policy);
+                new RepointPlan.NewPrimary(successor, successorProgress, false),
+                remainingCandidates.candidates(),
+                unreachableReplicas,
+                policy);
         PromotionSteps steps = new PromotionSteps(policy, failure);
         return new RecoveryPlan(
                 successor.key(),
                 Plan.EMPTY,
                 Plan.EMPTY,
                 successor.isReadOnly() ? steps.makeWritable(successor.key()) : Plan.EMPTY,
-                startRepointed(successor.key(), moved).then(steps.repoint(successor, repointPlan.movable())),
+                planStartOfRepointedReplicas(successor.key(), repointedReplicas)
+                        .then(steps.repoint(successor, repointPlan.moves())),
                 policy.promotion().isApplied() ? steps.fencing() : Plan.EMPTY,
-                repointPlan.lost(),
+                repointPlan.lostReplicas(),
                 List.of(),
-                remaining.all().stream()
+                remainingCandidates.candidates().stream()
                         .filter(repointPlan::isAhead)
                         .map(Candidate::key)
                         .toList(),
                 Optional.empty(),
                 List.of(),
-                remaining.method());
+                remainingCandidates.recoveryMethodName());
     }
 
     /**
@@ -90,31 +95,31 @@ public final class CompletionPlanner {
      */
     private static Map<InstanceKey, ReplicaPosition> withoutRepointed(
             Map<InstanceKey, ReplicaPosition> positions, InstanceKey successor) {
-        Map<InstanceKey, ReplicaPosition> remaining = new TreeMap<>(positions);
-        remaining
+        Map<InstanceKey, ReplicaPosition> remainingPositions = new TreeMap<>(positions);
+        remainingPositions
                 .values()
                 .removeIf(replicaPosition -> replicaPosition.channels().stream()
                         .anyMatch(channel -> channel.source().equals(successor)));
-        return remaining;
+        return remainingPositions;
     }
 
-    private Plan startRepointed(InstanceKey successor, List<Instance> moved) {
-        List<ServerSteps> servers = new ArrayList<>();
-        for (Instance replica : moved) {
+    private Plan planStartOfRepointedReplicas(InstanceKey successor, List<Instance> repointedReplicas) {
+        List<ServerSteps> serverSteps = new ArrayList<>();
+        for (Instance replica : repointedReplicas) {
             replica.channel()
-                    .filter(channelOfServer -> channelOfServer.source().equals(successor)
-                            && !channelOfServer.ioThread().isRunning())
-                    .ifPresent(channelOfServer -> servers.add(ServerSteps.of(
+                    .filter(channel -> channel.source().equals(successor)
+                            && !channel.ioThread().isRunning())
+                    .ifPresent(channel -> serverSteps.add(ServerSteps.of(
                             replica.key(),
                             ServerSteps.FailurePolicy.MARK_LOST,
-                            Step.StartReplication.guardingAgainstHang(replica.key(), channelOfServer.name()),
+                            Step.StartReplication.withShortNetTimeout(replica.key(), channel.name()),
                             new Step.AwaitReplicating(
                                     replica.key(),
-                                    channelOfServer.name(),
+                                    channel.name(),
                                     policy.lostServers().repointTimeout()))));
         }
-        return servers.isEmpty()
+        return serverSteps.isEmpty()
                 ? Plan.EMPTY
-                : Plan.of(new Stage("Start the replicas that were repointed and are still stopped", servers));
+                : Plan.of(new Stage("Start the replicas that were repointed and are still stopped", serverSteps));
     }
 }

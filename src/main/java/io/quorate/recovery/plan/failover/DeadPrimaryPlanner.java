@@ -15,7 +15,7 @@ import io.quorate.recovery.plan.PlanResult;
 import io.quorate.recovery.plan.Preparation;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
+import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.ReplicaPosition;
 import io.quorate.settings.RecoveryKeys;
@@ -57,11 +57,11 @@ public final class DeadPrimaryPlanner {
      * Reads all reachable replicas again, because their state may have changed since the diagnosis. Changes nothing.
      */
     public Plan probeReplicas(PrimaryFailure failure) {
-        List<ServerSteps> servers = OrphanedReplicas.reachable(failure.topology(), failure.failed()).stream()
+        List<ServerSteps> serverSteps = OrphanedReplicas.reachable(failure.topology(), failure.failed()).stream()
                 .map(replica -> ServerSteps.of(
                         replica.key(), ServerSteps.FailurePolicy.MARK_LOST, new Step.ReadPositions(replica.key())))
                 .toList();
-        return Plan.of(new Stage("Probe the replicas again", servers));
+        return Plan.of(new Stage("Probe the replicas again", serverSteps));
     }
 
     /** Returns the steps that stop and read the replicas, or a refusal before any server is changed. */
@@ -72,66 +72,67 @@ public final class DeadPrimaryPlanner {
         // If the failover is going to be refused, refuse it now. After a later refusal the I/O threads would be
         // restarted, and MariaDB would discard the relay logs with the very transactions that the refusal protects.
         if (refusal.isEmpty()
-                && candidateSet.all().stream().anyMatch(Candidate::losesRelayLogsIfRestarted)
-                && preview(failure) instanceof Refusal predicted) {
-            return predicted;
+                && candidateSet.candidates().stream().anyMatch(Candidate::losesRelayLogsIfRestarted)
+                && preview(failure) instanceof Refusal predictedRefusal) {
+            return predictedRefusal;
         }
         return refusal.<Preparation>map(r -> r)
-                .orElseGet(() ->
-                        new FreezeSteps(policy.lostServers().repointTimeout(), waitsForAll()).freeze(candidateSet));
+                .orElseGet(() -> new FreezeSteps(policy.lostServers().repointTimeout(), waitsForAllRelayLogs())
+                        .freeze(candidateSet));
     }
 
     /**
      * A {@link Freeze} that only has an undo plan, which restarts the replicas that an interrupted recovery stopped.
      * Replicas that would lose their relay logs stay stopped.
      */
-    public Freeze inheritedFreeze(PrimaryFailure failure) {
+    public Freeze freezeOfInterruptedRecovery(PrimaryFailure failure) {
         CandidateSet candidateSet = CandidateSet.of(failure, latestPositions(failure));
-        List<InstanceKey> restartable = candidateSet.all().stream()
+        List<InstanceKey> restartable = candidateSet.candidates().stream()
                 .filter(candidate -> !candidate.losesRelayLogsIfRestarted())
                 .map(Candidate::key)
                 .filter(failure.stoppedByRecovery()::contains)
                 .toList();
-        Freeze all = new FreezeSteps(policy.lostServers().repointTimeout(), waitsForAll()).freeze(candidateSet);
-        return new Freeze(Plan.EMPTY, Plan.EMPTY, all.undo().restrictTo(restartable::contains));
+        Freeze fullFreeze =
+                new FreezeSteps(policy.lostServers().repointTimeout(), waitsForAllRelayLogs()).freeze(candidateSet);
+        return new Freeze(Plan.EMPTY, Plan.EMPTY, fullFreeze.undoPlan().restrictTo(restartable::contains));
     }
 
     /**
      * The replicas that are eligible by their latest probes, including those excluded only because an operator named
      * another.
      */
-    public List<InstanceKey> promotable(PrimaryFailure failure) {
+    public List<InstanceKey> promotableReplicas(PrimaryFailure failure) {
         CandidateSet candidateSet = CandidateSet.of(failure, latestPositions(failure));
         Eligibility eligibility = checkEligibility(failure, candidateSet, Measurement.of(Map.of()), false);
-        return candidateSet.all().stream()
+        return candidateSet.candidates().stream()
                 .filter(c -> eligibility.mayBePromoted(c) || !eligibility.isIneligible(c))
                 .map(Candidate::key)
                 .toList();
     }
 
     /**
-     * Whether the new primary can get the transactions that one of the {@link #promotable} has received. It
+     * Whether the new primary can get the transactions that one of the {@link #promotableReplicas} has received. It
      * cannot if the replica's SQL thread has failed with relay logs left to apply, or if the designated successor
      * cannot copy from the replica.
      */
     public boolean canSupplySuccessor(PrimaryFailure failure, ReplicaPosition replica) {
         Map<InstanceKey, ReplicaPosition> positions = latestPositions(failure);
         positions.put(replica.key(), replica);
-        List<Candidate> all = CandidateSet.of(failure, positions).all();
-        Optional<Candidate> otherSuccessor = all.stream()
-                .filter(c -> failure.designated().equals(Optional.of(c.key()))
+        List<Candidate> candidates = CandidateSet.of(failure, positions).candidates();
+        Optional<Candidate> otherSuccessor = candidates.stream()
+                .filter(c -> failure.designatedSuccessor().equals(Optional.of(c.key()))
                         && !c.key().equals(replica.key()))
                 .findFirst();
-        return all.stream()
+        return candidates.stream()
                 .filter(c -> c.key().equals(replica.key()))
-                .filter(c -> c.isApplied() || !c.channel().sqlError().isPresent())
+                .filter(c -> c.areRelayLogsApplied() || !c.channel().sqlError().isPresent())
                 .anyMatch(c -> otherSuccessor
-                        .map(successor -> CatchUp.canDonate(c, successor, policy))
+                        .map(successor -> CatchUp.canBeDonorFor(c, successor, policy))
                         .orElse(true));
     }
 
-    private boolean waitsForAll() {
-        return policy.constraints().relayLogs() == RelayLogs.REFUSE;
+    private boolean waitsForAllRelayLogs() {
+        return policy.constraints().relayLogPolicy() == RelayLogPolicy.REFUSE;
     }
 
     /**
@@ -150,9 +151,9 @@ public final class DeadPrimaryPlanner {
     /**
      * Makes the plan.
      *
-     * @param isFrozen whether the replicas' positions are final; only then can a transaction be known to be lost
+     * @param arePositionsFinal whether the replicas' positions are final; only then can a transaction be known to be lost
      */
-    private PlanResult decide(PrimaryFailure failure, Measurement measurement, boolean isFrozen) {
+    private PlanResult decide(PrimaryFailure failure, Measurement measurement, boolean arePositionsFinal) {
         CandidateSet candidateSet = CandidateSet.of(failure, measurement.positions());
         Eligibility eligibility = checkEligibility(failure, candidateSet, measurement, true);
         Optional<Refusal> refusal = refusal(failure, candidateSet, eligibility);
@@ -161,27 +162,31 @@ public final class DeadPrimaryPlanner {
         }
         Selection selection = new Selection(failure, candidateSet, eligibility, policy);
         Selection.Winner winner = selection.winner();
-        Optional<Loss> loss = isFrozen ? UnreceivedTransactions.of(failure, candidateSet) : Optional.empty();
-        List<String> notes = new ArrayList<>(selection.lossNotes(winner));
-        loss.ifPresent(lost -> notes.add(lost.describe(failure.failed())));
-        if (!notes.isEmpty() && policy.constraints().refusesKnownLoss()) {
+        Optional<Loss> loss = arePositionsFinal ? UnreceivedTransactions.of(failure, candidateSet) : Optional.empty();
+        List<String> lossDescriptions = new ArrayList<>(selection.lossDescriptions(winner));
+        loss.ifPresent(knownLoss -> lossDescriptions.add(knownLoss.describe(failure.failed())));
+        if (!lossDescriptions.isEmpty() && policy.constraints().refusesKnownLoss()) {
             String setting = policy.constraints().describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS);
             return new Refusal(
-                    notes.stream().map(note -> note + " (" + setting + ")").toList(), selection.verdicts(winner));
+                    lossDescriptions.stream()
+                            .map(description -> description + " (" + setting + ")")
+                            .toList(),
+                    selection.verdicts(winner));
         }
 
-        if (failure.designated().isEmpty() && selection.canAcknowledge(selection.holders(winner))) {
+        if (failure.designatedSuccessor().isEmpty()
+                && selection.canAcknowledgeCommit(selection.replicasAhead(winner))) {
             String remedy = "; they may be acknowledged semi-sync commits. Bring " + failure.failed()
                     + " back, or accept their loss by naming the successor: quorate-client recover -i "
                     + ShellWord.of(failure.failed())
                     + " -d " + ShellWord.of(winner.candidate().key());
             return new Refusal(
-                    selection.lossNotes(winner).stream()
-                            .map(note -> note + remedy)
+                    selection.lossDescriptions(winner).stream()
+                            .map(description -> description + remedy)
                             .toList(),
                     selection.verdicts(winner));
         }
-        return plan(failure, candidateSet, measurement, selection, winner, notes, loss);
+        return plan(failure, candidateSet, measurement, selection, winner, lossDescriptions, loss);
     }
 
     private RecoveryPlan plan(
@@ -196,27 +201,27 @@ public final class DeadPrimaryPlanner {
         CatchUp catchUp = winner.catchUp();
         // Replicas of a dead co-primary may lack the other co-primary's own writes, so they cannot start at the end of
         // its binary log.
-        boolean isLogEndShared = !failure.isOtherCoPrimary(successor.key())
+        boolean canStartAtBinlogEnd = !failure.isOtherCoPrimary(successor.key())
                 || successor.instance().isReadOnly();
         RepointPlan repointPlan = new RepointPlan(
-                new RepointPlan.NewPrimary(successor.instance(), catchUp.reached(), isLogEndShared),
-                candidateSet.all(),
-                unmeasured(failure, candidateSet, measurement),
+                new RepointPlan.NewPrimary(successor.instance(), catchUp.reachedProgress(), canStartAtBinlogEnd),
+                candidateSet.candidates(),
+                unmeasuredReplicas(failure, candidateSet, measurement),
                 policy);
         PromotionSteps steps = new PromotionSteps(policy, failure);
         return new RecoveryPlan(
                 successor.key(),
                 new CatchUpSteps(policy).plan(successor, catchUp),
-                steps.promotion(successor, catchUp, repointPlan.movable()),
+                steps.promotion(successor, catchUp, repointPlan.moves()),
                 steps.makeWritable(successor.key()),
-                steps.repoint(successor.instance(), repointPlan.movable()),
+                steps.repoint(successor.instance(), repointPlan.moves()),
                 policy.promotion().isApplied() ? steps.fencing() : Plan.EMPTY,
-                repointPlan.lost(),
+                repointPlan.lostReplicas(),
                 lossNotes,
-                selection.holders(winner).stream().map(Candidate::key).toList(),
+                selection.replicasAhead(winner).stream().map(Candidate::key).toList(),
                 loss,
                 selection.verdicts(winner),
-                candidateSet.method());
+                candidateSet.recoveryMethodName());
     }
 
     /**
@@ -225,8 +230,10 @@ public final class DeadPrimaryPlanner {
      * @param measurement the positions from which the plan was made
      * @param successor the successor's position, read after the catch-up
      */
-    public Optional<String> shortfall(PrimaryFailure failure, Measurement measurement, ReplicaPosition successor) {
-        return CompletenessCheck.shortfall(CandidateSet.of(failure, measurement.positions()), successor, policy);
+    public Optional<String> describeShortfall(
+            PrimaryFailure failure, Measurement measurement, ReplicaPosition successor) {
+        return CompletenessCheck.describeShortfall(
+                CandidateSet.of(failure, measurement.positions()), successor, policy);
     }
 
     /**
@@ -266,15 +273,15 @@ public final class DeadPrimaryPlanner {
     }
 
     /** Detaches lost but reachable replicas from the dead primary, so that they do not follow it when it returns. */
-    public Plan detach(PrimaryFailure failure, List<InstanceKey> lost) {
-        if (!policy.lostServers().areDetached()) {
+    public Plan detach(PrimaryFailure failure, List<InstanceKey> lostReplicas) {
+        if (!policy.lostServers().detachesLostReplicas()) {
             return Plan.EMPTY;
         }
         // Detaching discards relay logs, which may be the only copy of a transaction.
-        List<Member> detachable = CandidateSet.of(failure, latestPositions(failure)).all().stream()
-                .filter(replica -> lost.contains(replica.key()))
-                .filter(replica -> replica.isApplied()
-                        || (replica.canApply() && replica.blockedBy().isEmpty()))
+        List<Member> detachable = CandidateSet.of(failure, latestPositions(failure)).candidates().stream()
+                .filter(replica -> lostReplicas.contains(replica.key()))
+                .filter(replica -> replica.areRelayLogsApplied()
+                        || (replica.canApplyRelayLogs() && replica.blockage().isEmpty()))
                 .map(Candidate::member)
                 .toList();
         return new PromotionSteps(policy, failure).detach(detachable);
@@ -299,31 +306,31 @@ public final class DeadPrimaryPlanner {
         }
         EligibilityRules rules = new EligibilityRules(failure, candidateSet, policy);
         Map<InstanceKey, List<Objection>> objections = new HashMap<>();
-        for (Candidate candidate : candidateSet.all()) {
-            List<Objection> found =
+        for (Candidate candidate : candidateSet.candidates()) {
+            List<Objection> candidateObjections =
                     new ArrayList<>(isMeasured ? rules.objections(candidate) : rules.staticObjections(candidate));
-            if (candidate.positioning().isEmpty() && !candidateSet.areComparedByCoordinates()) {
-                found.add(Objection.overridable("it does not use GTIDs, while other replicas do"));
+            if (candidate.gtidPositioning().isEmpty() && !candidateSet.areComparedByCoordinates()) {
+                candidateObjections.add(Objection.overridable("it does not use GTIDs, while other replicas do"));
             }
             if (candidateSet.isIncomparable(candidate)) {
-                found.add(Objection.overridable("it read the binary log of "
+                candidateObjections.add(Objection.overridable("it read the binary log of "
                         + candidate.binlogOwner().map(InstanceKey::toString).orElse("an unknown source")
                         + ", so its position cannot be compared with those of the other replicas"));
             }
-            String ruledOutReason = measurement.ruledOut().get(candidate.key());
-            if (ruledOutReason != null) {
-                found.add(Objection.forbidden(ruledOutReason));
+            String exclusionReason = measurement.excludedCandidates().get(candidate.key());
+            if (exclusionReason != null) {
+                candidateObjections.add(Objection.forbidden(exclusionReason));
             }
-            String stall = measurement.stalled().get(candidate.key());
-            if (stall != null) {
-                found.add(new Objection(stall, Drawback.STALLED));
+            String stallDescription = measurement.stalledCandidates().get(candidate.key());
+            if (stallDescription != null) {
+                candidateObjections.add(new Objection(stallDescription, Drawback.STALLED));
             }
-            if (measurement.connecting().contains(candidate.key())) {
-                found.add(Objection.forbidden("its I/O thread cannot be stopped yet"));
+            if (measurement.connectingReplicas().contains(candidate.key())) {
+                candidateObjections.add(Objection.forbidden("its I/O thread cannot be stopped yet"));
             }
-            objections.put(candidate.key(), found);
+            objections.put(candidate.key(), candidateObjections);
         }
-        return new Eligibility(objections, failure.designated());
+        return new Eligibility(objections, failure.designatedSuccessor());
     }
 
     private static Optional<Refusal> refusal(
@@ -332,18 +339,19 @@ public final class DeadPrimaryPlanner {
         if (failure.writableOtherCoPrimary().isPresent()) {
             InstanceKey otherCoPrimary = failure.writableOtherCoPrimary().get();
             return Optional.of(Refusal.of(
-                    otherCoPrimary + ", the other co-primary, is writable, and promoting a replica would leave two writable servers; run"
+                    otherCoPrimary
+                            + ", the other co-primary, is writable, and promoting a replica would leave two writable servers; run"
                             + " set-read-only on it first, or promote it",
                     verdicts));
         }
         if (candidateSet.isEmpty()) {
             return Optional.of(Refusal.of("no replica of " + failure.failed() + " is reachable", verdicts));
         }
-        if (candidateSet.all().stream().anyMatch(eligibility::mayBePromoted)) {
+        if (candidateSet.candidates().stream().anyMatch(eligibility::mayBePromoted)) {
             return Optional.empty();
         }
         List<String> reasons = new ArrayList<>();
-        failure.designated()
+        failure.designatedSuccessor()
                 .ifPresentOrElse(
                         designated -> reasons.add(eligibility.describeRejection(
                                 designated,
@@ -356,19 +364,20 @@ public final class DeadPrimaryPlanner {
     private static Map<InstanceKey, ReplicaPosition> latestPositions(PrimaryFailure failure) {
         Map<InstanceKey, ReplicaPosition> positions = new HashMap<>();
         for (Member member : OrphanedReplicas.reachable(failure.topology(), failure.failed())) {
-            member.instance().ifPresent(i -> positions.put(member.key(), failure.latest(i)));
+            member.instance().ifPresent(i -> positions.put(member.key(), failure.latestPosition(i)));
         }
         return positions;
     }
 
-    private static Map<InstanceKey, String> unmeasured(
+    private static Map<InstanceKey, String> unmeasuredReplicas(
             PrimaryFailure failure, CandidateSet candidateSet, Measurement measurement) {
-        List<Member> all = new ArrayList<>(OrphanedReplicas.unreachable(failure.topology(), failure.failed()));
-        all.addAll(OrphanedReplicas.reachable(failure.topology(), failure.failed()));
-        Map<InstanceKey, String> unmeasured = new HashMap<>();
-        all.forEach(member ->
-                unmeasured.put(member.key(), measurement.failures().getOrDefault(member.key(), "it is unreachable")));
-        candidateSet.all().forEach(c -> unmeasured.remove(c.key()));
-        return unmeasured;
+        List<Member> orphanedReplicas =
+                new ArrayList<>(OrphanedReplicas.unreachable(failure.topology(), failure.failed()));
+        orphanedReplicas.addAll(OrphanedReplicas.reachable(failure.topology(), failure.failed()));
+        Map<InstanceKey, String> unmeasuredReplicas = new HashMap<>();
+        orphanedReplicas.forEach(member -> unmeasuredReplicas.put(
+                member.key(), measurement.failures().getOrDefault(member.key(), "it is unreachable")));
+        candidateSet.candidates().forEach(c -> unmeasuredReplicas.remove(c.key()));
+        return unmeasuredReplicas;
     }
 }

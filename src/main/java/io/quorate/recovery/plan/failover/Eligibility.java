@@ -13,19 +13,20 @@ import java.util.stream.Collectors;
 /**
  * The objections against each candidate.
  *
- * @param designated the replica that an operator named; then no other replica may be promoted, and its overridable
+ * @param designatedSuccessor the replica that an operator named; then no other replica may be promoted, and its overridable
  *     objections are ignored
  */
-record Eligibility(Map<InstanceKey, List<Objection>> objections, Optional<InstanceKey> designated) {
+record Eligibility(Map<InstanceKey, List<Objection>> objections, Optional<InstanceKey> designatedSuccessor) {
 
     static final Eligibility NONE = new Eligibility(Map.of(), Optional.empty());
 
     boolean mayBePromoted(Candidate candidate) {
-        List<Objection> found = objections.getOrDefault(candidate.key(), List.of());
-        if (designated.isPresent()) {
-            return designated.get().equals(candidate.key()) && found.stream().allMatch(Objection::isOverridable);
+        List<Objection> candidateObjections = objections.getOrDefault(candidate.key(), List.of());
+        if (designatedSuccessor.isPresent()) {
+            return designatedSuccessor.get().equals(candidate.key())
+                    && candidateObjections.stream().allMatch(Objection::isOverridable);
         }
-        return found.stream().noneMatch(Objection::preventsAutomaticPromotion);
+        return candidateObjections.stream().noneMatch(Objection::preventsAutomaticPromotion);
     }
 
     Set<Drawback> drawbacks(InstanceKey key) {
@@ -61,11 +62,11 @@ record Eligibility(Map<InstanceKey, List<Objection>> objections, Optional<Instan
         if (!objections.containsKey(requested)) {
             return requested + " is not a reachable replica of the failed server";
         }
-        List<String> nonOverridable = objections.get(requested).stream()
+        List<String> blockingReasons = objections.get(requested).stream()
                 .filter(o -> !o.isOverridable())
                 .map(Objection::reason)
                 .toList();
-        return requested + " " + selectionReason + ", but " + String.join("; ", nonOverridable);
+        return requested + " " + selectionReason + ", but " + String.join("; ", blockingReasons);
     }
 
     /** The verdicts on the candidates that have objections, sorted by key. */

@@ -12,7 +12,7 @@ import io.quorate.model.gtid.OracleGtidSet;
 import io.quorate.recovery.plan.Drawback;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
-import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
+import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.settings.RecoveryKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,52 +25,53 @@ import java.util.Set;
  */
 final class EligibilityRules {
 
-    private final Member failed;
+    private final Member failedPrimary;
     private final Constraints constraints;
     private final ReplicaMajority majority;
-    private final Optional<ReplicationProgress> total;
-    private final boolean hasCompleteServer;
+    private final Optional<ReplicationProgress> combinedProgress;
+    private final boolean hasServerWithCompleteData;
     private final boolean makesWritable;
     private final boolean mayLagBeOverridden;
 
     /** Creates the rules for one failure. {@code candidateSet} must not be empty. */
     EligibilityRules(PrimaryFailure failure, CandidateSet candidateSet, RecoveryPolicy policy) {
-        this.failed = failure.failedMember();
+        this.failedPrimary = failure.failedMember();
         this.constraints = policy.constraints();
         this.makesWritable = policy.promotion().isApplied();
         this.mayLagBeOverridden = !failure.isDesignatedByRule();
-        this.total = candidateSet.total();
-        List<Instance> candidates = candidateSet.all().stream()
+        this.combinedProgress = candidateSet.combinedProgress();
+        List<Instance> candidates = candidateSet.candidates().stream()
                 .filter(candidate -> !candidate.hasPermanentGap())
-                .filter(candidate -> ownObjections(candidate).stream().noneMatch(Objection::preventsAutomaticPromotion))
+                .filter(candidate ->
+                        standaloneObjections(candidate).stream().noneMatch(Objection::preventsAutomaticPromotion))
                 .map(Candidate::instance)
                 .toList();
-        this.hasCompleteServer = !candidates.isEmpty() || failed.isLastCheckValid();
+        this.hasServerWithCompleteData = !candidates.isEmpty() || failedPrimary.isLastCheckValid();
         this.majority = ReplicaMajority.of(candidateSet.instances(), candidates);
     }
 
     /** All objections against a replica that has been measured. */
     List<Objection> objections(Candidate candidate) {
-        List<Objection> found = staticObjections(candidate);
-        addBacklogObjection(candidate, found);
-        if (candidate.gap().isEmpty() && lacksOwnTransactions(candidate)) {
-            found.add(new Objection(
+        List<Objection> objections = staticObjections(candidate);
+        addBacklogObjection(candidate, objections);
+        if (candidate.gap().isEmpty() && lacksSelfWrittenTransactions(candidate)) {
+            objections.add(new Objection(
                     "it lacks transactions that it wrote itself, and would skip them in a catch-up unless its server_id has changed",
                     Drawback.MINOR_FLAW));
         }
         candidate
                 .downtime()
                 .ifPresent(downtime ->
-                        found.add(new Objection("it is downtimed: " + downtime.reason(), Drawback.DOWNTIMED)));
-        return found;
+                        objections.add(new Objection("it is downtimed: " + downtime.reason(), Drawback.DOWNTIMED)));
+        return objections;
     }
 
     /** The objections that do not depend on the relay logs, and so are known before any server is changed. */
     List<Objection> staticObjections(Candidate candidate) {
-        List<Objection> found = ownObjections(candidate);
-        addMinorityObjections(candidate.instance(), found);
-        candidate.gap().map(this::gapObjection).ifPresent(found::add);
-        return found;
+        List<Objection> objections = standaloneObjections(candidate);
+        addMinorityObjections(candidate.instance(), objections);
+        candidate.gap().map(this::gapObjection).ifPresent(objections::add);
+        return objections;
     }
 
     /** An operator may accept a gap only if the primary is unreachable and no complete replica can be promoted. */
@@ -78,7 +79,7 @@ final class EligibilityRules {
         if (!gap.isPermanent()) {
             return new Objection(gap.describe(), Drawback.MINOR_FLAW);
         }
-        return hasCompleteServer ? Objection.forbidden(gap.describe()) : Objection.overridable(gap.describe());
+        return hasServerWithCompleteData ? Objection.forbidden(gap.describe()) : Objection.overridable(gap.describe());
     }
 
     /**
@@ -86,157 +87,165 @@ final class EligibilityRules {
      * own {@code server_id}, so a catch-up may not supply them. This is not certain, because a GTID does not show which
      * {@code server_id} the server had at the time.
      */
-    private boolean lacksOwnTransactions(Candidate candidate) {
-        return total.orElse(null) instanceof ReplicationProgress.Transactions all
-                && all.set() instanceof OracleGtidSet held
+    private boolean lacksSelfWrittenTransactions(Candidate candidate) {
+        return combinedProgress.orElse(null) instanceof ReplicationProgress.Transactions combinedTransactions
+                && combinedTransactions.set() instanceof OracleGtidSet combinedGtids
                 && GtidSource.parseUuid(candidate.instance().serverUuid())
-                        .flatMap(own -> candidate
+                        .flatMap(serverUuid -> candidate
                                 .receivedGtids()
-                                .map(received -> !received.contains(held.onlyUuids(Set.of(own)))))
+                                .map(received -> !received.contains(combinedGtids.onlyUuids(Set.of(serverUuid)))))
                         .orElse(false);
     }
 
     /** The objections that do not depend on the other replicas. */
-    private List<Objection> ownObjections(Candidate candidate) {
-        List<Objection> found = new ArrayList<>();
-        addRuleObjections(candidate, found);
-        addBinlogObjections(candidate.instance(), found);
-        addLocationObjections(candidate.member(), found);
-        addProgressObjections(candidate, found);
-        addPrivilegeObjection(candidate.instance(), found);
-        addSettingObjections(candidate.instance(), found);
-        candidate.incompleteness().map(this::incomplete).ifPresent(found::add);
-        candidate.blockedBy().ifPresent(by -> found.add(new Objection(by.describe(), Drawback.BLOCKED)));
-        return found;
+    private List<Objection> standaloneObjections(Candidate candidate) {
+        List<Objection> objections = new ArrayList<>();
+        addRuleObjections(candidate, objections);
+        addBinlogObjections(candidate.instance(), objections);
+        addLocationObjections(candidate.member(), objections);
+        addProgressObjections(candidate, objections);
+        addPrivilegeObjection(candidate.instance(), objections);
+        addSettingObjections(candidate.instance(), objections);
+        candidate.incompleteDataReason().map(this::incompleteDataObjection).ifPresent(objections::add);
+        candidate
+                .blockage()
+                .ifPresent(blockage -> objections.add(new Objection(blockage.describe(), Drawback.BLOCKED)));
+        return objections;
     }
 
-    private Objection minorFlaw(String reason) {
+    private Objection minorFlawObjection(String reason) {
         return constraints.lastResort().isPrevented()
                 ? Objection.overridable(
                         reason + " (" + constraints.describeSetting(RecoveryKeys.PREVENT_LAST_RESORT_PROMOTION) + ")")
                 : new Objection(reason, Drawback.MINOR_FLAW);
     }
 
-    private Objection incomplete(String cause) {
+    private Objection incompleteDataObjection(String cause) {
         String reason = "its data may be incomplete: " + cause;
-        return constraints.lastResort().allowsFiltered()
+        return constraints.lastResort().allowsFilteredReplicas()
                 ? new Objection(reason, Drawback.FILTERED)
                 : Objection.forbidden(reason + " (" + constraints.describeSetting(RecoveryKeys.ALLOW_FILTERED_PROMOTION)
                         + " is off)");
     }
 
-    private static void addSettingObjections(Instance instance, List<Objection> found) {
+    private static void addSettingObjections(Instance instance, List<Objection> objections) {
         ApplierSettings.errorSkippingSetting(instance)
-                .ifPresent(setting -> found.add(
+                .ifPresent(setting -> objections.add(
                         new Objection("its applier can skip changes (" + setting + ")", Drawback.MINOR_FLAW)));
         if (instance.settings().isOn("offline_mode")) {
-            found.add(new Objection("it refuses clients (offline_mode is ON)", Drawback.BLOCKED));
+            objections.add(new Objection("it refuses clients (offline_mode is ON)", Drawback.BLOCKED));
         }
     }
 
-    private void addPrivilegeObjection(Instance instance, List<Objection> found) {
-        List<String> missing = instance.hindrances().missingPrivileges().stream()
+    private void addPrivilegeObjection(Instance instance, List<Objection> objections) {
+        List<String> missing = instance.impairments().missingPrivileges().stream()
                 .filter(privilege -> Privileges.isRequired(privilege, makesWritable))
                 .toList();
         if (!missing.isEmpty()) {
-            found.add(new Objection(
+            objections.add(new Objection(
                     "the topology account lacks " + String.join(", ", missing) + " on it", Drawback.MISSING_PRIVILEGE));
         }
     }
 
-    private void addRuleObjections(Candidate candidate, List<Objection> found) {
-        if (candidate.rule() == PromotionRule.MUST_NOT) {
-            found.add(Objection.forbidden("its promotion rule is must_not").withTopic(Objection.Topic.PROMOTION_RULE));
+    private void addRuleObjections(Candidate candidate, List<Objection> objections) {
+        if (candidate.promotionRule() == PromotionRule.MUST_NOT) {
+            objections.add(
+                    Objection.forbidden("its promotion rule is must_not").withTopic(Objection.Topic.PROMOTION_RULE));
         }
         constraints.ignoredHosts().stream()
-                .filter(p -> p.mayBeFoundIn(candidate.key().toString()))
+                .filter(hostPattern -> hostPattern.mayBeFoundIn(candidate.key().toString()))
                 .findFirst()
-                .ifPresent(p -> found.add(Objection.forbidden("it matches "
-                                + constraints.describeSetting(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS) + " (" + p
+                .ifPresent(hostPattern -> objections.add(Objection.forbidden("it matches "
+                                + constraints.describeSetting(RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS) + " ("
+                                + hostPattern
                                 + ")")
                         .withTopic(Objection.Topic.PROMOTION_RULE)));
         if (candidate.instance().isBinlogServer()) {
-            found.add(Objection.forbidden("it is a binlog server"));
+            objections.add(Objection.forbidden("it is a binlog server"));
         }
         if (candidate.instance().channels().stream()
                         .filter(channel -> channel.source().reattached().isValid())
                         .count()
                 > 1) {
-            found.add(
+            objections.add(
                     Objection.overridable("it has several replication channels").withTopic(Objection.Topic.CHANNELS));
         }
     }
 
-    private void addBinlogObjections(Instance instance, List<Objection> found) {
+    private void addBinlogObjections(Instance instance, List<Objection> objections) {
         if (!instance.binaryLog().isEnabled()) {
-            found.add(Objection.forbidden("it has no binary log").withTopic(Objection.Topic.BINARY_LOG));
+            objections.add(Objection.forbidden("it has no binary log").withTopic(Objection.Topic.BINARY_LOG));
         } else if (!instance.binaryLog().logsReplicaUpdates()) {
-            found.add(Objection.forbidden("it does not log replicated transactions (log_replica_updates is off)")
+            objections.add(Objection.forbidden("it does not log replicated transactions (log_replica_updates is off)")
                     .withTopic(Objection.Topic.BINARY_LOG));
         }
     }
 
-    private void addMinorityObjections(Instance instance, List<Objection> found) {
+    private void addMinorityObjections(Instance instance, List<Objection> objections) {
         if (majority.version().isOlderSeriesThan(instance.version())) {
-            found.add(minorFlaw("its version " + instance.version().series() + " is newer than version "
-            + majority.version().series() + ", which most replicas run"));
+            objections.add(
+                    minorFlawObjection("its version " + instance.version().series() + " is newer than version "
+                            + majority.version().series() + ", which most replicas run"));
         }
         if (instance.binaryLog().formatRank() > majority.formatRank()) {
-            found.add(minorFlaw("its binlog_format is " + instance.binaryLog().format() + ", unlike most replicas"));
+            objections.add(minorFlawObjection(
+                    "its binlog_format is " + instance.binaryLog().format() + ", unlike most replicas"));
         }
     }
 
-    private void addLocationObjections(Member candidate, List<Objection> found) {
-        if (failed.instance().isEmpty() && (constraints.sameDataCenter() || constraints.sameRegion())) {
-            found.add(Objection.forbidden("the location of " + failed.key()
+    private void addLocationObjections(Member candidate, List<Objection> objections) {
+        if (failedPrimary.instance().isEmpty()
+                && (constraints.requiresSameDataCenter() || constraints.requiresSameRegion())) {
+            objections.add(Objection.forbidden("the location of " + failedPrimary.key()
                     + " is unknown, and failover to another location is not allowed"));
             return;
         }
-        ServerLocation failedLocation = failed.place();
-        ServerLocation candidateLocation = candidate.place();
-        if (constraints.sameDataCenter() && !failedLocation.dataCenter().equals(candidateLocation.dataCenter())) {
-            found.add(Objection.forbidden("it is in data center '" + candidateLocation.dataCenter() + "', not in '"
+        ServerLocation failedLocation = failedPrimary.location();
+        ServerLocation candidateLocation = candidate.location();
+        if (constraints.requiresSameDataCenter()
+                && !failedLocation.dataCenter().equals(candidateLocation.dataCenter())) {
+            objections.add(Objection.forbidden("it is in data center '" + candidateLocation.dataCenter() + "', not in '"
                     + failedLocation.dataCenter() + "' ("
                     + constraints.describeSetting(RecoveryKeys.PREVENT_CROSS_DATA_CENTER_MASTER_FAILOVER) + ")"));
         }
-        if (constraints.sameRegion() && !failedLocation.region().equals(candidateLocation.region())) {
-            found.add(Objection.forbidden(
+        if (constraints.requiresSameRegion() && !failedLocation.region().equals(candidateLocation.region())) {
+            objections.add(Objection.forbidden(
                     "it is in region '" + candidateLocation.region() + "', not in '" + failedLocation.region() + "' ("
                             + constraints.describeSetting(RecoveryKeys.PREVENT_CROSS_REGION_MASTER_FAILOVER) + ")"));
         }
     }
 
-    private void addProgressObjections(Candidate candidate, List<Objection> found) {
+    private void addProgressObjections(Candidate candidate, List<Objection> objections) {
         if (candidate.isDelayed()) {
-            found.add(Objection.overridable("it has a configured delay of "
+            objections.add(Objection.overridable("it has a configured delay of "
                             + candidate.channel().configuredDelay().toSeconds() + " s")
                     .withTopic(Objection.Topic.DELAY));
         }
-        if (candidate.hasErrant()) {
-            found.add(minorFlaw("it has errant transactions: "
+        if (candidate.hasErrantTransactions()) {
+            objections.add(minorFlawObjection("it has errant transactions: "
                             + candidate.errant().orElseThrow().toLine())
                     .withTopic(Objection.Topic.ERRANT_TRANSACTIONS));
         }
-        addLagObjection(candidate, found);
+        addLagObjection(candidate, objections);
     }
 
-    private void addBacklogObjection(Candidate candidate, List<Objection> found) {
-        boolean isBehind = !candidate.isApplied();
+    private void addBacklogObjection(Candidate candidate, List<Objection> objections) {
+        boolean isBehind = !candidate.areRelayLogsApplied();
         if (isBehind && candidate.channel().sqlError().isPresent()) {
-            found.add(Objection.forbidden(
+            objections.add(Objection.forbidden(
                     "its SQL thread stopped with error " + candidate.channel().sqlError()));
-        } else if (isBehind && constraints.relayLogs() == RelayLogs.REFUSE) {
-            found.add(Objection.forbidden("its relay logs are not applied yet ("
+        } else if (isBehind && constraints.relayLogPolicy() == RelayLogPolicy.REFUSE) {
+            objections.add(Objection.forbidden("its relay logs are not applied yet ("
                     + constraints.describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE)
                     + ")"));
         }
     }
 
-    private void addLagObjection(Candidate candidate, List<Objection> found) {
+    private void addLagObjection(Candidate candidate, List<Objection> objections) {
         constraints.lagLimit().ifPresent(limit -> {
-            boolean isWithin = candidate.member().lag().fold(lag -> lag.compareTo(limit) < 0, () -> false);
-            if (!isWithin) {
-                found.add(new Objection(
+            boolean isWithinLimit = candidate.member().lag().fold(lag -> lag.compareTo(limit) < 0, () -> false);
+            if (!isWithinLimit) {
+                objections.add(new Objection(
                         "its lag (" + candidate.member().lag() + ") is not below " + limit.toMinutes() + " min ("
                                 + constraints.describeSetting(RecoveryKeys.FAIL_MASTER_PROMOTION_ON_LAG_MINUTES) + ")",
                         mayLagBeOverridden ? Drawback.NEEDS_OPERATOR : Drawback.FORBIDDEN));

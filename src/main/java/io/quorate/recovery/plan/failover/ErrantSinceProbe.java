@@ -20,27 +20,30 @@ final class ErrantSinceProbe {
     private ErrantSinceProbe() {}
 
     static Optional<GtidSet> of(Instance replica, Optional<GtidSet> executed, Optional<Instance> primary) {
-        Optional<GtidSet> before = replica.gtid().errant();
-        Optional<GtidSet> known = primary.flatMap(p -> p.gtid().executed());
-        if (executed.isEmpty() || known.isEmpty()) {
-            return before;
+        Optional<GtidSet> knownErrantGtids = replica.gtid().errant();
+        Optional<GtidSet> primaryGtids = primary.flatMap(p -> p.gtid().executed());
+        if (executed.isEmpty() || primaryGtids.isEmpty()) {
+            return knownErrantGtids;
         }
-        GtidSet since = executed.get()
+        GtidSet newErrantGtids = executed.get()
                 .fold(
-                        oracle -> writtenByReplica(oracle, replica.serverUuid(), known.get()),
-                        mariaDb -> writtenByReplica(mariaDb, replica.serverId(), known.get()));
-        return Optional.of(before.map(b -> b.union(since)).orElse(since));
+                        oracle -> writtenByReplica(oracle, replica.serverUuid(), primaryGtids.get()),
+                        mariaDb -> writtenByReplica(mariaDb, replica.serverId(), primaryGtids.get()));
+        return Optional.of(knownErrantGtids
+                .map(knownErrant -> knownErrant.union(newErrantGtids))
+                .orElse(newErrantGtids));
     }
 
-    private static GtidSet writtenByReplica(OracleGtidSet executed, String serverUuid, GtidSet known) {
+    private static GtidSet writtenByReplica(OracleGtidSet executed, String serverUuid, GtidSet primaryGtids) {
         return GtidSource.parseUuid(serverUuid)
-                .<GtidSet>map(own -> executed.onlyUuids(Set.of(own)).subtract(known))
+                .<GtidSet>map(
+                        replicaUuid -> executed.onlyUuids(Set.of(replicaUuid)).subtract(primaryGtids))
                 .orElse(OracleGtidSet.empty());
     }
 
-    private static GtidSet writtenByReplica(MariaDbGtidSet executed, long serverId, GtidSet known) {
-        List<MariaDbGtid> localGtids = executed.subtract(known).lastGtids().stream()
-                .filter(head -> head.server() == serverId)
+    private static GtidSet writtenByReplica(MariaDbGtidSet executed, long serverId, GtidSet primaryGtids) {
+        List<MariaDbGtid> localGtids = executed.subtract(primaryGtids).lastGtids().stream()
+                .filter(lastGtid -> lastGtid.server() == serverId)
                 .toList();
         return MariaDbGtidSet.of(localGtids);
     }

@@ -20,19 +20,19 @@ import java.util.stream.Stream;
 public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
 
     /** Creates a ranking from the given operation policy and the default recovery policy. */
-    public static FailoverRanking of(OperationPolicy moves) {
+    public static FailoverRanking of(OperationPolicy operationPolicy) {
         RecoveryPolicy defaults = RecoveryPolicy.DEFAULT;
         return new FailoverRanking(new RecoveryPolicy(
                 defaults.scope(),
                 defaults.constraints(),
                 defaults.promotion(),
                 defaults.lostServers(),
-                moves.compatibility(),
-                new RecoveryPolicy.OtherFailures(true, false, moves),
+                operationPolicy.compatibility(),
+                new RecoveryPolicy.OtherFailures(true, false, operationPolicy),
                 false));
     }
 
-    public FailoverRanking with(LastResort lastResort) {
+    public FailoverRanking withLastResort(LastResort lastResort) {
         return new FailoverRanking(policy.with(policy.constraints().with(lastResort)));
     }
 
@@ -47,19 +47,20 @@ public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
         if (member.isEmpty()) {
             return Result.EMPTY;
         }
-        Set<InstanceKey> direct = topology.replicasOf(source).stream()
+        Set<InstanceKey> directReplicas = topology.replicasOf(source).stream()
                 .map(Member::key)
                 .filter(filter)
                 .collect(Collectors.toSet());
         PrimaryFailure failure = new PrimaryFailure(ProbeSkew.compensate(topology, source), source, Optional.empty());
-        Selection selection = new DeadPrimaryPlanner(policyFor(member.get())).selection(failure, direct::contains);
-        Stream<InstanceKey> order = selection.ranked().stream().map(Candidate::key);
+        Selection selection =
+                new DeadPrimaryPlanner(policyFor(member.get())).selection(failure, directReplicas::contains);
+        Stream<InstanceKey> rankedKeys = selection.ranked().stream().map(Candidate::key);
         if (selection.eligible().isEmpty()) {
-            return new Result(order.toList(), Optional.empty(), Optional.empty());
+            return new Result(rankedKeys.toList(), Optional.empty(), Optional.empty());
         }
         InstanceKey best = selection.winner().candidate().key();
         return new Result(
-                Stream.concat(Stream.of(best), order).distinct().toList(),
+                Stream.concat(Stream.of(best), rankedKeys).distinct().toList(),
                 topology.member(best).flatMap(Member::instance),
                 topology.member(selection.mostAdvanced().key()).flatMap(Member::instance));
     }
@@ -69,11 +70,15 @@ public record FailoverRanking(RecoveryPolicy policy) implements ReplicaRanking {
      * apply below an intermediate source, and unapplied relay logs are normal while the source is alive.
      */
     private RecoveryPolicy policyFor(Member source) {
-        RecoveryPolicy.Constraints waiting = policy.constraints().withRelayLogs(RecoveryPolicy.RelayLogs.WAIT);
+        RecoveryPolicy.Constraints relaxedConstraints =
+                policy.constraints().withRelayLogs(RecoveryPolicy.RelayLogPolicy.WAIT);
         if (source.depth() == 0 || source.isCoPrimary()) {
-            return source.isLastCheckValid() ? policy.with(waiting) : policy;
+            return source.isLastCheckValid() ? policy.with(relaxedConstraints) : policy;
         }
         return policy.with(new RecoveryPolicy.Promotion(false, false))
-                .with(waiting.withSameDataCenter(false).withSameRegion(false).withLagLimit(Optional.empty()));
+                .with(relaxedConstraints
+                        .withSameDataCenter(false)
+                        .withSameRegion(false)
+                        .withLagLimit(Optional.empty()));
     }
 }

@@ -31,8 +31,8 @@ final class FormerCoPrimary {
                         .filter(r ->
                                 isFailoverFromTo(r, key, currentPrimary) || isFailoverFromTo(r, currentPrimary, key))
                         .max(Comparator.comparingLong(RecoveryRecord::id))
-                        .filter(last -> isFailoverFromTo(last, key, currentPrimary))
-                        .filter(last -> !wasWritableSince(member, last.startedAt()))
+                        .filter(lastFailover -> isFailoverFromTo(lastFailover, key, currentPrimary))
+                        .filter(lastFailover -> !wasWritableSince(member, lastFailover.startedAt()))
                         .isPresent();
     }
 

@@ -19,47 +19,47 @@ final class FreezeSteps {
     private static final Duration BRIEF_APPLY_TIMEOUT = Duration.ofSeconds(1);
 
     private final Duration applyTimeout;
-    private final boolean waitsForAll;
+    private final boolean waitsForAllReplicas;
 
     /**
      * Sets how long replicas are waited for.
      *
      * @param applyTimeout how long a replica may take to apply its relay logs
-     * @param waitsForAll whether to wait for every replica, or only for those that do not report the GTIDs they
+     * @param waitsForAllReplicas whether to wait for every replica, or only for those that do not report the GTIDs they
      *     received
      */
-    FreezeSteps(Duration applyTimeout, boolean waitsForAll) {
+    FreezeSteps(Duration applyTimeout, boolean waitsForAllReplicas) {
         this.applyTimeout = applyTimeout;
-        this.waitsForAll = waitsForAll;
+        this.waitsForAllReplicas = waitsForAllReplicas;
     }
 
     Freeze freeze(CandidateSet candidateSet) {
-        List<ServerSteps> nonBlocking = new ArrayList<>();
-        List<ServerSteps> blocking = new ArrayList<>();
-        List<ServerSteps> undo = new ArrayList<>();
-        for (Candidate candidate : candidateSet.all()) {
-            nonBlocking.add(freezeSteps(candidate, true));
-            blocking.add(freezeSteps(candidate, false));
-            if (!candidate.wasStopped()) {
-                undo.add(ServerSteps.of(
+        List<ServerSteps> nonBlockingSteps = new ArrayList<>();
+        List<ServerSteps> blockingSteps = new ArrayList<>();
+        List<ServerSteps> undoSteps = new ArrayList<>();
+        for (Candidate candidate : candidateSet.candidates()) {
+            nonBlockingSteps.add(freezeSteps(candidate, true));
+            blockingSteps.add(freezeSteps(candidate, false));
+            if (!candidate.wasStoppedByOperator()) {
+                undoSteps.add(ServerSteps.of(
                         candidate.key(),
                         ServerSteps.FailurePolicy.REPORT_ONLY,
                         new Step.StartReplication(
-                                candidate.key(), candidate.channel().name(), threads(candidate))));
+                                candidate.key(), candidate.channel().name(), threadsToRestart(candidate))));
             }
         }
         String purpose = "Stop the replicas' I/O threads and read their positions";
         return new Freeze(
-                Plan.of(new Stage(purpose, nonBlocking)),
-                Plan.of(new Stage(purpose, blocking)),
-                Plan.of(new Stage("Restart the replicas' I/O threads", undo)));
+                Plan.of(new Stage(purpose, nonBlockingSteps)),
+                Plan.of(new Stage(purpose, blockingSteps)),
+                Plan.of(new Stage("Restart the replicas' I/O threads", undoSteps)));
     }
 
     /**
      * The threads to start when the freeze is undone. Includes the SQL thread if that was running, because a failed
      * promotion may have stopped both threads.
      */
-    private static Step.Threads threads(Candidate candidate) {
+    private static Step.Threads threadsToRestart(Candidate candidate) {
         return candidate.channel().sqlThread().isRunning() ? Step.Threads.BOTH : Step.Threads.IO;
     }
 
@@ -81,15 +81,15 @@ final class FreezeSteps {
         boolean reportsRetrievedGtids = candidate.executed().isPresent()
                 && candidate.channel().retrievedGtids().isPresent();
         boolean canApply = candidate.channel().sqlThread().isRunning() && !candidate.isDelayed();
-        Step read = new Step.ReadPositions(candidate.key());
-        if (canApply && (waitsForAll || !reportsRetrievedGtids)) {
-            Duration limit = waitsForAll || canApplyInTime(candidate) ? applyTimeout : BRIEF_APPLY_TIMEOUT;
-            steps.add(new Step.AwaitRelayLogsApplied(candidate.key(), channel, limit));
+        Step readPositionsStep = new Step.ReadPositions(candidate.key());
+        if (canApply && (waitsForAllReplicas || !reportsRetrievedGtids)) {
+            Duration timeout = waitsForAllReplicas || canApplyInTime(candidate) ? applyTimeout : BRIEF_APPLY_TIMEOUT;
+            steps.add(new Step.AwaitRelayLogsApplied(candidate.key(), channel, timeout));
         }
-        steps.add(read);
+        steps.add(readPositionsStep);
         // Read the position even if the replica fails to stop or to finish applying, because it may hold transactions
         // that no other replica has.
-        return new ServerSteps(candidate.key(), ServerSteps.FailurePolicy.MARK_LOST, steps, List.of(read));
+        return new ServerSteps(candidate.key(), ServerSteps.FailurePolicy.MARK_LOST, steps, List.of(readPositionsStep));
     }
 
     /**
@@ -106,7 +106,7 @@ final class FreezeSteps {
      */
     private static boolean wouldLoseRelayLogs(Candidate candidate) {
         return candidate.instance().version().isMariaDb()
-                && !candidate.wasStopped()
+                && !candidate.wasStoppedByOperator()
                 && !candidate.channel().sqlThread().isRunning()
                 && !candidate.channel().sqlError().isPresent();
     }

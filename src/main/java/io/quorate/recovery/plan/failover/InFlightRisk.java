@@ -9,17 +9,17 @@ import java.util.List;
  * How a failover could differ from its prediction if only one replica has received the last transactions when the
  * primary dies.
  *
- * @param alternatives replicas that would then be promoted instead of the predicted successor
- * @param nonDonors replicas from which no candidate could copy those transactions
+ * @param alternativeSuccessors replicas that would then be promoted instead of the predicted successor
+ * @param unusableDonors replicas from which no candidate could copy those transactions
  * @param canBlockFailover whether {@code unusableDonors} alone can acknowledge a semi-sync commit; the failover would then
  *     be refused, to avoid losing that commit
- * @param errantDonors replicas whose errant transactions the successor would copy along with the last transactions
+ * @param donorsWithErrantTransactions replicas whose errant transactions the successor would copy along with the last transactions
  */
 public record InFlightRisk(
-        List<InstanceKey> alternatives,
-        List<InstanceKey> nonDonors,
+        List<InstanceKey> alternativeSuccessors,
+        List<InstanceKey> unusableDonors,
         boolean canBlockFailover,
-        List<InstanceKey> errantDonors) {
+        List<InstanceKey> donorsWithErrantTransactions) {
 
     public static final InFlightRisk NONE = new InFlightRisk(List.of(), List.of(), false, List.of());
 
@@ -32,38 +32,38 @@ public record InFlightRisk(
         Selection selection = new DeadPrimaryPlanner(policy).selection(failure, key -> true);
         Candidate successor = selection.winner().candidate();
         List<Candidate> eligible = selection.eligible();
-        List<Candidate> alternatives = new ArrayList<>();
-        List<Candidate> nonDonors = new ArrayList<>();
-        List<Candidate> errantDonors = new ArrayList<>();
-        for (Candidate holder : selection.ranked()) {
-            if (holder.wasStopped() || holder.key().equals(successor.key())) {
+        List<Candidate> alternativeSuccessors = new ArrayList<>();
+        List<Candidate> unusableDonors = new ArrayList<>();
+        List<Candidate> donorsWithErrantTransactions = new ArrayList<>();
+        for (Candidate replicaAhead : selection.ranked()) {
+            if (replicaAhead.wasStoppedByOperator() || replicaAhead.key().equals(successor.key())) {
                 continue;
             }
-            if (!canObtainFrom(successor, holder, policy)) {
-                List<Candidate> able = eligible.stream()
-                        .filter(candidate -> canObtainFrom(candidate, holder, policy))
+            if (!canObtainFrom(successor, replicaAhead, policy)) {
+                List<Candidate> capableCandidates = eligible.stream()
+                        .filter(candidate -> canObtainFrom(candidate, replicaAhead, policy))
                         .toList();
-                alternatives.addAll(able);
-                if (able.isEmpty()) {
-                    nonDonors.add(holder);
+                alternativeSuccessors.addAll(capableCandidates);
+                if (capableCandidates.isEmpty()) {
+                    unusableDonors.add(replicaAhead);
                 }
-            } else if (holder.binlogOwner().isPresent() && eligible.contains(holder)) {
+            } else if (replicaAhead.binlogOwner().isPresent() && eligible.contains(replicaAhead)) {
                 // Without GTIDs the most advanced replica ranks first, however small its lead.
-                alternatives.add(holder);
-            } else if (holder.hasErrant()) {
-                errantDonors.add(holder);
+                alternativeSuccessors.add(replicaAhead);
+            } else if (replicaAhead.hasErrantTransactions()) {
+                donorsWithErrantTransactions.add(replicaAhead);
             }
         }
         return new InFlightRisk(
-                keys(alternatives),
-                keys(nonDonors),
-                failure.designated().isEmpty() && selection.canAcknowledge(nonDonors),
-                keys(errantDonors));
+                keys(alternativeSuccessors),
+                keys(unusableDonors),
+                failure.designatedSuccessor().isEmpty() && selection.canAcknowledgeCommit(unusableDonors),
+                keys(donorsWithErrantTransactions));
     }
 
-    private static boolean canObtainFrom(Candidate candidate, Candidate holder, RecoveryPolicy policy) {
-        return candidate.key().equals(holder.key())
-                || (!holder.leavesRelayLogsUnapplied() && CatchUp.canDonate(holder, candidate, policy));
+    private static boolean canObtainFrom(Candidate candidate, Candidate replicaAhead, RecoveryPolicy policy) {
+        return candidate.key().equals(replicaAhead.key())
+                || (!replicaAhead.leavesRelayLogsUnapplied() && CatchUp.canBeDonorFor(replicaAhead, candidate, policy));
     }
 
     private static List<InstanceKey> keys(List<Candidate> replicas) {

@@ -13,14 +13,17 @@ import java.util.Optional;
  * commit that it acknowledged.
  *
  * @param executed empty without GTIDs
- * @param end the end of its binary log; empty if it has none
+ * @param binlogEnd the end of its binary log; empty if it has none
  */
-public record LastWrites(Optional<GtidSet> executed, Optional<BinlogCoordinates> end, Instant readAt) {
+public record LastWrites(Optional<GtidSet> executed, Optional<BinlogCoordinates> binlogEnd, Instant readAt) {
 
     /** From the primary's last successful probe; empty if there was none. */
-    static Optional<LastWrites> of(Observation last) {
-        return last.instance()
-                .flatMap(primary -> last.lastSeen().map(began -> of(primary, began.plus(last.latency()))));
+    static Optional<LastWrites> of(Observation lastObservation) {
+        return lastObservation
+                .instance()
+                .flatMap(primary -> lastObservation
+                        .lastSeen()
+                        .map(probeStartedAt -> of(primary, probeStartedAt.plus(lastObservation.latency()))));
     }
 
     private static LastWrites of(Instance primary, Instant readAt) {
@@ -34,10 +37,13 @@ public record LastWrites(Optional<GtidSet> executed, Optional<BinlogCoordinates>
      */
     Optional<ReplicationProgress> progress(Member primary, boolean byCoordinates) {
         if (byCoordinates) {
-            return end.filter(at -> !at.isEmpty()).map(at -> new ReplicationProgress.BinlogPosition(primary.key(), at));
+            return binlogEnd
+                    .filter(coordinates -> !coordinates.isEmpty())
+                    .map(coordinates -> new ReplicationProgress.BinlogPosition(primary.key(), coordinates));
         }
         Optional<GtidSet> purged =
                 primary.instance().flatMap(instance -> instance.gtid().purged());
-        return executed.map(all -> purged.map(all::subtract).orElse(all)).map(ReplicationProgress.Transactions::new);
+        return executed.map(executedGtids -> purged.map(executedGtids::subtract).orElse(executedGtids))
+                .map(ReplicationProgress.Transactions::new);
     }
 }

@@ -19,18 +19,18 @@ final class OrphanedReplicas {
     private OrphanedReplicas() {}
 
     static List<Member> reachable(Topology topology, InstanceKey failed) {
-        List<Member> found = new ArrayList<>();
-        walk(topology, failed, found, new ArrayList<>(), new HashSet<>(Set.of(failed)));
-        return found;
+        List<Member> replicas = new ArrayList<>();
+        collectOrphans(topology, failed, replicas, new ArrayList<>(), new HashSet<>(Set.of(failed)));
+        return replicas;
     }
 
     static List<Member> unreachable(Topology topology, InstanceKey failed) {
-        List<Member> found = new ArrayList<>();
-        walk(topology, failed, new ArrayList<>(), found, new HashSet<>(Set.of(failed)));
-        return found;
+        List<Member> replicas = new ArrayList<>();
+        collectOrphans(topology, failed, new ArrayList<>(), replicas, new HashSet<>(Set.of(failed)));
+        return replicas;
     }
 
-    private static void walk(
+    private static void collectOrphans(
             Topology topology,
             InstanceKey source,
             List<Member> reachable,
@@ -44,7 +44,7 @@ final class OrphanedReplicas {
             boolean isBinlogServer =
                     replica.instance().map(Instance::isBinlogServer).orElse(false);
             if (!replica.isLastCheckValid() || isBinlogServer) {
-                walk(topology, replica.key(), reachable, unreachable, visited);
+                collectOrphans(topology, replica.key(), reachable, unreachable, visited);
             }
         }
     }

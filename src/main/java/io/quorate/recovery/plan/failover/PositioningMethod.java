@@ -25,7 +25,7 @@ enum PositioningMethod {
 
     /** The method by which the replica can catch up from the donor; empty if none applies. */
     static Optional<PositioningMethod> forCatchUp(Candidate replica, Candidate donor, RecoveryPolicy policy) {
-        if (replica.positioning().isPresent() && donor.positioning().isPresent()) {
+        if (replica.gtidPositioning().isPresent() && donor.gtidPositioning().isPresent()) {
             return PurgedGtidCheck.check(
                                     replica.key(),
                                     replica.executed().orElseThrow(),
@@ -41,10 +41,13 @@ enum PositioningMethod {
         if (donor.instance().isBinlogServer()) {
             return donor.binlogOwner().equals(replica.binlogOwner()) ? Optional.of(SAME_LOG) : Optional.empty();
         }
-        boolean hasPseudoGtid =
-                policy.otherFailures().moves().pseudoGtidSettings().pattern().isConfigured()
-                        && replica.instance().usesPseudoGtid()
-                        && donor.instance().usesPseudoGtid();
+        boolean hasPseudoGtid = policy.otherFailures()
+                        .operationPolicy()
+                        .pseudoGtidSettings()
+                        .pattern()
+                        .isConfigured()
+                && replica.instance().usesPseudoGtid()
+                && donor.instance().usesPseudoGtid();
         return hasPseudoGtid ? Optional.of(PSEUDO_GTID) : Optional.empty();
     }
 
@@ -58,16 +61,17 @@ enum PositioningMethod {
         return switch (this) {
             case GTID ->
                 List.of(Step.ChangeSource.byGtid(
-                        key, channel, source.key(), replica.positioning().orElseThrow()));
+                        key, channel, source.key(), replica.gtidPositioning().orElseThrow()));
             case LOG_END ->
                 List.of(Step.ChangeSource.at(key, channel, source.key(), new Position.EndOfLog(source.key())));
             case SAME_LOG ->
                 List.of(Step.ChangeSource.at(key, channel, source.key(), new Position.ExecutedBy(key, channel)));
             case PSEUDO_GTID -> {
-                OperationPolicy moves = policy.otherFailures().moves();
-                Replica own = new Replica(replica.instance(), replica.channel());
+                OperationPolicy operationPolicy = policy.otherFailures().operationPolicy();
+                Replica replicaToCorrelate = new Replica(replica.instance(), replica.channel());
                 yield List.of(
-                        Correlate.of(own, source, moves, moves.catchUpTimeout(), false),
+                        Correlate.of(
+                                replicaToCorrelate, source, operationPolicy, operationPolicy.catchUpTimeout(), false),
                         Step.ChangeSource.at(
                                 key, channel, source.key(), new Position.CorrelatedWith(key, source.key())));
             }

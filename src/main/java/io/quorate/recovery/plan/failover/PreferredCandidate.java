@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  */
 final class PreferredCandidate {
 
-    private final Candidate first;
+    private final Candidate topRanked;
     private final ServerLocation failedLocation;
     private final List<Candidate> alternatives;
 
@@ -25,42 +25,45 @@ final class PreferredCandidate {
      * @param alternatives eligible candidates that can take over from {@code topRanked}, best first; the earliest that
      *     matches a rule is chosen
      */
-    PreferredCandidate(Candidate first, ServerLocation failedLocation, List<Candidate> alternatives) {
-        this.first = first;
+    PreferredCandidate(Candidate topRanked, ServerLocation failedLocation, List<Candidate> alternatives) {
+        this.topRanked = topRanked;
         this.failedLocation = failedLocation;
-        this.alternatives =
-                alternatives.stream().filter(t -> !t.key().equals(first.key())).toList();
+        this.alternatives = alternatives.stream()
+                .filter(alternative -> !alternative.key().equals(topRanked.key()))
+                .toList();
     }
 
     /** The candidate to promote instead of the top-ranked one; empty if the top-ranked one should be promoted. */
     Optional<Choice> choose() {
-        if (isPreferred(first) && isAt(failedLocation, first)) {
+        if (isPreferred(topRanked) && isInLocation(failedLocation, topRanked)) {
             return Optional.empty();
         }
-        Optional<Choice> sameLocation = find(
+        Optional<Choice> choiceInPrimaryLocation = find(
                 PreferredCandidate::isPreferred,
-                c -> isAt(failedLocation, c),
+                c -> isInLocation(failedLocation, c),
                 "a preferred candidate in the primary's location");
-        if (sameLocation.isPresent() || isPreferred(first)) {
-            return sameLocation;
+        if (choiceInPrimaryLocation.isPresent() || isPreferred(topRanked)) {
+            return choiceInPrimaryLocation;
         }
-        Optional<Choice> preferred = find(
+        Optional<Choice> preferredChoice = find(
                         PreferredCandidate::isPreferred,
-                        c -> isAt(first.member().place(), c),
+                        c -> isInLocation(topRanked.member().location(), c),
                         "a preferred candidate in the same location as the most advanced replica")
                 .or(() -> find(PreferredCandidate::isPreferred, c -> true, "a preferred candidate"));
-        return preferred.isPresent() || first.rule() != PromotionRule.PREFER_NOT ? preferred : chooseNeutral();
+        return preferredChoice.isPresent() || topRanked.promotionRule() != PromotionRule.PREFER_NOT
+                ? preferredChoice
+                : chooseNeutral();
     }
 
     private Optional<Choice> chooseNeutral() {
-        String reasonSuffix = ", since " + first.key() + " is prefer_not";
+        String reasonSuffix = ", since " + topRanked.key() + " is prefer_not";
         return find(
                         PreferredCandidate::isNeutral,
-                        c -> isAt(failedLocation, c),
+                        c -> isInLocation(failedLocation, c),
                         "a neutral candidate in the primary's location" + reasonSuffix)
                 .or(() -> find(
                         PreferredCandidate::isNeutral,
-                        c -> isAt(first.member().place(), c),
+                        c -> isInLocation(topRanked.member().location(), c),
                         "a neutral candidate in the same location as the most advanced replica" + reasonSuffix))
                 .or(() -> find(PreferredCandidate::isNeutral, c -> true, "a neutral candidate" + reasonSuffix));
     }
@@ -70,15 +73,15 @@ final class PreferredCandidate {
     }
 
     private static boolean isPreferred(Candidate candidate) {
-        return candidate.rule().isCandidate();
+        return candidate.promotionRule().isCandidate();
     }
 
     private static boolean isNeutral(Candidate candidate) {
-        return candidate.rule() == PromotionRule.NEUTRAL;
+        return candidate.promotionRule() == PromotionRule.NEUTRAL;
     }
 
-    private static boolean isAt(ServerLocation location, Candidate candidate) {
-        return candidate.member().place().isSameAs(location);
+    private static boolean isInLocation(ServerLocation location, Candidate candidate) {
+        return candidate.member().location().isSameAs(location);
     }
 
     record Choice(Candidate candidate, String reason) {}

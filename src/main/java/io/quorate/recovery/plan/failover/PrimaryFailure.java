@@ -22,24 +22,24 @@ import java.util.Set;
  *
  * @param topology the cluster as it was when the failure was diagnosed
  * @param failed the dead primary; a member of the topology
- * @param designated the replica that an operator wants promoted; empty to let the rules decide
- * @param reprobed replicas that were probed again after the diagnosis, before any change; may be empty
+ * @param designatedSuccessor the replica that an operator wants promoted; empty to let the rules decide
+ * @param reprobedPositions replicas that were probed again after the diagnosis, before any change; may be empty
  * @param stoppedByRecovery replicas that an interrupted recovery stopped, as opposed to an operator
  * @param otherCoPrimary empty if the failed server has no source
- * @param written everything that the failed server wrote, read after it stopped taking writes; empty if only its last
+ * @param finalWrites everything that the failed server wrote, read after it stopped taking writes; empty if only its last
  *     probe is known
  */
 public record PrimaryFailure(
         Topology topology,
         InstanceKey failed,
-        Optional<InstanceKey> designated,
-        Map<InstanceKey, ReplicaPosition> reprobed,
+        Optional<InstanceKey> designatedSuccessor,
+        Map<InstanceKey, ReplicaPosition> reprobedPositions,
         Set<InstanceKey> stoppedByRecovery,
         Optional<InstanceKey> otherCoPrimary,
-        Optional<LastWrites> written) {
+        Optional<LastWrites> finalWrites) {
 
     public PrimaryFailure {
-        reprobed = Map.copyOf(reprobed);
+        reprobedPositions = Map.copyOf(reprobedPositions);
         stoppedByRecovery = Set.copyOf(stoppedByRecovery);
         if (topology.member(failed).isEmpty()) {
             throw new IllegalArgumentException(failed + " is not in the cluster " + topology.name());
@@ -47,21 +47,35 @@ public record PrimaryFailure(
     }
 
     /** Creates a failure whose replicas have not been probed again since the diagnosis. */
-    public PrimaryFailure(Topology topology, InstanceKey failed, Optional<InstanceKey> designated) {
-        this(topology, failed, designated, Map.of(), Set.of(), Optional.empty(), Optional.empty());
+    public PrimaryFailure(Topology topology, InstanceKey failed, Optional<InstanceKey> designatedSuccessor) {
+        this(topology, failed, designatedSuccessor, Map.of(), Set.of(), Optional.empty(), Optional.empty());
     }
 
     public PrimaryFailure withStoppedByRecovery(Collection<InstanceKey> replicas) {
         return new PrimaryFailure(
-                topology, failed, designated, reprobed, Set.copyOf(replicas), otherCoPrimary, written);
+                topology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                Set.copyOf(replicas),
+                otherCoPrimary,
+                finalWrites);
     }
 
-    public PrimaryFailure withTopology(Topology changed) {
-        return new PrimaryFailure(changed, failed, designated, reprobed, stoppedByRecovery, otherCoPrimary, written);
+    public PrimaryFailure withTopology(Topology newTopology) {
+        return new PrimaryFailure(
+                newTopology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                finalWrites);
     }
 
     public PrimaryFailure withReprobed(Map<InstanceKey, ReplicaPosition> positions) {
-        return new PrimaryFailure(topology, failed, designated, positions, stoppedByRecovery, otherCoPrimary, written);
+        return new PrimaryFailure(
+                topology, failed, designatedSuccessor, positions, stoppedByRecovery, otherCoPrimary, finalWrites);
     }
 
     /**
@@ -76,9 +90,15 @@ public record PrimaryFailure(
     }
 
     /** Adds what was read from the primary after it was set read-only. */
-    public PrimaryFailure withLastWrites(LastWrites all) {
+    public PrimaryFailure withLastWrites(LastWrites lastWrites) {
         return new PrimaryFailure(
-                topology, failed, designated, reprobed, stoppedByRecovery, otherCoPrimary, Optional.of(all));
+                topology,
+                failed,
+                designatedSuccessor,
+                reprobedPositions,
+                stoppedByRecovery,
+                otherCoPrimary,
+                Optional.of(lastWrites));
     }
 
     /**
@@ -90,22 +110,24 @@ public record PrimaryFailure(
      *
      * @param recoveries the whole recovery history
      */
-    public PrimaryFailure ofCoPrimary(RecoveryPolicy policy, List<RecoveryRecord> recoveries) {
-        Optional<Member> other =
+    public PrimaryFailure asCoPrimaryFailure(RecoveryPolicy policy, List<RecoveryRecord> recoveries) {
+        Optional<Member> coPrimaryMember =
                 topology.sourceOf(failed).filter(member -> !FormerCoPrimary.isReplacedBy(member, failed, recoveries));
-        boolean isWritable = other.flatMap(Member::instance)
+        boolean isWritable = coPrimaryMember
+                .flatMap(Member::instance)
                 .filter(instance -> !instance.isReadOnly())
                 .isPresent();
-        boolean mustTakeOver = policy.otherFailures().onlyOtherCoPrimary() || isWritable;
-        Optional<InstanceKey> key = other.map(Member::key);
-        Optional<InstanceKey> required = designated.or(() -> mustTakeOver ? key : Optional.empty());
-        return new PrimaryFailure(topology, failed, required, reprobed, stoppedByRecovery, key, written);
+        boolean mustTakeOver = policy.otherFailures().mustPromoteOtherCoPrimary() || isWritable;
+        Optional<InstanceKey> key = coPrimaryMember.map(Member::key);
+        Optional<InstanceKey> requiredSuccessor = designatedSuccessor.or(() -> mustTakeOver ? key : Optional.empty());
+        return new PrimaryFailure(
+                topology, failed, requiredSuccessor, reprobedPositions, stoppedByRecovery, key, finalWrites);
     }
 
     /** The other co-primary, if it is writable and a different server is to be promoted. */
     Optional<InstanceKey> writableOtherCoPrimary() {
         return otherCoPrimary
-                .filter(key -> designated.isPresent() && !designated.equals(otherCoPrimary))
+                .filter(key -> designatedSuccessor.isPresent() && !designatedSuccessor.equals(otherCoPrimary))
                 .filter(key -> topology.member(key)
                         .filter(Member::isLastCheckValid)
                         .flatMap(Member::instance)
@@ -122,7 +144,7 @@ public record PrimaryFailure(
      * of an operator's choice. The lag limit then cannot be overridden.
      */
     boolean isDesignatedByRule() {
-        return otherCoPrimary.isPresent() && designated.equals(otherCoPrimary);
+        return otherCoPrimary.isPresent() && designatedSuccessor.equals(otherCoPrimary);
     }
 
     Member failedMember() {
@@ -131,20 +153,20 @@ public record PrimaryFailure(
 
     /** Everything that the failed server is known to have written; empty if it was never reached. */
     Optional<LastWrites> lastWrites() {
-        return written.or(() -> LastWrites.of(failedMember().observation()));
+        return finalWrites.or(() -> LastWrites.of(failedMember().observation()));
     }
 
     /**
      * Whether the replica has received everything that the failed server is known to have written; false if that is
      * unknown.
      */
-    public boolean isReceivedBy(ReplicaPosition replica) {
-        CandidateSet single = CandidateSet.of(this, Map.of(replica.key(), replica));
+    public boolean areAllWritesReceivedBy(ReplicaPosition replica) {
+        CandidateSet singleCandidateSet = CandidateSet.of(this, Map.of(replica.key(), replica));
         return lastWrites()
-                .flatMap(last -> last.progress(failedMember(), single.areComparedByCoordinates()))
-                .filter(all -> single.all().stream()
-                        .flatMap(candidate -> candidate.received().stream())
-                        .anyMatch(received -> received.covers(all)))
+                .flatMap(writes -> writes.progress(failedMember(), singleCandidateSet.areComparedByCoordinates()))
+                .filter(primaryProgress -> singleCandidateSet.candidates().stream()
+                        .flatMap(candidate -> candidate.receivedProgress().stream())
+                        .anyMatch(received -> received.covers(primaryProgress)))
                 .isPresent();
     }
 
@@ -153,12 +175,12 @@ public record PrimaryFailure(
      * file names.
      */
     InstanceKey binlogOwnerOf(ReplicationChannel channel) {
-        InstanceKey log = channel.source().reattached();
+        InstanceKey binlogOwner = channel.source().reattached();
         Set<InstanceKey> visited = new HashSet<>();
-        while (visited.add(log) && isBinlogServer(log)) {
-            log = topology.sourceOf(log).map(Member::key).orElse(log);
+        while (visited.add(binlogOwner) && isBinlogServer(binlogOwner)) {
+            binlogOwner = topology.sourceOf(binlogOwner).map(Member::key).orElse(binlogOwner);
         }
-        return log;
+        return binlogOwner;
     }
 
     private boolean isBinlogServer(InstanceKey key) {
@@ -172,9 +194,9 @@ public record PrimaryFailure(
     boolean areAllReplicasDisconnected() {
         return OrphanedReplicas.reachable(topology, failed).stream()
                 .flatMap(member -> member.instance().stream())
-                .allMatch(replica -> reprobed.containsKey(replica.key())
+                .allMatch(replica -> reprobedPositions.containsKey(replica.key())
                         && replica.channel()
-                                .filter(channel -> !latest(replica)
+                                .filter(channel -> !latestPosition(replica)
                                         .channel(channel)
                                         .ioThread()
                                         .isRunning())
@@ -182,28 +204,29 @@ public record PrimaryFailure(
     }
 
     /** The replica's most recently read position. */
-    ReplicaPosition latest(Instance replica) {
-        return reprobed.getOrDefault(replica.key(), ReplicaPosition.of(replica));
+    ReplicaPosition latestPosition(Instance replica) {
+        return reprobedPositions.getOrDefault(replica.key(), ReplicaPosition.of(replica));
     }
 
     /**
      * Whether an operator has stopped the replica, according to the latest probe. If only the I/O thread has stopped
      * since the diagnosis, the cause is taken to be a reconnect that Quorate forced.
      */
-    boolean isStopped(Instance replica, ReplicationChannel channel) {
+    boolean isStoppedByOperator(Instance replica, ReplicationChannel channel) {
         if (stoppedByRecovery.contains(replica.key())) {
             return false;
         }
-        ReplicationChannel now = latest(replica).channel(channel);
-        boolean isCertain = channel.isStoppedByOperator() || now.sqlThread() == ThreadState.STOPPED;
-        return now.isStoppedByOperator() && isCertain;
+        ReplicationChannel currentChannel = latestPosition(replica).channel(channel);
+        boolean isNotForcedReconnect =
+                channel.isStoppedByOperator() || currentChannel.sqlThread() == ThreadState.STOPPED;
+        return currentChannel.isStoppedByOperator() && isNotForcedReconnect;
     }
 
     /**
      * A replica that proves the primary alive: its I/O thread was disconnected at the diagnosis and is connected now. A
      * replica that stayed connected proves nothing, because it may not have noticed the failure yet.
      */
-    public Optional<InstanceKey> reconnected() {
+    public Optional<InstanceKey> reconnectedReplica() {
         return OrphanedReplicas.reachable(topology, failed).stream()
                 .filter(member -> member.instance().map(this::isReconnected).orElse(false))
                 .map(Member::key)
@@ -213,8 +236,9 @@ public record PrimaryFailure(
     private boolean isReconnected(Instance replica) {
         return replica.channel()
                 .filter(channel -> !channel.ioThread().isRunning())
-                .map(channel -> latest(replica).channel(channel))
-                .filter(now -> now.ioThread().isRunning() && now.source().equals(failed))
+                .map(channel -> latestPosition(replica).channel(channel))
+                .filter(currentChannel -> currentChannel.ioThread().isRunning()
+                        && currentChannel.source().equals(failed))
                 .isPresent();
     }
 }

@@ -34,14 +34,14 @@ public final class ProbeSkew {
     public static Topology compensate(Topology topology, InstanceKey source) {
         return topology.member(source)
                 .filter(Member::isLastCheckValid)
-                .flatMap(live -> newest(live, topology)
-                        .map(newest -> Topology.of(
+                .flatMap(liveSource -> newestGtids(liveSource, topology)
+                        .map(newestGtids -> Topology.of(
                                 topology.name(),
                                 topology.members().stream()
                                         .map(member -> ReplicationGaps.of(member, topology)
                                                         .isPresent()
                                                 ? member.observation()
-                                                : advanced(member, live, newest))
+                                                : advancedObservation(member, liveSource, newestGtids))
                                         .toList(),
                                 key -> topology.member(key)
                                         .map(Member::annotations)
@@ -53,8 +53,8 @@ public final class ProbeSkew {
      * The source's executed transactions, plus those that its connected replicas have received since the source's
      * probe.
      */
-    private static Optional<GtidSet> newest(Member source, Topology topology) {
-        return executed(source)
+    private static Optional<GtidSet> newestGtids(Member source, Topology topology) {
+        return executedGtids(source)
                 .filter(sourceExecuted -> !sourceExecuted.isEmpty())
                 .map(
                         sourceExecuted -> topology.replicasOf(source.key()).stream()
@@ -68,32 +68,33 @@ public final class ProbeSkew {
                                 .reduce(sourceExecuted, GtidSet::union));
     }
 
-    private static Observation advanced(Member member, Member source, GtidSet newest) {
-        Optional<GtidSet> executed = executed(member).filter(newest.getClass()::isInstance);
-        if (executed.isEmpty() || !isConnected(member, source)) {
+    private static Observation advancedObservation(Member member, Member source, GtidSet newestGtids) {
+        Optional<GtidSet> executedGtids = executedGtids(member).filter(newestGtids.getClass()::isInstance);
+        if (executedGtids.isEmpty() || !isConnected(member, source)) {
             return member.observation();
         }
         Instance replica = member.instance().orElseThrow();
         GtidSet received = replica.channel()
                 .flatMap(ReplicationChannel::retrievedGtids)
-                .map(executed.get()::union)
-                .orElse(executed.get());
+                .map(executedGtids.get()::union)
+                .orElse(executedGtids.get());
         // Leave a MariaDB replica unchanged if it is stopped or has a large backlog. MariaDB positions name only the
         // last GTID, so advancing the executed position would hide the unapplied relay logs.
-        boolean hidesBacklog = replica.version().isMariaDb()
-                && (!replica.isReplicating() || received.countBeyond(executed.get()) >= CandidateOrder.LARGE_BACKLOG);
-        if (hidesBacklog || isBehind(member, received, source)) {
+        boolean wouldHideBacklog = replica.version().isMariaDb()
+                && (!replica.isReplicating()
+                        || received.countNotIn(executedGtids.get()) >= CandidateOrder.LARGE_BACKLOG);
+        if (wouldHideBacklog || isBehind(member, received, source)) {
             return member.observation();
         }
         GtidState gtid = replica.gtid();
-        GtidSet advanced = executed.get().union(newest.subtract(received));
+        GtidSet advancedGtids = executedGtids.get().union(newestGtids.subtract(received));
         return member.observation()
                 .withInstance(replica.withGtid(new GtidState(
                         gtid.mode(),
-                        Optional.of(advanced),
+                        Optional.of(advancedGtids),
                         gtid.purged(),
                         gtid.errant(),
-                        gtid.logStart(),
+                        gtid.binlogStart(),
                         gtid.binlogState())));
     }
 
@@ -104,7 +105,7 @@ public final class ProbeSkew {
                         .lastSeen()
                         .map(sourceSeenAt -> replicaSeenAt.isAfter(sourceSeenAt.plus(MAX_IN_FLIGHT_TIME))))
                 .orElse(false);
-        return wasProbedLater && !executed(source).map(received::contains).orElse(true);
+        return wasProbedLater && !executedGtids(source).map(received::contains).orElse(true);
     }
 
     private static boolean isConnected(Member replica, Member source) {
@@ -116,7 +117,7 @@ public final class ProbeSkew {
                         .isPresent();
     }
 
-    private static Optional<GtidSet> executed(Member member) {
+    private static Optional<GtidSet> executedGtids(Member member) {
         return member.instance().flatMap(instance -> instance.gtid().executed());
     }
 }

@@ -29,13 +29,13 @@ final class PromotionSteps {
     private static final Duration FENCING_TIMEOUT = Duration.ofSeconds(5);
 
     private final RecoveryPolicy policy;
-    private final InstanceKey failed;
+    private final InstanceKey failedPrimary;
     private final PrimaryFailure failure;
 
     PromotionSteps(RecoveryPolicy policy, PrimaryFailure failure) {
         this.policy = policy;
         this.failure = failure;
-        this.failed = failure.failed();
+        this.failedPrimary = failure.failed();
     }
 
     Plan promotion(Candidate successor, CatchUp catchUp, List<Move> moves) {
@@ -58,11 +58,11 @@ final class PromotionSteps {
         }
         if (!catchUp.donors().isEmpty()) {
             steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
-            steps.add(repointToFailed(coPrimary, catchUp));
+            steps.add(repointToFailedPrimary(coPrimary, catchUp));
         }
         semiSyncSettings(coPrimary, moves).ifPresent(steps::add);
         enableSemiSyncSource(coPrimary, moves).ifPresent(steps::add);
-        if (!coPrimary.wasStopped()) {
+        if (!coPrimary.wasStoppedByOperator()) {
             steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
         }
         return steps;
@@ -72,33 +72,34 @@ final class PromotionSteps {
      * Points the co-primary's channel back at the dead server, starting after the last transaction that the co-primary
      * got in the catch-up.
      */
-    private Step repointToFailed(Candidate coPrimary, CatchUp catchUp) {
+    private Step repointToFailedPrimary(Candidate coPrimary, CatchUp catchUp) {
         String channel = coPrimary.channel().name();
-        return catchUp.reached()
+        return catchUp.reachedProgress()
                 .filter(ReplicationProgress.BinlogPosition.class::isInstance)
-                .map(reached -> Step.ChangeSource.at(
+                .map(progress -> Step.ChangeSource.at(
                         coPrimary.key(),
                         channel,
-                        failed,
-                        new Position.Fixed(((ReplicationProgress.BinlogPosition) reached).coordinates())))
+                        failedPrimary,
+                        new Position.Fixed(((ReplicationProgress.BinlogPosition) progress).coordinates())))
                 .orElseGet(() -> Step.ChangeSource.byGtid(
                         coPrimary.key(),
                         channel,
-                        failed,
-                        coPrimary.positioning().orElseThrow()));
+                        failedPrimary,
+                        coPrimary.gtidPositioning().orElseThrow()));
     }
 
     private Optional<Step> semiSyncSettings(Candidate successor, List<Move> moves) {
         return PrimaryRole.withIntendedSemiSync(failure.failedMember())
-                .filter(old -> policy.promotion().isApplied())
-                .flatMap(old -> SemiSyncSettings.inherited(
-                        old.semiSync(), successor.instance().semiSync(), semiSyncReplicaCount(moves)))
+                .filter(oldPrimary -> policy.promotion().isApplied())
+                .flatMap(oldPrimary -> SemiSyncSettings.forNewPrimary(
+                        oldPrimary.semiSync(), successor.instance().semiSync(), semiSyncReplicaCount(moves)))
                 .map(settings -> new Step.Perform(successor.key(), new ServerAction.ConfigureSemiSync(settings)));
     }
 
     private Optional<Step> enableSemiSyncSource(Candidate successor, List<Move> moves) {
-        boolean isWanted = successor.instance().semiSync().priority() > 0 || inheritsSemiSyncSource(successor, moves);
-        return isWanted
+        boolean shouldEnable =
+                successor.instance().semiSync().priority() > 0 || inheritsSemiSyncSource(successor, moves);
+        return shouldEnable
                         && policy.promotion().isApplied()
                         && successor.instance().semiSync().isAvailable()
                 ? Optional.of(new Step.SetSemiSync(successor.key(), Step.SetSemiSync.Side.SOURCE, true))
@@ -111,27 +112,27 @@ final class PromotionSteps {
      * stays off if too few of the repointed replicas use semi-sync, because the first write would then hang.
      */
     private boolean inheritsSemiSyncSource(Candidate successor, List<Move> moves) {
-        SemiSync own = successor.instance().semiSync();
+        SemiSync successorSemiSync = successor.instance().semiSync();
         return PrimaryRole.withIntendedSemiSync(failure.failedMember())
-                        .filter(old -> old.semiSync().sourceEnabled())
+                        .filter(oldPrimary -> oldPrimary.semiSync().sourceEnabled())
                         .isPresent()
-                && !own.sourceEnabled()
-                && semiSyncReplicaCount(moves) >= Math.max(1, own.waitForReplicas());
+                && !successorSemiSync.sourceEnabled()
+                && semiSyncReplicaCount(moves) >= Math.max(1, successorSemiSync.waitForReplicas());
     }
 
     private static long semiSyncReplicaCount(List<Move> moves) {
         return moves.stream()
                 .map(Move::replica)
-                .filter(replica -> !replica.wasStopped())
+                .filter(replica -> !replica.wasStoppedByOperator())
                 .map(Candidate::instance)
                 .filter(replica -> replica.semiSync().replicaEnabled())
                 .count();
     }
 
     Plan makeWritable(InstanceKey successor) {
-        Step writable = new Step.SetReadOnly(successor, false, false, Step.STATEMENT_TIMEOUT);
+        Step makeWritableStep = new Step.SetReadOnly(successor, false, false, Step.STATEMENT_TIMEOUT);
         return policy.promotion().isApplied()
-                ? Plan.of(requiredStage("Make " + successor + " writable", successor, List.of(writable)))
+                ? Plan.of(requiredStage("Make " + successor + " writable", successor, List.of(makeWritableStep)))
                 : Plan.EMPTY;
     }
 
@@ -151,26 +152,26 @@ final class PromotionSteps {
             steps.add(new Step.ResetReplication(key, channel));
             semiSyncSettings(successor, moves).ifPresent(steps::add);
             enableSemiSyncSource(successor, moves).ifPresent(steps::add);
-        } else if (policy.promotion().isDetachedOtherwise()) {
-            steps.add(new Step.DetachSource(key, channel, failed));
+        } else if (policy.promotion().detachesIfNotApplied()) {
+            steps.add(new Step.DetachSource(key, channel, failedPrimary));
         }
         return steps;
     }
 
-    Plan repoint(Instance successor, List<Move> movable) {
-        List<ServerSteps> immediate = new ArrayList<>();
-        List<ServerSteps> postponed = new ArrayList<>();
-        for (Move move : movable) {
+    Plan repoint(Instance successor, List<Move> moves) {
+        List<ServerSteps> immediateSteps = new ArrayList<>();
+        List<ServerSteps> postponedSteps = new ArrayList<>();
+        for (Move move : moves) {
             boolean isPostponed =
                     policy.lostServers().isPostponed(move.replica().member());
-            (isPostponed ? postponed : immediate).add(repoint(move, successor));
+            (isPostponed ? postponedSteps : immediateSteps).add(repoint(move, successor));
         }
         List<Stage> stages = new ArrayList<>();
-        if (!immediate.isEmpty()) {
-            stages.add(new Stage("Repoint the other replicas to " + successor.key(), immediate));
+        if (!immediateSteps.isEmpty()) {
+            stages.add(new Stage("Repoint the other replicas to " + successor.key(), immediateSteps));
         }
-        if (!postponed.isEmpty()) {
-            stages.add(new Stage("Repoint the lagging or delayed replicas to " + successor.key(), postponed));
+        if (!postponedSteps.isEmpty()) {
+            stages.add(new Stage("Repoint the lagging or delayed replicas to " + successor.key(), postponedSteps));
         }
         return new Plan(stages);
     }
@@ -182,15 +183,15 @@ final class PromotionSteps {
         String channel = replica.channel().name();
         // Changing the source discards the relay logs, so a replica that cannot fetch their contents again applies them
         // first.
-        List<Step> steps =
-                new ArrayList<>(move.appliesFirst() ? new CatchUpSteps(policy).applyRelayLogs(replica) : List.of());
+        List<Step> steps = new ArrayList<>(
+                move.appliesRelayLogsFirst() ? new CatchUpSteps(policy).relayLogApplySteps(replica) : List.of());
         steps.add(new Step.StopReplication(key, channel, Step.Threads.BOTH));
         if (move.positioningMethod() == PositioningMethod.PSEUDO_GTID) {
             steps.add(new Step.ReadPositions(key));
         }
         steps.addAll(move.positioningMethod().changeSourceSteps(replica, source, policy));
-        if (!replica.wasStopped()) {
-            steps.add(Step.StartReplication.guardingAgainstHang(key, channel));
+        if (!replica.wasStoppedByOperator()) {
+            steps.add(Step.StartReplication.withShortNetTimeout(key, channel));
             steps.add(
                     new Step.AwaitReplicating(key, channel, policy.lostServers().repointTimeout()));
         }
@@ -203,7 +204,7 @@ final class PromotionSteps {
      * acknowledgement are released last, when no client is left to see them succeed.
      */
     Plan fencing() {
-        return fencing(failed);
+        return fencing(failedPrimary);
     }
 
     /** As {@link #fencing()}, for any server that may be writable. */
@@ -217,7 +218,7 @@ final class PromotionSteps {
         failure.topology()
                 .member(server)
                 .flatMap(Member::instance)
-                .filter(old -> policy.promotion().movesEvents())
+                .filter(oldPrimary -> policy.promotion().movesScheduledEvents())
                 .flatMap(EventHandover::fenceStep)
                 .ifPresent(steps::add);
         return Plan.of(Stage.of("Try to fence " + server, new ServerSteps(server, FailurePolicy.REPORT_ONLY, steps)));
@@ -240,7 +241,7 @@ final class PromotionSteps {
     }
 
     Plan setReturnedPrimaryReadOnly() {
-        return setReadOnly(FENCING_TIMEOUT, isSemiSyncSource(failed));
+        return setReadOnly(FENCING_TIMEOUT, isSemiSyncSource(failedPrimary));
     }
 
     /**
@@ -253,11 +254,11 @@ final class PromotionSteps {
 
     private Plan setReadOnly(Duration timeout, boolean isForced) {
         return Plan.of(Stage.of(
-                "Try to set " + failed + " read-only",
+                "Try to set " + failedPrimary + " read-only",
                 ServerSteps.of(
-                        failed,
+                        failedPrimary,
                         FailurePolicy.REPORT_ONLY,
-                        new Step.SetReadOnly(failed, true, true, timeout, isForced))));
+                        new Step.SetReadOnly(failedPrimary, true, true, timeout, isForced))));
     }
 
     /**
@@ -266,45 +267,47 @@ final class PromotionSteps {
      */
     Plan enableOfflineMode() {
         return Plan.of(Stage.of(
-                "Enable offline_mode on " + failed,
+                "Enable offline_mode on " + failedPrimary,
                 ServerSteps.of(
-                        failed,
+                        failedPrimary,
                         FailurePolicy.REPORT_ONLY,
-                        new Step.Perform(failed, new ServerAction.SetOfflineMode(true)))));
+                        new Step.Perform(failedPrimary, new ServerAction.SetOfflineMode(true)))));
     }
 
     /** Undoes {@link #setReadOnly()} and {@link #enableOfflineMode}. Each part runs even if the other fails. */
     Plan restoreWrites(boolean wasOfflineModeEnabled) {
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of(
-                "Make " + failed + " writable again",
+                "Make " + failedPrimary + " writable again",
                 ServerSteps.of(
-                        failed,
+                        failedPrimary,
                         FailurePolicy.REPORT_ONLY,
-                        new Step.SetReadOnly(failed, false, false, FENCING_TIMEOUT))));
+                        new Step.SetReadOnly(failedPrimary, false, false, FENCING_TIMEOUT))));
         if (wasOfflineModeEnabled) {
             stages.add(Stage.of(
-                    "Disable offline_mode on " + failed,
+                    "Disable offline_mode on " + failedPrimary,
                     ServerSteps.of(
-                            failed,
+                            failedPrimary,
                             FailurePolicy.REPORT_ONLY,
-                            new Step.Perform(failed, new ServerAction.SetOfflineMode(false)))));
+                            new Step.Perform(failedPrimary, new ServerAction.SetOfflineMode(false)))));
         }
         return new Plan(stages);
     }
 
     Plan detach(List<Member> replicas) {
-        List<ServerSteps> servers = new ArrayList<>();
+        List<ServerSteps> serverSteps = new ArrayList<>();
         for (Member replica : replicas) {
             replica.instance()
                     .flatMap(i -> i.channel())
                     .map(ReplicationChannel::name)
-                    .ifPresent(channel -> servers.add(ServerSteps.of(
+                    .ifPresent(channel -> serverSteps.add(ServerSteps.of(
                             replica.key(),
                             FailurePolicy.REPORT_ONLY,
                             new Step.StopReplication(replica.key(), channel, Step.Threads.BOTH),
-                            new Step.DetachSource(replica.key(), channel, failed))));
+                            new Step.DetachSource(replica.key(), channel, failedPrimary))));
         }
-        return servers.isEmpty() ? Plan.EMPTY : Plan.of(new Stage("Detach lost replicas from " + failed, servers));
+        return serverSteps.isEmpty()
+                ? Plan.EMPTY
+                : Plan.of(new Stage("Detach lost replicas from " + failedPrimary, serverSteps));
     }
 }

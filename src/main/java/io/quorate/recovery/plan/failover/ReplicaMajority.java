@@ -25,8 +25,10 @@ record ReplicaMajority(ServerVersion version, int formatRank) {
      * @param candidates the replicas that may be promoted
      */
     static ReplicaMajority of(List<Instance> replicas, List<Instance> candidates) {
-        ReplicaMajority ofAll = of(replicas);
-        return candidates.isEmpty() || candidates.stream().anyMatch(ofAll::isCompatibleWith) ? ofAll : of(candidates);
+        ReplicaMajority overallMajority = of(replicas);
+        return candidates.isEmpty() || candidates.stream().anyMatch(overallMajority::isCompatibleWith)
+                ? overallMajority
+                : of(candidates);
     }
 
     private boolean isCompatibleWith(Instance candidate) {

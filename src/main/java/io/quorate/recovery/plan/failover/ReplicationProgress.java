@@ -44,7 +44,7 @@ sealed interface ReplicationProgress {
 
         @Override
         public long amountBeyond(ReplicationProgress other) {
-            return other instanceof Transactions that ? set.countBeyond(that.set) : 0;
+            return other instanceof Transactions that ? set.countNotIn(that.set) : 0;
         }
 
         @Override
@@ -91,7 +91,7 @@ sealed interface ReplicationProgress {
             }
             long files = coordinates.file().equals(that.coordinates.file())
                     ? 0
-                    : Math.max(1, coordinates.number() - that.coordinates.number());
+                    : Math.max(1, coordinates.fileNumber() - that.coordinates.fileNumber());
             return files * FILE_WEIGHT + coordinates.position() - that.coordinates.position();
         }
 

@@ -22,12 +22,12 @@ final class RepointPlan {
     /**
      * The server to which the replicas are repointed.
      *
-     * @param reached the failed primary's transactions that this server has; empty if unknown
-     * @param isLogEndShared whether a replica with the same progress can start where this server's binary log ended
+     * @param progress the failed primary's transactions that this server has; empty if unknown
+     * @param canStartAtBinlogEnd whether a replica with the same progress can start where this server's binary log ended
      *     before it took writes. That requires this server to have executed all of {@code progress}, and its log to hold
      *     nothing that such a replica lacks
      */
-    record NewPrimary(Instance instance, Optional<ReplicationProgress> reached, boolean isLogEndShared) {
+    record NewPrimary(Instance instance, Optional<ReplicationProgress> progress, boolean canStartAtBinlogEnd) {
 
         InstanceKey key() {
             return instance.key();
@@ -37,55 +37,55 @@ final class RepointPlan {
     /**
      * One replica to repoint.
      *
-     * @param appliesFirst whether the replica must apply its relay logs first, because changing the source discards
+     * @param appliesRelayLogsFirst whether the replica must apply its relay logs first, because changing the source discards
      *     them. True if it cannot fetch all those transactions again, or starts at the end of the new primary's binary
      *     log
      */
-    record Move(Candidate replica, PositioningMethod positioningMethod, boolean appliesFirst) {}
+    record Move(Candidate replica, PositioningMethod positioningMethod, boolean appliesRelayLogsFirst) {}
 
     private final NewPrimary newPrimary;
     private final RecoveryPolicy policy;
-    private final List<Move> movable = new ArrayList<>();
-    private final SortedMap<InstanceKey, String> lost;
+    private final List<Move> moves = new ArrayList<>();
+    private final SortedMap<InstanceKey, String> lostReplicas;
 
     /**
      * Classifies the replicas.
      *
-     * @param unmeasured replicas that could not be measured, each with the reason
+     * @param unmeasuredReplicas replicas that could not be measured, each with the reason
      */
     RepointPlan(
             NewPrimary newPrimary,
             Collection<Candidate> replicas,
-            Map<InstanceKey, String> unmeasured,
+            Map<InstanceKey, String> unmeasuredReplicas,
             RecoveryPolicy policy) {
         this.newPrimary = newPrimary;
         this.policy = policy;
-        this.lost = new TreeMap<>(unmeasured);
+        this.lostReplicas = new TreeMap<>(unmeasuredReplicas);
         replicas.stream()
                 .filter(replica -> !replica.key().equals(newPrimary.key()))
-                .forEach(this::add);
-        lost.remove(newPrimary.key());
+                .forEach(this::classifyReplica);
+        lostReplicas.remove(newPrimary.key());
     }
 
-    List<Move> movable() {
-        return movable;
+    List<Move> moves() {
+        return moves;
     }
 
-    SortedMap<InstanceKey, String> lost() {
-        return lost;
+    SortedMap<InstanceKey, String> lostReplicas() {
+        return lostReplicas;
     }
 
     /** Whether the replica is lost and holds transactions of the failed primary that the new primary lacks. */
     boolean isAhead(Candidate replica) {
-        return lost.containsKey(replica.key())
-                && replica.isProgressClean()
+        return lostReplicas.containsKey(replica.key())
+                && replica.isProgressFreeOfErrant()
                 && describeExtraTransactions(replica).isPresent();
     }
 
-    private void add(Candidate replica) {
+    private void classifyReplica(Candidate replica) {
         List<String> reasons = policy.compatibility().incompatibilities(replica.instance(), newPrimary.instance());
         if (!reasons.isEmpty()) {
-            lost.put(replica.key(), String.join("; ", reasons));
+            lostReplicas.put(replica.key(), String.join("; ", reasons));
         } else if (replica.binlogOwner().isPresent()) {
             addByCoordinates(replica);
         } else {
@@ -94,20 +94,20 @@ final class RepointPlan {
     }
 
     private void addByGtid(Candidate replica) {
-        if (replica.positioning().isEmpty() || newPrimary.reached().isEmpty()) {
-            lost.put(replica.key(), "it cannot be repointed without GTIDs");
+        if (replica.gtidPositioning().isEmpty() || newPrimary.progress().isEmpty()) {
+            lostReplicas.put(replica.key(), "it cannot be repointed without GTIDs");
             return;
         }
-        Optional<String> surplus = describeExtraTransactions(replica);
-        Optional<String> gap = reasonCannotCatchUp(replica, replica.executed());
-        boolean isGapReceived = gap.isPresent()
-                && replica.canApply()
+        Optional<String> extraTransactions = describeExtraTransactions(replica);
+        Optional<String> catchUpProblem = reasonCannotCatchUp(replica, replica.executed());
+        boolean isGapInRelayLogs = catchUpProblem.isPresent()
+                && replica.canApplyRelayLogs()
                 && reasonCannotCatchUp(replica, replica.receivedGtids()).isEmpty();
-        classify(
+        addMoveOrMarkLost(
                 replica,
                 PositioningMethod.GTID,
-                surplus.or(() -> isGapReceived ? Optional.empty() : gap),
-                isGapReceived);
+                extraTransactions.or(() -> isGapInRelayLogs ? Optional.empty() : catchUpProblem),
+                isGapInRelayLogs);
     }
 
     /**
@@ -115,9 +115,9 @@ final class RepointPlan {
      * that the replica needs, or the GTIDs are unknown. Empty if the replica can catch up.
      */
     private Optional<String> reasonCannotCatchUp(Candidate replica, Optional<GtidSet> gtids) {
-        return gtids.map(set -> PurgedGtidCheck.check(
+        return gtids.map(gtidSet -> PurgedGtidCheck.check(
                         replica.key(),
-                        set,
+                        gtidSet,
                         newPrimary.key(),
                         newPrimary.instance().gtid().purged()))
                 .orElseGet(() -> Optional.of("its executed position is unknown"));
@@ -127,9 +127,9 @@ final class RepointPlan {
      * Describes what the replica has and the new primary cannot get; empty if there is nothing, or if that is unknown.
      */
     private Optional<String> describeExtraTransactions(Candidate replica) {
-        Optional<ReplicationProgress> own = replica.progress();
-        return own.flatMap(replicaProgress -> newPrimary
-                .reached()
+        Optional<ReplicationProgress> progress = replica.progress();
+        return progress.flatMap(replicaProgress -> newPrimary
+                .progress()
                 .filter(primaryProgress -> replicaProgress.amountBeyond(primaryProgress) > 0)
                 .map(primaryProgress -> "it has "
                         + replicaProgress.describeAmount(replicaProgress.amountBeyond(primaryProgress)) + " that "
@@ -142,18 +142,23 @@ final class RepointPlan {
      * executed position and needs no such wait.
      */
     private void addByCoordinates(Candidate replica) {
-        boolean isEqual = newPrimary.isLogEndShared() && replica.received().equals(newPrimary.reached());
-        boolean hasPseudoGtid =
-                policy.otherFailures().moves().pseudoGtidSettings().pattern().isConfigured();
+        boolean hasSameProgress =
+                newPrimary.canStartAtBinlogEnd() && replica.receivedProgress().equals(newPrimary.progress());
+        boolean hasPseudoGtid = policy.otherFailures()
+                .operationPolicy()
+                .pseudoGtidSettings()
+                .pattern()
+                .isConfigured();
         if (replica.instance().isBinlogServer()) {
-            lost.put(
+            lostReplicas.put(
                     replica.key(),
                     "it is a binlog server that holds the binary log of "
                             + replica.channel().source());
-        } else if (isEqual && (replica.isApplied() || (!hasPseudoGtid && replica.canApply()))) {
-            classify(replica, PositioningMethod.LOG_END, Optional.empty(), true);
+        } else if (hasSameProgress
+                && (replica.areRelayLogsApplied() || (!hasPseudoGtid && replica.canApplyRelayLogs()))) {
+            addMoveOrMarkLost(replica, PositioningMethod.LOG_END, Optional.empty(), true);
         } else {
-            classify(
+            addMoveOrMarkLost(
                     replica,
                     PositioningMethod.PSEUDO_GTID,
                     describeExtraTransactions(replica)
@@ -163,15 +168,19 @@ final class RepointPlan {
     }
 
     private Optional<String> describeUnmappedPosition(Candidate replica) {
-        String position = replica.received().map(ReplicationProgress::toString).orElse("an unknown position");
+        String position =
+                replica.receivedProgress().map(ReplicationProgress::toString).orElse("an unknown position");
         return Optional.of("it is at " + position + ", which cannot be mapped to the binary log of " + newPrimary.key()
                 + " without GTIDs or Pseudo-GTID (AutoPseudoGTID)");
     }
 
-    private void classify(
-            Candidate replica, PositioningMethod positioningMethod, Optional<String> reason, boolean appliesFirst) {
+    private void addMoveOrMarkLost(
+            Candidate replica,
+            PositioningMethod positioningMethod,
+            Optional<String> reason,
+            boolean appliesRelayLogsFirst) {
         reason.ifPresentOrElse(
-                cause -> lost.put(replica.key(), cause),
-                () -> movable.add(new Move(replica, positioningMethod, appliesFirst)));
+                cause -> lostReplicas.put(replica.key(), cause),
+                () -> moves.add(new Move(replica, positioningMethod, appliesRelayLogsFirst)));
     }
 }

@@ -19,13 +19,16 @@ import java.util.stream.Collectors;
  * commits. An acknowledgement only means that a commit is in the replica's relay log, which a restart can discard.
  * Commits from before that probe need no such check, because {@link UnreceivedTransactions} finds them by GTID.
  *
- * @param keys the restarted replicas that may have acknowledged commits
+ * @param replicaKeys the restarted replicas that may have acknowledged commits
  * @param mayHaveLostCommits whether the restarted and the unreachable replicas together could have given all
  *     acknowledgements for a commit
- * @param areOnlyHolders whether no other semi-sync replica is reachable
+ * @param areOnlyReachableSemiSyncReplicas whether no other semi-sync replica is reachable
  */
 public record RestartedReplicas(
-        InstanceKey primary, List<InstanceKey> keys, boolean mayHaveLostCommits, boolean areOnlyHolders) {
+        InstanceKey primary,
+        List<InstanceKey> replicaKeys,
+        boolean mayHaveLostCommits,
+        boolean areOnlyReachableSemiSyncReplicas) {
 
     /**
      * The possible error of a start time computed from the uptime. The server and the probe both round the uptime to
@@ -34,7 +37,7 @@ public record RestartedReplicas(
     private static final Duration UPTIME_ERROR = Duration.ofSeconds(2);
 
     public RestartedReplicas {
-        keys = List.copyOf(keys);
+        replicaKeys = List.copyOf(replicaKeys);
     }
 
     /**
@@ -42,60 +45,66 @@ public record RestartedReplicas(
      * because all its commits are then known.
      */
     public static RestartedReplicas of(PrimaryFailure failure) {
-        return failure.written().isPresent() ? none(failure.failed()) : of(failure.topology(), failure.failed());
+        return failure.finalWrites().isPresent() ? none(failure.failed()) : of(failure.topology(), failure.failed());
     }
 
     public static RestartedReplicas of(Topology topology, InstanceKey primary) {
-        Optional<Observation> last = topology.member(primary).map(Member::observation);
-        SemiSync source =
-                last.flatMap(Observation::instance).map(Instance::semiSync).orElse(SemiSync.NONE);
-        Optional<Instant> probed = last.flatMap(Observation::lastSeen);
-        if (!source.sourceEnabled() || !source.sourceActive() || probed.isEmpty()) {
+        Optional<Observation> primaryObservation = topology.member(primary).map(Member::observation);
+        SemiSync primarySemiSync = primaryObservation
+                .flatMap(Observation::instance)
+                .map(Instance::semiSync)
+                .orElse(SemiSync.NONE);
+        Optional<Instant> primaryProbedAt = primaryObservation.flatMap(Observation::lastSeen);
+        if (!primarySemiSync.sourceEnabled() || !primarySemiSync.sourceActive() || primaryProbedAt.isEmpty()) {
             return none(primary);
         }
         List<Member> replicas = topology.replicasOf(primary);
-        Predicate<Member> restarted = replica -> mayHaveLostRelayLogs(replica, probed.get());
+        Predicate<Member> isRestarted = replica -> mayHaveLostRelayLogs(replica, primaryProbedAt.get());
         // A restart also resets semi-sync settings that were made only at run time. So if the primary had more
         // semi-sync clients than are known now, any restarted replica may have been one of them.
-        boolean hasUnknownClients = source.sourceClients()
-                > replicas.stream().filter(RestartedReplicas::acknowledges).count();
-        List<InstanceKey> keys = replicas.stream()
-                .filter(restarted)
-                .filter(replica -> hasUnknownClients || acknowledges(replica))
+        boolean hasUnknownClients = primarySemiSync.sourceClients()
+                > replicas.stream().filter(RestartedReplicas::isSemiSyncReplica).count();
+        List<InstanceKey> replicaKeys = replicas.stream()
+                .filter(isRestarted)
+                .filter(replica -> hasUnknownClients || isSemiSyncReplica(replica))
                 .map(Member::key)
                 .toList();
-        List<Member> others = replicas.stream()
-                .filter(restarted.negate().and(RestartedReplicas::acknowledges))
+        List<Member> otherSemiSyncReplicas = replicas.stream()
+                .filter(isRestarted.negate().and(RestartedReplicas::isSemiSyncReplica))
                 .toList();
-        long reachable = others.stream().filter(Member::isLastCheckValid).count();
-        long unreachable = others.size() - reachable;
+        long reachableCount =
+                otherSemiSyncReplicas.stream().filter(Member::isLastCheckValid).count();
+        long unreachableCount = otherSemiSyncReplicas.size() - reachableCount;
         return new RestartedReplicas(
                 primary,
-                keys,
-                !keys.isEmpty() && keys.size() + unreachable >= source.waitForReplicas(),
-                reachable == 0);
+                replicaKeys,
+                !replicaKeys.isEmpty() && replicaKeys.size() + unreachableCount >= primarySemiSync.waitForReplicas(),
+                reachableCount == 0);
     }
 
     private static RestartedReplicas none(InstanceKey primary) {
         return new RestartedReplicas(primary, List.of(), false, false);
     }
 
-    private static boolean acknowledges(Member replica) {
+    private static boolean isSemiSyncReplica(Member replica) {
         return replica.instance()
                 .map(Instance::semiSync)
                 .filter(semiSync -> semiSync.replicaEnabled() || semiSync.replicaActive())
                 .isPresent();
     }
 
-    private static boolean mayHaveLostRelayLogs(Member replica, Instant since) {
+    private static boolean mayHaveLostRelayLogs(Member replica, Instant primaryProbedAt) {
         Observation observation = replica.observation();
         return replica.instance()
                 .filter(instance -> !instance.isBinlogServer() && !ApplierSettings.hasDurableRelayLogs(instance))
                 .flatMap(instance -> observation
                         .lastSeen()
-                        .map(began -> began.plus(observation.latency()).minus(instance.uptime()))
-                        .filter(started -> started.isAfter(
-                                hasReconnected(instance) ? since.plus(UPTIME_ERROR) : since.minus(UPTIME_ERROR))))
+                        .map(probeStartedAt ->
+                                probeStartedAt.plus(observation.latency()).minus(instance.uptime()))
+                        .filter(serverStartedAt -> serverStartedAt.isAfter(
+                                hasReconnected(instance)
+                                        ? primaryProbedAt.plus(UPTIME_ERROR)
+                                        : primaryProbedAt.minus(UPTIME_ERROR))))
                 .isPresent();
     }
 
@@ -107,7 +116,7 @@ public record RestartedReplicas(
     private static boolean hasReconnected(Instance replica) {
         return replica.channel()
                 .filter(channel ->
-                        !replica.hindrances().channelsNeverConnected().contains(channel.name()))
+                        !replica.impairments().channelsNeverConnected().contains(channel.name()))
                 .isPresent();
     }
 
@@ -116,7 +125,7 @@ public record RestartedReplicas(
      * only reachable servers that could have had the last commits.
      */
     public List<String> failures() {
-        return mayHaveLostCommits && areOnlyHolders ? List.of(describe()) : List.of();
+        return mayHaveLostCommits && areOnlyReachableSemiSyncReplicas ? List.of(describe()) : List.of();
     }
 
     /**
@@ -124,12 +133,12 @@ public record RestartedReplicas(
      * probably received the same commits.
      */
     public List<String> warnings() {
-        return mayHaveLostCommits && !areOnlyHolders ? List.of(describe()) : List.of();
+        return mayHaveLostCommits && !areOnlyReachableSemiSyncReplicas ? List.of(describe()) : List.of();
     }
 
     private String describe() {
         return "acknowledged commits may be lost: "
-                + keys.stream().map(InstanceKey::toString).collect(Collectors.joining(", "))
+                + replicaKeys.stream().map(InstanceKey::toString).collect(Collectors.joining(", "))
                 + " restarted after the last probe of " + primary
                 + ", and a restart can discard relay logs that are not applied yet. Compare the binary log of "
                 + primary + " with the new primary before you rejoin or rebuild " + primary;

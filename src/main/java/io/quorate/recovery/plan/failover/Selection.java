@@ -57,27 +57,28 @@ final class Selection {
      * eligible.
      */
     Candidate mostAdvanced() {
-        return winnerAmong(withMinimum(eligible(), candidateSet::missing)).candidate();
+        return winnerAmong(withMinimum(eligible(), candidateSet::missingAmount)).candidate();
     }
 
     /** Minimizes lost transactions first, then drawbacks, and only then applies preferences. */
     private Winner winnerAmong(List<Candidate> candidates) {
-        List<Candidate> pool =
-                withMinimum(withMinimum(candidates, c -> catchUp(c).unobtainable()), eligibility::penalty);
-        Candidate first = pool.get(0);
-        if (failure.designated().isPresent()) {
+        List<Candidate> bestCandidates =
+                withMinimum(withMinimum(candidates, c -> catchUp(c).unobtainableAmount()), eligibility::penalty);
+        Candidate topRanked = bestCandidates.get(0);
+        if (failure.designatedSuccessor().isPresent()) {
             return winner(
-                    first, failure.isDesignatedByRule() ? "it is the other co-primary" : "an operator requested it");
+                    topRanked,
+                    failure.isDesignatedByRule() ? "it is the other co-primary" : "an operator requested it");
         }
         List<Candidate> alternatives =
-                pool.stream().filter(c -> canTakeOver(c, first)).toList();
+                bestCandidates.stream().filter(c -> canTakeOver(c, topRanked)).toList();
         Optional<PreferredCandidate.Choice> preferred =
-                new PreferredCandidate(first, failedLocation(), alternatives).choose();
+                new PreferredCandidate(topRanked, failedLocation(), alternatives).choose();
         return preferred
                 .map(choice -> winner(choice.candidate(), choice.reason()))
                 .orElseGet(() -> winner(
-                        first,
-                        withMinimum(candidates, candidateSet::missing).contains(first)
+                        topRanked,
+                        withMinimum(candidates, candidateSet::missingAmount).contains(topRanked)
                                 ? "it is the most advanced replica that may be promoted"
                                 : "it ranks first among the replicas that can catch up"));
     }
@@ -93,11 +94,11 @@ final class Selection {
                 .toList();
     }
 
-    private boolean canTakeOver(Candidate alternative, Candidate first) {
-        return (alternative.positioning().isPresent()
+    private boolean canTakeOver(Candidate alternative, Candidate topRanked) {
+        return (alternative.gtidPositioning().isPresent()
                         || alternative.binlogOwner().isPresent())
-                && policy.compatibility().canReplicateFrom(alternative.instance(), first.instance())
-                && policy.compatibility().canReplicateFrom(first.instance(), alternative.instance());
+                && policy.compatibility().canReplicateFrom(alternative.instance(), topRanked.instance())
+                && policy.compatibility().canReplicateFrom(topRanked.instance(), alternative.instance());
     }
 
     private CatchUp catchUp(Candidate candidate) {
@@ -105,47 +106,51 @@ final class Selection {
     }
 
     private ServerLocation failedLocation() {
-        return failure.failedMember().place();
+        return failure.failedMember().location();
     }
 
     /** The replicas that hold transactions which the winner cannot get. */
-    List<Candidate> holders(Winner winner) {
-        return winner.catchUp().unobtainable() == 0
+    List<Candidate> replicasAhead(Winner winner) {
+        return winner.catchUp().unobtainableAmount() == 0
                 ? List.of()
                 : ranked.stream()
-                        .filter(other ->
-                                other.isProgressClean() && !winner.catchUp().covers(other))
+                        .filter(other -> other.isProgressFreeOfErrant()
+                                && !winner.catchUp().covers(other))
                         .toList();
     }
 
     /** One sentence for each replica that holds transactions which the winner cannot get. */
-    List<String> lossNotes(Winner winner) {
-        return holders(winner).stream()
-                .map(holder -> lossNote(holder, winner.catchUp()))
+    List<String> lossDescriptions(Winner winner) {
+        return replicasAhead(winner).stream()
+                .map(replicaAhead -> describeLoss(replicaAhead, winner.catchUp()))
                 .toList();
     }
 
     /** Whether these replicas alone can give all the semi-sync acknowledgements that a commit needs. */
-    boolean canAcknowledge(List<Candidate> replicas) {
-        SemiSync source =
+    boolean canAcknowledgeCommit(List<Candidate> replicas) {
+        SemiSync primarySemiSync =
                 failure.failedMember().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
-        long acknowledging = replicas.stream()
+        long semiSyncReplicaCount = replicas.stream()
                 .filter(replica -> replica.instance().semiSync().replicaEnabled())
                 .count();
-        return source.sourceEnabled() && acknowledging >= Math.max(1, source.waitForReplicas());
+        return primarySemiSync.sourceEnabled()
+                && semiSyncReplicaCount >= Math.max(1, primarySemiSync.waitForReplicas());
     }
 
     /**
      * Describes the transactions that remain only on the given replica, and lists them so that an operator can rescue
      * them.
      */
-    private String lossNote(Candidate holder, CatchUp catchUp) {
-        Optional<ReplicationProgress> held = holder.progress();
-        Optional<ReplicationProgress> reached = catchUp.reached();
-        long amount = held.flatMap(p -> reached.map(p::amountBeyond)).orElse(0L);
-        String names = amount == 0 ? "" : ": " + held.orElseThrow().describeBeyond(reached.orElseThrow());
-        return candidateSet.describeAmount(amount) + " that " + holder.key()
-                + " received cannot be copied from it and will stay only there" + names;
+    private String describeLoss(Candidate replicaAhead, CatchUp catchUp) {
+        Optional<ReplicationProgress> replicaProgress = replicaAhead.progress();
+        Optional<ReplicationProgress> successorProgress = catchUp.reachedProgress();
+        long amount = replicaProgress
+                .flatMap(p -> successorProgress.map(p::amountBeyond))
+                .orElse(0L);
+        String transactionList =
+                amount == 0 ? "" : ": " + replicaProgress.orElseThrow().describeBeyond(successorProgress.orElseThrow());
+        return candidateSet.describeAmount(amount) + " that " + replicaAhead.key()
+                + " received cannot be copied from it and will stay only there" + transactionList;
     }
 
     /** One verdict per candidate, the winner first. */
@@ -169,16 +174,16 @@ final class Selection {
     private List<String> reasonsFor(Winner winner) {
         List<String> reasons = new ArrayList<>();
         reasons.add(winner.reason());
-        long missing = candidateSet.missing(winner.candidate());
+        long missingAmount = candidateSet.missingAmount(winner.candidate());
         if (!winner.catchUp().donors().isEmpty()) {
             List<String> donors = winner.catchUp().donors().stream()
                     .map(d -> d.key().toString())
                     .toList();
-            reasons.add("it first gets " + candidateSet.describeAmount(missing) + " from "
+            reasons.add("it first gets " + candidateSet.describeAmount(missingAmount) + " from "
                     + String.join(", then ", donors));
         }
         winner.catchUp().donors().stream()
-                .filter(Candidate::hasErrant)
+                .filter(Candidate::hasErrantTransactions)
                 .forEach(donor -> reasons.add("this also copies the errant transactions of " + donor.key() + ": "
                         + donor.errant().orElseThrow().toLine()));
         eligibility.reasonsAgainst(winner.candidate().key()).forEach(r -> reasons.add("although " + r));
@@ -190,15 +195,15 @@ final class Selection {
         if (!objections.isEmpty()) {
             return objections;
         }
-        if (catchUp(other).unobtainable() > winner.catchUp().unobtainable()) {
+        if (catchUp(other).unobtainableAmount() > winner.catchUp().unobtainableAmount()) {
             return List.of("promoting it would leave "
-                    + candidateSet.describeAmount(catchUp(other).unobtainable()) + " behind");
+                    + candidateSet.describeAmount(catchUp(other).unobtainableAmount()) + " behind");
         }
-        String name = winner.candidate().key().toString();
-        long gap = candidateSet.missing(other) - candidateSet.missing(winner.candidate());
+        String winnerName = winner.candidate().key().toString();
+        long amountBehind = candidateSet.missingAmount(other) - candidateSet.missingAmount(winner.candidate());
         return List.of(
-                gap > 0
-                        ? "it has received " + candidateSet.describeAmount(gap) + " fewer than " + name
-                        : name + " ranks higher: " + winner.reason());
+                amountBehind > 0
+                        ? "it has received " + candidateSet.describeAmount(amountBehind) + " fewer than " + winnerName
+                        : winnerName + " ranks higher: " + winner.reason());
     }
 }

@@ -27,18 +27,18 @@ public final class SemiSyncRelease {
      * Disables the source side of semi-sync on each waiting replica. Skips a replica that has enough semi-sync replicas
      * of its own, because its wait will end.
      */
-    public static Plan plan(Topology topology, Map<InstanceKey, Blockage> blocked) {
-        List<ServerSteps> servers = topology.members().stream()
-                .filter(member -> blocked.get(member.key()) == Blockage.SEMI_SYNC_WAIT)
+    public static Plan plan(Topology topology, Map<InstanceKey, Blockage> blockages) {
+        List<ServerSteps> serverSteps = topology.members().stream()
+                .filter(member -> blockages.get(member.key()) == Blockage.SEMI_SYNC_WAIT)
                 .filter(member -> hasTooFewSemiSyncReplicas(member))
                 .map(member -> ServerSteps.of(
                         member.key(),
                         ServerSteps.FailurePolicy.REPORT_ONLY,
                         new Step.SetSemiSync(member.key(), Step.SetSemiSync.Side.SOURCE, false)))
                 .toList();
-        return servers.isEmpty()
+        return serverSteps.isEmpty()
                 ? Plan.EMPTY
-                : Plan.of(new Stage("Disable the source side of semi-sync on waiting replicas", servers));
+                : Plan.of(new Stage("Disable the source side of semi-sync on waiting replicas", serverSteps));
     }
 
     private static boolean hasTooFewSemiSyncReplicas(Member replica) {
@@ -52,37 +52,40 @@ public final class SemiSyncRelease {
      * A copy of the failure that shows the source side of semi-sync as off on the released replicas. The planner then
      * knows to enable it again on the server that it promotes.
      */
-    public static PrimaryFailure after(PrimaryFailure failure, Collection<InstanceKey> released) {
-        Topology before = failure.topology();
+    public static PrimaryFailure withSourceSideDisabled(
+            PrimaryFailure failure, Collection<InstanceKey> releasedReplicas) {
+        Topology topology = failure.topology();
         return failure.withTopology(Topology.of(
-                before.name(),
-                before.members().stream()
-                        .map(member -> released.contains(member.key()) ? disabled(member) : member.observation())
+                topology.name(),
+                topology.members().stream()
+                        .map(member -> releasedReplicas.contains(member.key())
+                                ? observationWithSourceSideDisabled(member)
+                                : member.observation())
                         .toList(),
-                key -> before.member(key).map(Member::annotations).orElse(Annotations.NONE)));
+                key -> topology.member(key).map(Member::annotations).orElse(Annotations.NONE)));
     }
 
-    private static Observation disabled(Member replica) {
+    private static Observation observationWithSourceSideDisabled(Member replica) {
         Observation observation = replica.observation();
         return observation
                 .instance()
-                .map(server -> observation.withInstance(server.withSemiSync(sourceOff(server.semiSync()))))
+                .map(server -> observation.withInstance(server.withSemiSync(disableSourceSide(server.semiSync()))))
                 .orElse(observation);
     }
 
-    private static SemiSync sourceOff(SemiSync before) {
+    private static SemiSync disableSourceSide(SemiSync semiSync) {
         return new SemiSync(
-                before.isAvailable(),
+                semiSync.isAvailable(),
                 false,
                 false,
-                before.sourceTimeout(),
-                before.waitForReplicas(),
-                before.waitsAlone(),
-                before.sourceClients(),
+                semiSync.sourceTimeout(),
+                semiSync.waitForReplicas(),
+                semiSync.waitsWithoutReplicas(),
+                semiSync.sourceClients(),
                 0,
-                before.replicaEnabled(),
-                before.replicaActive(),
-                before.priority(),
-                before.isLossless());
+                semiSync.replicaEnabled(),
+                semiSync.replicaActive(),
+                semiSync.priority(),
+                semiSync.isLossless());
     }
 }

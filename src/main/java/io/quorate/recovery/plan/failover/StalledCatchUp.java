@@ -22,36 +22,36 @@ public record StalledCatchUp(DeadPrimaryPlanner planner, PrimaryFailure failure,
      * Returns a measurement in which the candidate is marked as stalled, if the planner then chooses a better
      * candidate. Returns empty if the recovery has to keep waiting.
      *
-     * @param current the replicas' fresh positions, including what blocks each replica
-     * @param state describes the stalled candidate's replication threads
+     * @param currentMeasurement the replicas' fresh positions, including what blocks each replica
+     * @param threadState describes the stalled candidate's replication threads
      */
-    public Optional<Measurement> alternative(Measurement current, String state) {
-        Map<InstanceKey, String> all = new HashMap<>(current.stalled());
-        all.put(plan.successor(), state);
-        Measurement withoutAnyStalled = current.withStalled(all);
-        if (decide(withoutAnyStalled).isPresent()) {
-            return Optional.of(withoutAnyStalled);
+    public Optional<Measurement> measurementForAlternative(Measurement currentMeasurement, String threadState) {
+        Map<InstanceKey, String> stalledCandidates = new HashMap<>(currentMeasurement.stalledCandidates());
+        stalledCandidates.put(plan.successor(), threadState);
+        Measurement withAllStallsMarked = currentMeasurement.withStalled(stalledCandidates);
+        if (acceptableAlternativePlan(withAllStallsMarked).isPresent()) {
+            return Optional.of(withAllStallsMarked);
         }
         // Also consider the candidates that stalled earlier, but accept one only if it has caught up in the meantime.
-        Measurement withoutThisOne = current.withStalled(Map.of(plan.successor(), state));
-        return decide(withoutThisOne)
-                .filter(other -> other.firstWait().isEmpty())
-                .map(other -> withoutThisOne);
+        Measurement withCurrentStallMarked = currentMeasurement.withStalled(Map.of(plan.successor(), threadState));
+        return acceptableAlternativePlan(withCurrentStallMarked)
+                .filter(alternativePlan -> alternativePlan.firstWaitStep().isEmpty())
+                .map(alternativePlan -> withCurrentStallMarked);
     }
 
-    private Optional<RecoveryPlan> decide(Measurement measurement) {
+    private Optional<RecoveryPlan> acceptableAlternativePlan(Measurement measurement) {
         return planner.decide(failure, measurement)
                 .fold(Optional::of, refusal -> Optional.<RecoveryPlan>empty())
-                .filter(other -> !isBlocked(other.successor(), measurement))
-                .filter(other -> plan.holders().containsAll(other.holders()))
-                .filter(other -> plan.promotesFiltered() || !other.promotesFiltered())
-                .filter(other -> !waitsForBlockedDonor(other, measurement));
+                .filter(alternativePlan -> !isBlocked(alternativePlan.successor(), measurement))
+                .filter(alternativePlan -> plan.replicasAhead().containsAll(alternativePlan.replicasAhead()))
+                .filter(alternativePlan -> plan.promotesFilteredReplica() || !alternativePlan.promotesFilteredReplica())
+                .filter(alternativePlan -> !waitsForBlockedDonor(alternativePlan, measurement));
     }
 
-    private boolean waitsForBlockedDonor(RecoveryPlan other, Measurement measurement) {
-        return CandidateSet.of(failure, measurement.positions()).all().stream()
-                .filter(donor -> !donor.isApplied() && isBlocked(donor.key(), measurement))
-                .anyMatch(donor -> other.catchUp().stages().stream()
+    private boolean waitsForBlockedDonor(RecoveryPlan alternativePlan, Measurement measurement) {
+        return CandidateSet.of(failure, measurement.positions()).candidates().stream()
+                .filter(donor -> !donor.areRelayLogsApplied() && isBlocked(donor.key(), measurement))
+                .anyMatch(donor -> alternativePlan.catchUp().stages().stream()
                         .flatMap(stage -> stage.stepsPerServer().stream())
                         .flatMap(serverSteps -> serverSteps.steps().stream())
                         .anyMatch(step -> step instanceof Step.ChangeSource change
@@ -59,7 +59,7 @@ public record StalledCatchUp(DeadPrimaryPlanner planner, PrimaryFailure failure,
     }
 
     private static boolean isBlocked(InstanceKey replica, Measurement measurement) {
-        return measurement.stalled().containsKey(replica)
+        return measurement.stalledCandidates().containsKey(replica)
                 || Optional.ofNullable(measurement.positions().get(replica))
                         .flatMap(ReplicaPosition::blockage)
                         .filter(cause -> cause != Blockage.TABLE_LOCK)

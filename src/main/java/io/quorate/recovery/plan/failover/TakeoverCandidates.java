@@ -33,16 +33,16 @@ public final class TakeoverCandidates {
      * @param primary must be a member of the topology
      */
     public TakeoverCandidates(Topology topology, InstanceKey primary, RecoveryPolicy policy) {
-        PrimaryFailure takeover = new PrimaryFailure(topology, primary, Optional.empty());
+        PrimaryFailure simulatedFailure = new PrimaryFailure(topology, primary, Optional.empty());
         Map<InstanceKey, ReplicaPosition> positions = new HashMap<>();
         topology.replicasOf(primary)
                 .forEach(
                         member -> member.instance().ifPresent(i -> positions.put(member.key(), ReplicaPosition.of(i))));
-        this.candidateSet = CandidateSet.of(takeover, positions);
-        this.primaryLocation = takeover.failedMember().place();
+        this.candidateSet = CandidateSet.of(simulatedFailure, positions);
+        this.primaryLocation = simulatedFailure.failedMember().location();
         if (!candidateSet.isEmpty()) {
-            EligibilityRules rules = new EligibilityRules(takeover, candidateSet, policy);
-            candidateSet.all().forEach(c -> objections.put(c.key(), rules.staticObjections(c)));
+            EligibilityRules rules = new EligibilityRules(simulatedFailure, candidateSet, policy);
+            candidateSet.candidates().forEach(c -> objections.put(c.key(), rules.staticObjections(c)));
         }
     }
 
@@ -70,14 +70,14 @@ public final class TakeoverCandidates {
      * The best replica without objections, by promotion rule and then by location; empty if there is none. The result
      * does not depend on replication positions, so a takeover picks the replica that its preview showed.
      */
-    public Optional<InstanceKey> best() {
+    public Optional<InstanceKey> bestCandidate() {
         Comparator<Candidate> order = Comparator.<Candidate, Boolean>comparing(
                         c -> c.downtime().isPresent())
-                .thenComparing(Candidate::rule)
-                .thenComparing(c -> !c.member().place().isSameAs(primaryLocation))
+                .thenComparing(Candidate::promotionRule)
+                .thenComparing(c -> !c.member().location().isSameAs(primaryLocation))
                 .thenComparing(TakeoverCandidates::isLagging)
                 .thenComparing(CandidateOrder.stableOrder(primaryLocation));
-        return candidateSet.all().stream()
+        return candidateSet.candidates().stream()
                 .filter(c -> objections.getOrDefault(c.key(), List.of()).isEmpty())
                 .filter(c -> c.channel().isReplicating())
                 .min(order)

@@ -18,20 +18,24 @@ final class UnreceivedTransactions {
      * candidates receive nothing more.
      */
     static Optional<Loss> of(PrimaryFailure failure, CandidateSet candidateSet) {
-        Optional<ReplicationProgress> received =
-                candidateSet.all().stream().flatMap(c -> c.received().stream()).reduce(ReplicationProgress::union);
+        Optional<ReplicationProgress> received = candidateSet.candidates().stream()
+                .flatMap(c -> c.receivedProgress().stream())
+                .reduce(ReplicationProgress::union);
         boolean byCoordinates = candidateSet.areComparedByCoordinates();
         return failure.lastWrites()
-                .flatMap(last -> last.progress(failure.failedMember(), byCoordinates)
-                        .flatMap(all -> received.filter(replicaProgress -> all.amountBeyond(replicaProgress) > 0)
-                                .map(replicaProgress -> loss(all, replicaProgress, byCoordinates, last.readAt()))));
+                .flatMap(lastWrites -> lastWrites
+                        .progress(failure.failedMember(), byCoordinates)
+                        .flatMap(primaryProgress -> received.filter(
+                                        replicaProgress -> primaryProgress.amountBeyond(replicaProgress) > 0)
+                                .map(replicaProgress ->
+                                        loss(primaryProgress, replicaProgress, byCoordinates, lastWrites.readAt()))));
     }
 
     private static Loss loss(
-            ReplicationProgress all, ReplicationProgress received, boolean byCoordinates, Instant readAt) {
+            ReplicationProgress primaryProgress, ReplicationProgress received, boolean byCoordinates, Instant readAt) {
         return new Loss(
-                all.describeBeyond(received),
-                byCoordinates ? Optional.empty() : Optional.of(all.amountBeyond(received)),
+                primaryProgress.describeBeyond(received),
+                byCoordinates ? Optional.empty() : Optional.of(primaryProgress.amountBeyond(received)),
                 readAt);
     }
 }

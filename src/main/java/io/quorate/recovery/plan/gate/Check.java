@@ -7,10 +7,10 @@ import java.util.Optional;
  * The result of checking one {@link Gate}, a precondition of a recovery.
  *
  * @param message one sentence with the values that decided the result
- * @param setBy the configuration key or command that controls the gate; empty if there is none
+ * @param controllingSetting the configuration key or command that controls the gate; empty if there is none
  * @param remedy a command or an instruction that makes the check pass; empty if it passed, or if only waiting helps
  */
-public record Check(Gate gate, Result result, String message, String setBy, String remedy) {
+public record Check(Gate gate, Result result, String message, String controllingSetting, String remedy) {
 
     public enum Result {
         PASS,
@@ -21,16 +21,16 @@ public record Check(Gate gate, Result result, String message, String setBy, Stri
         NOT_REACHED
     }
 
-    public static Check pass(Gate gate, String message, String setBy) {
-        return new Check(gate, Result.PASS, message, setBy, "");
+    public static Check pass(Gate gate, String message, String controllingSetting) {
+        return new Check(gate, Result.PASS, message, controllingSetting, "");
     }
 
-    public static Check fail(Gate gate, String message, String setBy, String remedy) {
-        return new Check(gate, Result.FAIL, message, setBy, remedy);
+    public static Check fail(Gate gate, String message, String controllingSetting, String remedy) {
+        return new Check(gate, Result.FAIL, message, controllingSetting, remedy);
     }
 
-    public static Check unknown(Gate gate, String message, String setBy) {
-        return new Check(gate, Result.UNKNOWN, message, setBy, "");
+    public static Check unknown(Gate gate, String message, String controllingSetting) {
+        return new Check(gate, Result.UNKNOWN, message, controllingSetting, "");
     }
 
     public static Check notReached(Gate gate, String reason) {

@@ -63,11 +63,11 @@ public enum Gate {
     HOOKS("Can the hooks run?", "A pre-failover hook that fails or cannot be started vetoes the failover.");
 
     private final String question;
-    private final String meaning;
+    private final String explanation;
 
-    Gate(String question, String meaning) {
+    Gate(String question, String explanation) {
         this.question = question;
-        this.meaning = meaning;
+        this.explanation = explanation;
     }
 
     /** The name in the API, the command line and the manual, such as {@code cluster_filter}. */
@@ -81,7 +81,7 @@ public enum Gate {
     }
 
     /** An explanation for operators. */
-    public String meaning() {
-        return meaning;
+    public String explanation() {
+        return explanation;
     }
 }

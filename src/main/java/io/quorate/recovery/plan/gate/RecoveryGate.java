@@ -37,18 +37,18 @@ public final class RecoveryGate {
             "ObserveOnly",
             "stop orchestrator, remove ObserveOnly on every node and restart them");
 
-    private static final String FORCED = "bypassed by an operator's command";
+    private static final String BYPASSED_MESSAGE = "bypassed by an operator's command";
 
     private final FailureSummary failure;
-    private final RecoveryKindRule kind;
+    private final RecoveryKindRule kindRule;
     private final Topology topology;
     private final GateState gateState;
     private final Instant now;
 
     private RecoveryGate(
-            FailureSummary failure, RecoveryKindRule kind, Topology topology, GateState gateState, Instant now) {
+            FailureSummary failure, RecoveryKindRule kindRule, Topology topology, GateState gateState, Instant now) {
         this.failure = failure;
-        this.kind = kind;
+        this.kindRule = kindRule;
         this.topology = topology;
         this.gateState = gateState;
         this.now = now;
@@ -56,11 +56,13 @@ public final class RecoveryGate {
 
     /** The part of the replicated state that the gate reads. */
     public record GateState(
-            boolean areDisabled, List<RecoveryRecord> recoveries, Map<InstanceKey, ServerStatus> servers) {
+            boolean areRecoveriesDisabled,
+            List<RecoveryRecord> recoveries,
+            Map<InstanceKey, ServerStatus> serverStatuses) {
 
         /** Creates a state in which no server has a recorded status, such as being fenced. */
-        public GateState(boolean areDisabled, List<RecoveryRecord> recoveries) {
-            this(areDisabled, recoveries, Map.of());
+        public GateState(boolean areRecoveriesDisabled, List<RecoveryRecord> recoveries) {
+            this(areRecoveriesDisabled, recoveries, Map.of());
         }
 
         public GateState {
@@ -72,73 +74,73 @@ public final class RecoveryGate {
          * recoveries that replace no primary are omitted: a failover interrupts them instead of waiting, because the
          * cluster takes no writes in the meantime.
          */
-        public GateState relevantTo(RecoveryKind requested) {
-            return requested.replacesPrimary()
+        public GateState relevantTo(RecoveryKind requestedKind) {
+            return requestedKind.replacesPrimary()
                     ? new GateState(
-                            areDisabled,
+                            areRecoveriesDisabled,
                             recoveries.stream()
                                     .filter(r -> !r.isRunning() || r.kind().replacesPrimary())
                                     .toList(),
-                            servers)
+                            serverStatuses)
                     : this;
         }
     }
 
     /** Whether the recovery may start, or why not. */
-    public record Answer(Optional<String> objection) {
+    public record Decision(Optional<String> rejectionReason) {
 
         /** The objection is the message of the first failed check. */
-        public static Answer of(List<Check> checks) {
-            return new Answer(Check.firstFailed(checks).map(Check::message));
+        public static Decision of(List<Check> checks) {
+            return new Decision(Check.firstFailed(checks).map(Check::message));
         }
 
         public boolean isAllowed() {
-            return objection.isEmpty();
+            return rejectionReason.isEmpty();
         }
     }
 
-    public static Answer evaluate(
+    public static Decision evaluate(
             FailureSummary failure,
-            RecoveryKindRule kind,
+            RecoveryKindRule kindRule,
             Topology topology,
             GateState gateState,
             boolean isForced,
             Instant now) {
-        return Answer.of(checks(failure, kind, topology, gateState, isForced, now));
+        return Decision.of(checks(failure, kindRule, topology, gateState, isForced, now));
     }
 
     /**
      * Runs all checks in order, including those after a failed one, so that an operator sees every obstacle at once.
      *
-     * @param kind the kind of recovery, and the settings that allow it
+     * @param kindRule the kind of recovery, and the settings that allow it
      */
     public static List<Check> checks(
             FailureSummary failure,
-            RecoveryKindRule kind,
+            RecoveryKindRule kindRule,
             Topology topology,
             GateState gateState,
             boolean isForced,
             Instant now) {
-        RecoveryGate gate = new RecoveryGate(failure, kind, topology, gateState, now);
-        return isForced ? gate.forced() : gate.automatic();
+        RecoveryGate gate = new RecoveryGate(failure, kindRule, topology, gateState, now);
+        return isForced ? gate.checksForForcedRecovery() : gate.checksForAutomaticRecovery();
     }
 
-    private List<Check> forced() {
-        boolean isFenced = Optional.ofNullable(gateState.servers().get(failure.key()))
+    private List<Check> checksForForcedRecovery() {
+        boolean isFenced = Optional.ofNullable(gateState.serverStatuses().get(failure.key()))
                 .filter(ServerStatus::isFenced)
                 .isPresent();
         return List.of(
                 checkRunningRecovery(),
                 checkKindSwitch(),
-                kind.isObserveOnly() ? OBSERVE_ONLY : Check.notReached(Gate.GLOBAL_SWITCH, FORCED),
-                Check.notReached(Gate.CLUSTER_FILTER, FORCED),
-                Check.notReached(Gate.DOWNTIME, FORCED),
-                Check.notReached(Gate.MAINTENANCE, FORCED),
-                isFenced ? checkReplaced() : Check.notReached(Gate.REPLACED, FORCED),
-                Check.notReached(Gate.EARLIER_RECOVERY, FORCED));
+                kindRule.isObserveOnly() ? OBSERVE_ONLY : Check.notReached(Gate.GLOBAL_SWITCH, BYPASSED_MESSAGE),
+                Check.notReached(Gate.CLUSTER_FILTER, BYPASSED_MESSAGE),
+                Check.notReached(Gate.DOWNTIME, BYPASSED_MESSAGE),
+                Check.notReached(Gate.MAINTENANCE, BYPASSED_MESSAGE),
+                isFenced ? checkReplaced() : Check.notReached(Gate.REPLACED, BYPASSED_MESSAGE),
+                Check.notReached(Gate.EARLIER_RECOVERY, BYPASSED_MESSAGE));
     }
 
-    private List<Check> automatic() {
+    private List<Check> checksForAutomaticRecovery() {
         return List.of(
                 checkRunningRecovery(),
                 checkKindSwitch(),
@@ -152,7 +154,7 @@ public final class RecoveryGate {
 
     private Check checkRunningRecovery() {
         return gateState.recoveries().stream()
-                .filter(r -> r.isRunning() && (isBlocking(r) || isChangedBy(r)))
+                .filter(r -> r.isRunning() && (isBlocking(r) || isAffectedBy(r)))
                 .findFirst()
                 .map(r -> Check.fail(
                         Gate.RUNNING_RECOVERY,
@@ -163,19 +165,19 @@ public final class RecoveryGate {
     }
 
     private Check checkKindSwitch() {
-        return kind.objection()
-                .map(objection -> Check.fail(Gate.KIND_SWITCH, objection, kind.key(), ""))
+        return kindRule.rejectionReason()
+                .map(rejectionReason -> Check.fail(Gate.KIND_SWITCH, rejectionReason, kindRule.settingName(), ""))
                 .orElseGet(() -> Check.pass(
                         Gate.KIND_SWITCH,
                         "this recovery type is enabled",
-                        kind.filter().isPresent() ? "" : kind.key()));
+                        kindRule.filter().isPresent() ? "" : kindRule.settingName()));
     }
 
     private Check checkGlobalSwitch() {
-        if (kind.isObserveOnly()) {
+        if (kindRule.isObserveOnly()) {
             return OBSERVE_ONLY;
         }
-        return gateState.areDisabled()
+        return gateState.areRecoveriesDisabled()
                 ? Check.fail(
                         Gate.GLOBAL_SWITCH,
                         "recoveries are disabled; enable-global-recoveries allows them again",
@@ -185,45 +187,49 @@ public final class RecoveryGate {
     }
 
     private Check checkClusterFilter() {
-        if (kind.filter().isEmpty()) {
+        if (kindRule.filter().isEmpty()) {
             return Check.pass(Gate.CLUSTER_FILTER, "this recovery type needs no filter", "");
         }
-        Optional<String> matchingEntry = kind.matchingFilterEntry(failure.clusterName(), failure.clusterAlias());
-        if (kind.isSetByClusterPolicy()) {
+        Optional<String> matchingEntry = kindRule.matchingFilterEntry(failure.clusterName(), failure.clusterAlias());
+        if (kindRule.isSetByClusterPolicy()) {
             return matchingEntry.isPresent()
-                    ? Check.pass(Gate.CLUSTER_FILTER, "enabled by the cluster policy", kind.key())
+                    ? Check.pass(Gate.CLUSTER_FILTER, "enabled by the cluster policy", kindRule.settingName())
                     : Check.fail(
                             Gate.CLUSTER_FILTER,
                             "the policy of the cluster " + failure.clusterName() + aliasSuffix()
-                                    + " switches automatic recovery off (" + kind.key() + ")",
-                            kind.key(),
-                            "quorate-client policy " + clusterArgument() + " set " + kind.key() + "=true");
+                                    + " switches automatic recovery off (" + kindRule.settingName() + ")",
+                            kindRule.settingName(),
+                            "quorate-client policy " + clusterArgument() + " set " + kindRule.settingName() + "=true");
         }
         return matchingEntry
-                .map(entry -> Check.pass(Gate.CLUSTER_FILTER, "'" + entry + "' covers the cluster", kind.key()))
+                .map(entry ->
+                        Check.pass(Gate.CLUSTER_FILTER, "'" + entry + "' covers the cluster", kindRule.settingName()))
                 .orElseGet(() -> Check.fail(
                         Gate.CLUSTER_FILTER,
                         "no filter for automatic recovery covers the cluster " + failure.clusterName() + aliasSuffix()
-                                + " (" + kind.key() + ")",
-                        kind.key(),
-                        "quorate-client policy " + clusterArgument() + " set " + kind.setting() + "=true; or add \""
-                                + clusterArgument() + "\" to " + kind.key()
+                                + " (" + kindRule.settingName() + ")",
+                        kindRule.settingName(),
+                        "quorate-client policy " + clusterArgument() + " set " + kindRule.policySettingName()
+                                + "=true; or add \""
+                                + clusterArgument() + "\" to " + kindRule.settingName()
                                 + " on every node, and reload them (SIGHUP)"));
     }
 
     private Check checkDowntime() {
         Optional<Check> clusterDowntime = topology.downtimeAt(now)
-                .map(d -> Check.fail(
+                .map(downtime -> Check.fail(
                         Gate.DOWNTIME,
-                        "the whole cluster is downtimed: " + d.reason() + ", until " + WallTime.text(d.ends()),
+                        "the whole cluster is downtimed: " + downtime.reason() + ", until "
+                                + WallTime.text(downtime.ends()),
                         "begin-cluster-downtime",
                         "quorate-client end-cluster-downtime " + clusterArgument()));
         return clusterDowntime
                 .or(() -> failedMember()
                         .flatMap(m -> m.annotations().ownDowntimeAt(now))
-                        .map(d -> Check.fail(
+                        .map(downtime -> Check.fail(
                                 Gate.DOWNTIME,
-                                failure.key() + " is downtimed: " + d.reason() + ", until " + WallTime.text(d.ends()),
+                                failure.key() + " is downtimed: " + downtime.reason() + ", until "
+                                        + WallTime.text(downtime.ends()),
                                 "begin-downtime",
                                 "quorate-client end-downtime " + ShellWord.of(failure.key()))))
                 .orElseGet(() -> Check.pass(Gate.DOWNTIME, failure.key() + " has no downtime", "begin-downtime"));
@@ -245,7 +251,8 @@ public final class RecoveryGate {
      * Fails if the server is fenced or has been replaced. A recovery of such a server would create a second primary.
      */
     private Check checkReplaced() {
-        Optional<ServerStatus> status = Optional.ofNullable(gateState.servers().get(failure.key()));
+        Optional<ServerStatus> status =
+                Optional.ofNullable(gateState.serverStatuses().get(failure.key()));
         if (status.filter(ServerStatus::isFenced).isPresent()) {
             return Check.fail(
                     Gate.REPLACED,
@@ -254,7 +261,7 @@ public final class RecoveryGate {
                     "quorate-client rejoin " + ShellWord.of(failure.key()) + ", or quorate-client release-fence "
                             + ShellWord.of(failure.key()));
         }
-        if (status.filter(this::isDemotedForAPrimaryElsewhere).isPresent()) {
+        if (status.filter(this::isDemotedButNotAttached).isPresent()) {
             return Check.fail(
                     Gate.REPLACED,
                     failure.key() + " was demoted; the primary is "
@@ -262,15 +269,17 @@ public final class RecoveryGate {
                     "",
                     "make it a replica: quorate-client rejoin " + ShellWord.of(failure.key()));
         }
-        boolean isPrimaryAgain =
-                status.filter(known -> known.primary().equals(known.key())).isPresent();
-        Optional<RecoveryRecord> last = gateState.recoveries().stream()
-                .filter(r -> kind.kind() == RecoveryKind.WRITABILITY && !isPrimaryAgain)
+        boolean isPrimaryAgain = status.filter(
+                        serverStatus -> serverStatus.primary().equals(serverStatus.key()))
+                .isPresent();
+        Optional<RecoveryRecord> lastFailover = gateState.recoveries().stream()
+                .filter(r -> kindRule.kind() == RecoveryKind.WRITABILITY && !isPrimaryAgain)
                 .filter(r -> r.kind().replacesPrimary() && r.successor().isPresent())
                 .filter(r -> r.failure().key().equals(failure.key()) || wasPromotedBy(r))
                 .max(Comparator.comparingLong(RecoveryRecord::id))
                 .filter(r -> !wasPromotedBy(r));
-        return last.map(r -> Check.fail(
+        return lastFailover
+                .map(r -> Check.fail(
                         Gate.REPLACED,
                         failure.key() + " was replaced by " + r.successor().orElseThrow() + " in " + describe(r),
                         "",
@@ -283,14 +292,15 @@ public final class RecoveryGate {
      * the primary of the replicas that stayed below it. If it has been writable since, an operator has put it back into
      * service.
      */
-    private boolean isDemotedForAPrimaryElsewhere(ServerStatus status) {
+    private boolean isDemotedButNotAttached(ServerStatus status) {
         boolean wasWritableSince = failedMember()
                 .map(Member::observation)
-                .filter(seen -> seen.lastSeen().filter(status.since()::isBefore).isPresent())
+                .filter(observation ->
+                        observation.lastSeen().filter(status.since()::isBefore).isPresent())
                 .flatMap(Observation::instance)
                 .filter(server -> !server.isReadOnly())
                 .isPresent();
-        return kind.kind() == RecoveryKind.PRIMARY
+        return kindRule.kind() == RecoveryKind.PRIMARY
                 && status.state() == ServerStatus.State.LOST
                 && status.role() == ServerStatus.Role.PRIMARY
                 && status.isLeftBehind()
@@ -311,7 +321,7 @@ public final class RecoveryGate {
                                         + " unless it is acknowledged"
                                 : describe(r) + " blocks further recoveries until " + WallTime.text(r.activeUntil())
                                         + " unless it is acknowledged",
-                        r.isBrief() ? "" : "RecoveryPeriodBlockSeconds",
+                        r.hasShortBlockPeriod() ? "" : "RecoveryPeriodBlockSeconds",
                         "quorate-client ack-cluster-recoveries " + clusterArgument()
                                 + " --reason \"seen\"; otherwise the block ends in "
                                 + Duration.between(now, r.activeUntil()).toSeconds() + " s"))
@@ -324,19 +334,20 @@ public final class RecoveryGate {
     }
 
     private boolean isBlocking(RecoveryRecord recovery) {
-        return recovery.blocks(kind.kind(), failure.key(), failure.clusterName());
+        return recovery.blocks(kindRule.kind(), failure.key(), failure.clusterName());
     }
 
     /**
      * Whether the running failover may be changing the failed server. The cluster name does not show that, because a
      * candidate whose replication is reset forms a cluster of its own with the replicas that already follow it.
      */
-    private boolean isChangedBy(RecoveryRecord running) {
+    private boolean isAffectedBy(RecoveryRecord runningRecovery) {
         InstanceKey key = failure.key();
-        return running.kind().replacesPrimary()
-                && (running.failure().replicas().contains(key)
-                        || running.undertaking()
-                                .filter(intent -> intent.cutOff().contains(key)
+        return runningRecovery.kind().replacesPrimary()
+                && (runningRecovery.failure().replicas().contains(key)
+                        || runningRecovery
+                                .intent()
+                                .filter(intent -> intent.stoppedReplicas().contains(key)
                                         || intent.successor().equals(Optional.of(key)))
                                 .isPresent());
     }

@@ -11,42 +11,43 @@ import java.util.Optional;
  * The settings that allow one kind of recovery to start.
  *
  * @param filter the clusters in which the recovery starts automatically; empty for all
- * @param key the configuration key or cluster policy setting that decides; empty if there is none
- * @param objection why the recovery never starts, not even on an operator's command; empty if it may
+ * @param settingName the configuration key or cluster policy setting that decides; empty if there is none
+ * @param rejectionReason why the recovery never starts, not even on an operator's command; empty if it may
  * @param isObserveOnly whether this node starts no recovery of any kind
  */
 public record RecoveryKindRule(
         RecoveryKind kind,
         Optional<ClusterFilter> filter,
-        String key,
-        Optional<String> objection,
+        String settingName,
+        Optional<String> rejectionReason,
         boolean isObserveOnly) {
 
-    /** The cluster policy setting for {@link RecoveryPolicy.Scope#primaries()}. */
+    /** The cluster policy setting for {@link RecoveryPolicy.Scope#primaryFilter()}. */
     public static final String RECOVER_PRIMARY = "recoverPrimary";
 
-    /** The cluster policy setting for {@link RecoveryPolicy.Scope#intermediateSources()}. */
+    /** The cluster policy setting for {@link RecoveryPolicy.Scope#intermediateSourceFilter()}. */
     public static final String RECOVER_INTERMEDIATE = "recoverIntermediate";
 
     public static RecoveryKindRule of(RecoveryKind kind, RecoveryPolicy policy) {
         RecoveryKindRule rule = switch (kind) {
             case PRIMARY, CO_PRIMARY ->
-                filtered(kind, policy.scope().primaries(), "RecoverMasterClusterFilters", RECOVER_PRIMARY);
+                withClusterFilter(kind, policy.scope().primaryFilter(), "RecoverMasterClusterFilters", RECOVER_PRIMARY);
             case INTERMEDIATE_SOURCE, GROUP_MEMBER ->
-                filtered(
+                withClusterFilter(
                         kind,
-                        policy.scope().intermediateSources(),
+                        policy.scope().intermediateSourceFilter(),
                         "RecoverIntermediateMasterClusterFilters",
                         RECOVER_INTERMEDIATE);
             case SEMI_SYNC ->
-                unfiltered(
+                withoutClusterFilter(
                         kind,
                         policy.constraints().settingName(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER),
-                        policy.otherFailures().moves().semiSync() != SemiSyncRule.ALL,
-                        "semi-sync adjustment is disabled; " + semiSyncSwitch(policy.constraints()) + " enables it");
-            case TAKEOVER -> unfiltered(kind, "", false, "a takeover starts only on request");
+                        policy.otherFailures().operationPolicy().semiSync() != SemiSyncRule.ALL,
+                        "semi-sync adjustment is disabled; " + describeSemiSyncSetting(policy.constraints())
+                                + " enables it");
+            case TAKEOVER -> withoutClusterFilter(kind, "", false, "a takeover starts only on request");
             case WRITABILITY ->
-                unfiltered(
+                withoutClusterFilter(
                         kind,
                         policy.constraints().settingName(RecoveryKeys.RECOVER_NON_WRITEABLE_MASTER),
                         policy.otherFailures().makesPrimaryWritable(),
@@ -55,28 +56,42 @@ public record RecoveryKindRule(
                                 + " enables it");
         };
         return new RecoveryKindRule(
-                kind, rule.filter, rule.key, rule.objection, policy.scope().isObserveOnly());
+                kind,
+                rule.filter,
+                rule.settingName,
+                rule.rejectionReason,
+                policy.scope().isObserveOnly());
     }
 
-    private static String semiSyncSwitch(RecoveryPolicy.Constraints constraints) {
+    private static String describeSemiSyncSetting(RecoveryPolicy.Constraints constraints) {
         String settingDescription = constraints.describeSetting(RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER);
         return settingDescription.equals("RecoverLockedSemiSyncMaster")
                 ? settingDescription + " or EnforceExactSemiSyncReplicas"
                 : settingDescription;
     }
 
-    private static RecoveryKindRule filtered(RecoveryKind kind, ClusterFilter filter, String key, String setting) {
+    private static RecoveryKindRule withClusterFilter(
+            RecoveryKind kind, ClusterFilter filter, String settingName, String policySettingName) {
         return new RecoveryKindRule(
-                kind, Optional.of(filter), filter.isOverride() ? setting : key, Optional.empty(), false);
+                kind,
+                Optional.of(filter),
+                filter.isOverride() ? policySettingName : settingName,
+                Optional.empty(),
+                false);
     }
 
-    private static RecoveryKindRule unfiltered(RecoveryKind kind, String key, boolean isOn, String objection) {
+    private static RecoveryKindRule withoutClusterFilter(
+            RecoveryKind kind, String settingName, boolean isEnabled, String rejectionReason) {
         return new RecoveryKindRule(
-                kind, Optional.empty(), key, isOn ? Optional.empty() : Optional.of(objection), false);
+                kind,
+                Optional.empty(),
+                settingName,
+                isEnabled ? Optional.empty() : Optional.of(rejectionReason),
+                false);
     }
 
-    public RecoveryKindRule withObjection(String reason) {
-        return new RecoveryKindRule(kind, filter, key, Optional.of(reason), isObserveOnly);
+    public RecoveryKindRule withRejectionReason(String reason) {
+        return new RecoveryKindRule(kind, filter, settingName, Optional.of(reason), isObserveOnly);
     }
 
     /** The first filter entry that matches the cluster; empty if none does, or there is no filter. */
@@ -85,7 +100,7 @@ public record RecoveryKindRule(
     }
 
     /** The name of the cluster policy setting that overrides this kind's filter. */
-    String setting() {
+    String policySettingName() {
         return kind == RecoveryKind.PRIMARY || kind == RecoveryKind.CO_PRIMARY ? RECOVER_PRIMARY : RECOVER_INTERMEDIATE;
     }
 

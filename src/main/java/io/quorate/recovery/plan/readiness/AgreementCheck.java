@@ -14,48 +14,55 @@ import java.util.List;
  */
 final class AgreementCheck {
 
-    private static final String KEY = "FailureAgreement";
+    private static final String CONFIG_KEY = "FailureAgreement";
 
     private AgreementCheck() {}
 
     static Check of(Diagnosis diagnosis, boolean isSimulated, NodesReport nodes) {
-        if (!nodes.votedCodes().contains(diagnosis.code().apiName())) {
-            return Check.pass(Gate.AGREEMENT, "no vote is required", KEY);
+        if (!nodes.codesRequiringVote().contains(diagnosis.code().apiName())) {
+            return Check.pass(Gate.AGREEMENT, "no vote is required", CONFIG_KEY);
         }
         if (isSimulated) {
-            return ofVoters(nodes);
+            return checkVoterAvailability(nodes);
         }
         return nodes.tally(diagnosis.key())
-                .map(AgreementCheck::ofVotes)
-                .orElseGet(() ->
-                        Check.unknown(Gate.AGREEMENT, "the leader has not opened a vote on " + diagnosis.key(), KEY));
+                .map(AgreementCheck::checkVotes)
+                .orElseGet(() -> Check.unknown(
+                        Gate.AGREEMENT, "the leader has not opened a vote on " + diagnosis.key(), CONFIG_KEY));
     }
 
-    private static Check ofVotes(Tally tally) {
+    private static Check checkVotes(Tally tally) {
         if (tally.verdict() == Tally.Verdict.CONFIRMED) {
-            return Check.pass(Gate.AGREEMENT, tally.describe(), KEY);
+            return Check.pass(Gate.AGREEMENT, tally.describe(), CONFIG_KEY);
         }
         return tally.verdict() == Tally.Verdict.OPEN && !tally.isOverdue()
-                ? Check.unknown(Gate.AGREEMENT, tally.describe(), KEY)
+                ? Check.unknown(Gate.AGREEMENT, tally.describe(), CONFIG_KEY)
                 : Check.fail(
                         Gate.AGREEMENT,
                         tally.describe(),
-                        KEY,
+                        CONFIG_KEY,
                         "repair the network or the missing nodes; or fence the server and run: quorate-client recover "
                                 + ShellWord.of(tally.server()));
     }
 
-    private static Check ofVoters(NodesReport nodes) {
+    private static Check checkVoterAvailability(NodesReport nodes) {
         List<NodesReport.Entry> voters =
                 nodes.nodes().stream().filter(entry -> entry.node().isVoter()).toList();
-        long able = voters.stream().filter(NodesReport.Entry::canVote).count();
-        long legacy = voters.stream()
+        long availableVoters =
+                voters.stream().filter(NodesReport.Entry::canVote).count();
+        long legacyVoters = voters.stream()
                 .filter(entry -> entry.node().isLegacy() && entry.node().isActive())
                 .count();
-        String message = able + " of " + voters.size() + " nodes can vote"
-                + (legacy == 0 ? "" : "; they also decide on behalf of " + legacy + " node(s) not yet upgraded");
-        return able + legacy > voters.size() / 2
-                ? Check.pass(Gate.AGREEMENT, message, KEY)
-                : Check.fail(Gate.AGREEMENT, "only " + message, KEY, "see which nodes cannot vote: GET /api/v2/nodes");
+        String message = availableVoters + " of " + voters.size() + " nodes can vote"
+                + (legacyVoters == 0
+                        ? ""
+                        : "; they also decide on behalf of " + legacyVoters + " node(s) not yet upgraded");
+        return availableVoters + legacyVoters > voters.size() / 2
+                ? Check.pass(Gate.AGREEMENT, message, CONFIG_KEY)
+                : Check.fail(
+                        Gate.AGREEMENT,
+                        "only " + message,
+                        CONFIG_KEY,
+                        "see which nodes cannot vote: GET /api/v2/nodes");
     }
 }

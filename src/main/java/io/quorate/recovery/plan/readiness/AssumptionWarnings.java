@@ -23,8 +23,8 @@ import java.util.Optional;
 final class AssumptionWarnings {
 
     private final ReadinessEvaluator readinessEvaluator;
-    private final List<Warning> found = new ArrayList<>();
-    private final Map<Long, Instance> byServerId = new HashMap<>();
+    private final List<Warning> warnings = new ArrayList<>();
+    private final Map<Long, Instance> serversById = new HashMap<>();
 
     private AssumptionWarnings(ReadinessEvaluator readinessEvaluator) {
         this.readinessEvaluator = readinessEvaluator;
@@ -37,53 +37,54 @@ final class AssumptionWarnings {
         topology.members().stream()
                 .filter(Member::isLastCheckValid)
                 .flatMap(member -> member.instance().stream())
-                .forEach(server -> collector.addServer(server, primary.equals(Optional.of(server.key()))));
-        return collector.found;
+                .forEach(server -> collector.checkServer(server, primary.equals(Optional.of(server.key()))));
+        return collector.warnings;
     }
 
-    private void add(Kind kind, String sentence) {
-        found.add(new Warning(kind, sentence));
+    private void addWarning(Kind kind, String message) {
+        warnings.add(new Warning(kind, message));
     }
 
-    private void addServer(Instance server, boolean isPrimary) {
-        server.hindrances()
-                .unanswered()
-                .forEach((subject, error) ->
-                        add(Kind.UNANSWERED_QUERY, server.key() + " did not answer the query for " + subject + ": " + error));
-        addServerId(server);
+    private void checkServer(Instance server, boolean isPrimary) {
+        server.impairments()
+                .queryErrors()
+                .forEach((subject, error) -> addWarning(
+                        Kind.UNANSWERED_QUERY,
+                        server.key() + " did not answer the query for " + subject + ": " + error));
+        checkServerId(server);
         // Group Replication sets read_only itself, and neither semi-sync nor a failover by Quorate applies.
         if (server.group().isPresent() || server.isBinlogServer()) {
             return;
         }
         if (isPrimary) {
-            addPrimary(server);
+            checkPrimary(server);
         } else {
-            server.channel().ifPresent(channel -> addReplica(server, channel));
+            server.channel().ifPresent(channel -> checkReplica(server, channel));
         }
     }
 
-    private void addServerId(Instance server) {
-        Instance other = byServerId.putIfAbsent(server.serverId(), server);
+    private void checkServerId(Instance server) {
+        Instance other = serversById.putIfAbsent(server.serverId(), server);
         if (other != null && !other.isBinlogServer() && !server.isBinlogServer()) {
-            add(
+            addWarning(
                     Kind.UNSAFE_SETTING,
                     other.key() + " and " + server.key() + " both have server_id " + server.serverId()
                             + ", so neither can replicate the other's transactions; give each server its own ID");
         }
     }
 
-    private void addPrimary(Instance primary) {
+    private void checkPrimary(Instance primary) {
         SemiSync semiSync = primary.semiSync();
         PersistedConflicts.asPrimary(
                         primary,
                         semiSync.sourceEnabled(),
-                        readinessEvaluator.rules().analysis().recoversNonWritable())
-                .forEach(sentence -> add(Kind.PERSISTED_SETTING, sentence));
+                        readinessEvaluator.rules().analysis().recoversReadOnlyPrimary())
+                .forEach(message -> addWarning(Kind.PERSISTED_SETTING, message));
         if (!semiSync.sourceEnabled()) {
             return;
         }
         if (!semiSync.isLossless()) {
-            add(
+            addWarning(
                     Kind.UNSAFE_SETTING,
                     "sessions on " + primary.key() + " can read commits that no replica has yet, and a failover can"
                             + " lose those; set the semi-sync wait point to AFTER_SYNC");
@@ -93,54 +94,55 @@ final class AssumptionWarnings {
                     .value(name)
                     // 3 is MariaDB's value for flushing at both prepare and commit.
                     .filter(value -> !value.equals("1") && !(name.startsWith("innodb") && value.equals("3")))
-                    .ifPresent(value -> add(
+                    .ifPresent(value -> addWarning(
                             Kind.UNSAFE_SETTING,
                             primary.key() + " has " + name + "=" + value + ": after a power loss it can restart"
                                     + " without acknowledged commits; set it to 1"));
         }
     }
 
-    private void addReplica(Instance replica, ReplicationChannel channel) {
+    private void checkReplica(Instance replica, ReplicationChannel channel) {
         InstanceKey key = replica.key();
-        PersistedConflicts.asReplica(replica).forEach(sentence -> add(Kind.PERSISTED_SETTING, sentence));
+        PersistedConflicts.asReplica(replica).forEach(message -> addWarning(Kind.PERSISTED_SETTING, message));
         ApplierSettings.errorSkippingSetting(replica)
-                .ifPresent(setting -> add(
+                .ifPresent(setting -> addWarning(
                         Kind.UNSAFE_SETTING,
                         key + " has " + setting + ", so it can lack changes although its GTIDs are complete;"
                                 + " remove the setting and compare its tables with the primary's"));
         if (replica.settings().isOn("offline_mode")) {
-            add(Kind.UNSAFE_SETTING, key + " has offline_mode=ON and would refuse clients after a promotion");
+            addWarning(Kind.UNSAFE_SETTING, key + " has offline_mode=ON and would refuse clients after a promotion");
         }
         if (replica.settings().isOn("transaction_read_only")) {
-            add(
+            addWarning(
                     Kind.UNSAFE_SETTING,
                     key + " has transaction_read_only=ON, so its applier would fail when a failover restarts it;"
                             + " set it to OFF and use read_only instead");
         }
-        if (replica.binaryLog().canFeedReplicas()
-                && replica.semiSync().isShortOfReplicas()
-                && replica.semiSync().waitsAlone()) {
-            add(
+        if (replica.binaryLog().canBeIntermediateSource()
+                && replica.semiSync().hasTooFewReplicas()
+                && replica.semiSync().waitsWithoutReplicas()) {
+            addWarning(
                     Kind.UNSAFE_SETTING,
                     "replica " + key + " has the source side of semi-sync enabled, so its applier waits for"
                             + " acknowledgements that no replica sends; run: quorate-client disable-semi-sync-master "
                             + ShellWord.of(key));
         }
         if (replica.losesAccountOnStop(channel.name())) {
-            add(
+            addWarning(
                     Kind.REPLICATION_ACCOUNT,
                     key
                             + " has no stored replication user and password, so it may not connect once a failover has restarted its"
                             + " I/O thread; set ReplicationCredentialsQuery, or store the account with CHANGE"
                             + " REPLICATION SOURCE TO");
         }
-        ReplicaHealth.stalled(key, readinessEvaluator.snapshot().diagnoses())
+        ReplicaHealth.findStallDiagnosis(key, readinessEvaluator.snapshot().diagnoses())
                 .map(ReplicaHealth::describe)
-                .or(() -> stoppedThread(channel).map(thread -> key + " does not replicate: " + thread))
-                .ifPresent(sentence -> add(Kind.UNHEALTHY_REPLICA, sentence));
+                .or(() -> describeStoppedThread(channel)
+                        .map(threadProblem -> key + " does not replicate: " + threadProblem))
+                .ifPresent(message -> addWarning(Kind.UNHEALTHY_REPLICA, message));
     }
 
-    private Optional<String> stoppedThread(ReplicationChannel channel) {
+    private Optional<String> describeStoppedThread(ReplicationChannel channel) {
         if (!channel.sqlThread().isRunning()) {
             return Optional.of("its SQL thread is stopped"
                     + (channel.sqlError().isPresent() ? " with error " + channel.sqlError() : ""));

@@ -20,7 +20,7 @@ public record Defect(String sentence, String remedy) {
         return topology.member(primaryForecast.server())
                 .filter(Member::isLastCheckValid)
                 .flatMap(Member::instance)
-                .flatMap(primary -> diagnosed(primary, snapshot)
+                .flatMap(primary -> ofCriticalDiagnosis(primary, snapshot)
                         .or(() -> ofPrimary(primary))
                         .or(() -> primaryForecast
                                 .successorForecast()
@@ -29,7 +29,7 @@ public record Defect(String sentence, String remedy) {
                                         ofSuccessor(successor, primaryForecast.successorForecast(), snapshot))));
     }
 
-    private static Optional<Defect> diagnosed(Instance primary, ReadinessEvaluator.ClusterSnapshot snapshot) {
+    private static Optional<Defect> ofCriticalDiagnosis(Instance primary, ReadinessEvaluator.ClusterSnapshot snapshot) {
         return snapshot.diagnoses().stream()
                 .filter(diagnosis -> diagnosis.key().equals(primary.key())
                         && diagnosis.code().severity() == Severity.CRITICAL)
@@ -42,14 +42,15 @@ public record Defect(String sentence, String remedy) {
         if (primary.isReadOnly()) {
             return Optional.of(new Defect(
                     "the cluster accepts no writes: its primary " + key + " is read-only",
-                    "if it has all the data and is not fenced, run: quorate-client set-writeable " + ShellWord.of(key)));
+                    "if it has all the data and is not fenced, run: quorate-client set-writeable "
+                            + ShellWord.of(key)));
         }
         if (!primary.binaryLog().isEnabled()) {
             return Optional.of(new Defect(
                     "the primary " + key + " has no binary log, so its replicas receive nothing",
                     "restart " + key + " with log_bin, and rebuild its replicas"));
         }
-        return rejectsClients(primary, "clients cannot write to the primary " + key);
+        return ofClientRejection(primary, "clients cannot write to the primary " + key);
     }
 
     private static Optional<Defect> ofSuccessor(
@@ -58,24 +59,26 @@ public record Defect(String sentence, String remedy) {
                 .member(successor)
                 .flatMap(Member::instance)
                 .flatMap(server ->
-                        rejectsClients(server, successor + " would be promoted, but clients could not write to it"))
-                .or(() -> ReplicaHealth.stalled(successor, snapshot.diagnoses())
+                        ofClientRejection(server, successor + " would be promoted, but clients could not write to it"))
+                .or(() -> ReplicaHealth.findStallDiagnosis(successor, snapshot.diagnoses())
                         .map(diagnosis -> new Defect(
                                 "the expected successor " + ReplicaHealth.describe(diagnosis)
-                                        + alternatives(successorForecast, snapshot.diagnoses()),
+                                        + describeAlternatives(successorForecast, snapshot.diagnoses()),
                                 diagnosisRemedy(snapshot))));
     }
 
-    private static String alternatives(SuccessorForecast successorForecast, List<Diagnosis> diagnoses) {
-        List<InstanceKey> healthy = successorForecast.candidates().stream()
+    private static String describeAlternatives(SuccessorForecast successorForecast, List<Diagnosis> diagnoses) {
+        List<InstanceKey> healthyCandidates = successorForecast.candidates().stream()
                 .filter(verdict -> !verdict.isIneligible())
                 .map(CandidateVerdict::key)
-                .filter(key -> ReplicaHealth.stalled(key, diagnoses).isEmpty())
+                .filter(key -> ReplicaHealth.findStallDiagnosis(key, diagnoses).isEmpty())
                 .toList();
-        return healthy.isEmpty() ? "" : "; a failover may promote " + ReadinessWarnings.names(healthy) + " instead";
+        return healthyCandidates.isEmpty()
+                ? ""
+                : "; a failover may promote " + ReadinessWarnings.joinNames(healthyCandidates) + " instead";
     }
 
-    private static Optional<Defect> rejectsClients(Instance server, String effect) {
+    private static Optional<Defect> ofClientRejection(Instance server, String effect) {
         return Stream.of("offline_mode", "transaction_read_only")
                 .filter(server.settings()::isOn)
                 .findFirst()

@@ -22,13 +22,13 @@ public enum IsolationFencing {
     Optional<String> problem(Member primary, NodesReport nodes) {
         return switch (this) {
             case OFF -> Optional.empty();
-            case ON -> missingNode(primary, nodes);
+            case ON -> missingNodeProblem(primary, nodes);
             case WITHOUT_RAFT -> Optional.of("fencing needs Raft; use Raft nodes, or turn the policy off");
         };
     }
 
-    private static Optional<String> missingNode(Member primary, NodesReport nodes) {
-        String dataCenter = primary.place().dataCenter();
+    private static Optional<String> missingNodeProblem(Member primary, NodesReport nodes) {
+        String dataCenter = primary.location().dataCenter();
         if (dataCenter.isEmpty()) {
             return Optional.of("its data center is unknown; check DataCenterPattern or DetectDataCenterQuery");
         }

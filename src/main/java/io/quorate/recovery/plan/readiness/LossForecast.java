@@ -17,51 +17,54 @@ import java.util.stream.Stream;
 /** The most that a failover could lose, as a {@code MaxLoss} value and as a sentence for operators. */
 record LossForecast(MaxLoss bound, String sentence) {
 
-    static LossForecast of(ReadinessEvaluator.ClusterSnapshot snapshot, ReadinessForecast primary) {
+    static LossForecast of(ReadinessEvaluator.ClusterSnapshot snapshot, ReadinessForecast primaryForecast) {
         Topology topology = snapshot.topology();
         SemiSyncGuarantee semiSyncGuarantee = SemiSyncGuarantee.of(topology);
-        SemiSync source = semiSyncGuarantee.primary();
-        SuccessorForecast successorForecast = primary.successorForecast();
-        List<InstanceKey> nonDonors = successorForecast.inFlight().nonDonors();
-        List<Instance> acknowledging = acknowledging(topology, primary);
+        SemiSync primarySemiSync = semiSyncGuarantee.primary();
+        SuccessorForecast successorForecast = primaryForecast.successorForecast();
+        List<InstanceKey> nonDonors = successorForecast.inFlightRisk().unusableDonors();
+        List<Instance> acknowledgingReplicas = acknowledgingReplicas(topology, primaryForecast);
         List<String> exclusions = new ArrayList<>();
-        List<Instance> usable = usable(snapshot, primary, acknowledging, exclusions);
+        List<Instance> usableReplicas = usableReplicas(snapshot, primaryForecast, acknowledgingReplicas, exclusions);
         // Count distinct server IDs, because a source keeps only one connection per server_id.
-        long count = usable.stream().map(Instance::serverId).distinct().count();
-        List<String> unprotectedChanges = unprotectedChanges(topology, primary, acknowledging);
-        boolean isCovered = source.sourceClients() - count < source.waitForReplicas()
-                && successorForecast.losses().isEmpty();
-        if (semiSyncGuarantee.isWaiting() && isCovered && unprotectedChanges.isEmpty()) {
+        long usableCount =
+                usableReplicas.stream().map(Instance::serverId).distinct().count();
+        List<String> unprotectedChanges = unprotectedChanges(topology, primaryForecast, acknowledgingReplicas);
+        boolean hasEnoughUsableReplicas =
+                primarySemiSync.sourceClients() - usableCount < primarySemiSync.waitForReplicas()
+                        && successorForecast.losses().isEmpty();
+        if (semiSyncGuarantee.waitsForAcknowledgements() && hasEnoughUsableReplicas && unprotectedChanges.isEmpty()) {
             return new LossForecast(
                     semiSyncGuarantee.mayFallBack() ? MaxLoss.SEMI_SYNC_FALLBACK : MaxLoss.NONE,
-                    semiSyncGuarantee.risk() + restartCondition(usable));
+                    semiSyncGuarantee.risk() + restartCondition(usableReplicas));
         }
         List<String> parts = new ArrayList<>();
-        if (!semiSyncGuarantee.isWaiting()) {
+        if (!semiSyncGuarantee.waitsForAcknowledgements()) {
             parts.add(semiSyncGuarantee.risk());
-        } else if (!isCovered) {
-            parts.add("transactions that no reachable replica has received: only " + count + " of "
-                    + source.sourceClients() + " semi-sync clients are reachable replicas that can pass transactions on"
+        } else if (!hasEnoughUsableReplicas) {
+            parts.add("transactions that no reachable replica has received: only " + usableCount + " of "
+                    + primarySemiSync.sourceClients()
+                    + " semi-sync clients are reachable replicas that can pass transactions on"
                     + (exclusions.isEmpty() ? "" : " (" + String.join("; ", exclusions) + ")"));
         }
         parts.addAll(unprotectedChanges);
         parts.addAll(successorForecast.losses());
         if (!nonDonors.isEmpty()) {
-            parts.add("also transactions that only " + ReadinessWarnings.names(nonDonors) + " received");
+            parts.add("also transactions that only " + ReadinessWarnings.joinNames(nonDonors) + " received");
         }
         boolean areAllDonors = successorForecast.losses().isEmpty() && nonDonors.isEmpty();
         return new LossForecast(
                 areAllDonors ? MaxLoss.UNRECEIVED : MaxLoss.UNRECEIVED_BY_DONORS, String.join("; ", parts));
     }
 
-    private static List<Instance> acknowledging(Topology topology, ReadinessForecast primary) {
-        return topology.replicasOf(primary.server()).stream()
+    private static List<Instance> acknowledgingReplicas(Topology topology, ReadinessForecast primaryForecast) {
+        return topology.replicasOf(primaryForecast.server()).stream()
                 .filter(Member::isLastCheckValid)
                 .flatMap(replica -> replica.instance().stream())
                 .filter(replica -> replica.semiSync().replicaActive())
                 .filter(replica -> replica.channel()
-                        .filter(channel ->
-                                !primary.isSimulated() || channel.ioThread().isRunning())
+                        .filter(channel -> !primaryForecast.isSimulated()
+                                || channel.ioThread().isRunning())
                         .isPresent())
                 .toList();
     }
@@ -70,27 +73,32 @@ record LossForecast(MaxLoss bound, String sentence) {
      * The semi-sync replicas from which the successor could get every commit that they acknowledged. For the other
      * replicas, adds the reason to {@code exclusions}.
      */
-    private static List<Instance> usable(
+    private static List<Instance> usableReplicas(
             ReadinessEvaluator.ClusterSnapshot snapshot,
-            ReadinessForecast primary,
-            List<Instance> acknowledging,
+            ReadinessForecast primaryForecast,
+            List<Instance> acknowledgingReplicas,
             List<String> exclusions) {
-        List<InstanceKey> restarted =
-                RestartedReplicas.of(snapshot.topology(), primary.server()).keys();
-        List<Instance> usable = new ArrayList<>();
-        for (Instance replica : acknowledging) {
+        List<InstanceKey> restartedReplicas = RestartedReplicas.of(snapshot.topology(), primaryForecast.server())
+                .replicaKeys();
+        List<Instance> usableReplicas = new ArrayList<>();
+        for (Instance replica : acknowledgingReplicas) {
             InstanceKey key = replica.key();
-            if (restarted.contains(key)) {
+            if (restartedReplicas.contains(key)) {
                 exclusions.add(key + " restarted after the primary's last probe and may have lost its relay logs");
             } else if (replica.usesMariaDbGtid() && !isApplying(replica)) {
                 exclusions.add(key + " discards its relay logs when its stopped SQL thread is started in a failover");
-            } else if (ReplicaHealth.stalled(key, snapshot.diagnoses()).isPresent()) {
+            } else if (ReplicaHealth.findStallDiagnosis(key, snapshot.diagnoses())
+                    .isPresent()) {
                 exclusions.add(key + " does not apply what it acknowledges");
-            } else if (!primary.successorForecast().inFlight().nonDonors().contains(key)) {
-                usable.add(replica);
+            } else if (!primaryForecast
+                    .successorForecast()
+                    .inFlightRisk()
+                    .unusableDonors()
+                    .contains(key)) {
+                usableReplicas.add(replica);
             }
         }
-        return usable;
+        return usableReplicas;
     }
 
     private static boolean isApplying(Instance replica) {
@@ -102,40 +110,41 @@ record LossForecast(MaxLoss bound, String sentence) {
 
     /** Changes that can be missing on the successor however many replicas acknowledge each commit. */
     private static List<String> unprotectedChanges(
-            Topology topology, ReadinessForecast primary, List<Instance> acknowledging) {
-        List<String> found = new ArrayList<>();
-        topology.member(primary.server()).flatMap(Member::instance).ifPresent(server -> {
+            Topology topology, ReadinessForecast primaryForecast, List<Instance> acknowledgingReplicas) {
+        List<String> changes = new ArrayList<>();
+        topology.member(primaryForecast.server()).flatMap(Member::instance).ifPresent(server -> {
             if (!server.binaryLog().isEnabled()) {
-                found.add("all changes, because " + server.key() + " has no binary log");
+                changes.add("all changes, because " + server.key() + " has no binary log");
             } else if (!server.binaryLog().filter().isEmpty()) {
-                found.add("changes that " + server.key() + " leaves out of its binary log ("
+                changes.add("changes that " + server.key() + " leaves out of its binary log ("
                         + server.binaryLog().filter() + ")");
             } else if (server.binaryLog().coordinates().isEmpty()) {
-                found.add("changes that a binary log filter may leave out, because " + server.key()
+                changes.add("changes that a binary log filter may leave out, because " + server.key()
                         + " did not report its binary log status");
             }
         });
-        Optional<Instance> successor = primary.successorForecast()
+        Optional<Instance> successor = primaryForecast
+                .successorForecast()
                 .successor()
                 .flatMap(topology::member)
                 .flatMap(Member::instance);
-        Stream.concat(successor.stream(), acknowledging.stream())
+        Stream.concat(successor.stream(), acknowledgingReplicas.stream())
                 .flatMap(replica -> ApplierSettings.errorSkippingSetting(replica)
                         .map(setting -> "changes that the applier of " + replica.key() + " skips (" + setting + ")")
                         .stream())
                 .distinct()
-                .forEach(found::add);
-        return found;
+                .forEach(changes::add);
+        return changes;
     }
 
-    private static String restartCondition(List<Instance> usable) {
-        String discarding = usable.stream()
+    private static String restartCondition(List<Instance> usableReplicas) {
+        String discardingSettings = usableReplicas.stream()
                 .flatMap(replica -> ApplierSettings.relayLogDiscardReason(replica).stream())
                 .distinct()
                 .collect(Collectors.joining(", "));
-        return discarding.isEmpty()
+        return discardingSettings.isEmpty()
                 ? ""
                 : ", provided that a replica that acknowledged a commit does not restart before it has applied it ("
-                        + discarding + " discards relay logs)";
+                        + discardingSettings + " discards relay logs)";
     }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param sourceForecasts a forecast for each other server that has replicas
  * @param risk describes which recent transactions would be lost if the primary failed
  * @param maxLoss the same risk as an enum value; empty if no primary is known
- * @param stall how long a failover would wait for an unresponsive primary; empty if no primary is known
+ * @param stallPolicy how long a failover would wait for an unresponsive primary; empty if no primary is known
  * @param defect why the cluster is not ready although no gate blocks a failover
  */
 public record Readiness(
@@ -29,7 +29,7 @@ public record Readiness(
         List<Warning> warnings,
         String risk,
         Optional<MaxLoss> maxLoss,
-        Optional<StallPolicy> stall,
+        Optional<StallPolicy> stallPolicy,
         Optional<Defect> defect) {
 
     /** The overall verdict. The constants are declared from worst to best. */
@@ -53,11 +53,11 @@ public record Readiness(
     public static Readiness of(ReadinessEvaluator readinessEvaluator) {
         Topology topology = readinessEvaluator.snapshot().topology();
         Optional<Member> primary = topology.primary();
-        Optional<ReadinessForecast> primaryForecast = primary.map(readinessEvaluator::ifDead);
+        Optional<ReadinessForecast> primaryForecast = primary.map(readinessEvaluator::forecastFailureOf);
         List<ReadinessForecast> sourceForecasts = topology.members().stream()
                 .filter(m -> primary.filter(p -> p.key().equals(m.key())).isEmpty())
                 .filter(m -> !topology.replicasOf(m.key()).isEmpty())
-                .map(readinessEvaluator::ifDead)
+                .map(readinessEvaluator::forecastFailureOf)
                 .toList();
         Optional<LossForecast> loss = primaryForecast.map(
                 readinessForecast -> LossForecast.of(readinessEvaluator.snapshot(), readinessForecast));
@@ -66,8 +66,9 @@ public record Readiness(
         boolean hasObstacle =
                 primaryForecast.flatMap(ReadinessForecast::obstacle).isPresent();
         List<Warning> warnings = new ArrayList<>();
-        defect.filter(found -> hasObstacle)
-                .ifPresent(found -> warnings.add(new Warning(Warning.Kind.UNHEALTHY_CLUSTER, found.sentence())));
+        defect.filter(clusterDefect -> hasObstacle)
+                .ifPresent(clusterDefect ->
+                        warnings.add(new Warning(Warning.Kind.UNHEALTHY_CLUSTER, clusterDefect.sentence())));
         warnings.addAll(ReadinessWarnings.of(
                 topology,
                 primaryForecast,
@@ -86,7 +87,7 @@ public record Readiness(
                 loss.map(LossForecast::bound),
                 primary.map(member -> StallPolicy.of(
                         topology, member.key(), readinessEvaluator.rules().analysis())),
-                defect.filter(found -> !hasObstacle));
+                defect.filter(clusterDefect -> !hasObstacle));
     }
 
     private static State state(
@@ -119,13 +120,14 @@ public record Readiness(
         }
         Optional<Check> obstacle = primaryForecast.get().obstacle();
         if (obstacle.isPresent()) {
-            int more = primaryForecast.get().failedCheckCount() - 1;
+            int otherFailedChecks = primaryForecast.get().failedCheckCount() - 1;
             boolean isAboutSimulatedFailure =
                     primaryForecast.get().isSimulated() && obstacle.get().gate() == Gate.KIND;
             return (isAboutSimulatedFailure ? "if " + primaryForecast.get().server() + " died: " : "")
                     + obstacle.get().message()
-                    + (more > 0
-                            ? " (and " + more + (more == 1 ? " more gate is" : " more gates are") + " blocking)"
+                    + (otherFailedChecks > 0
+                            ? " (and " + otherFailedChecks
+                                    + (otherFailedChecks == 1 ? " more gate is" : " more gates are") + " blocking)"
                             : "");
         }
         return primaryForecast

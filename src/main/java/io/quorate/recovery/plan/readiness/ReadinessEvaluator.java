@@ -33,7 +33,7 @@ import java.util.Optional;
 /** Runs the real and simulated failures of one cluster through every check that a recovery must pass. */
 public final class ReadinessEvaluator {
 
-    private static final String NOTHING_TO_DO = "no recovery would run in any case";
+    private static final String NO_RECOVERY_REASON = "no recovery would run in any case";
 
     private final Rules rules;
     private final ClusterSnapshot snapshot;
@@ -129,7 +129,7 @@ public final class ReadinessEvaluator {
     }
 
     /** The forecast if the server died now. For an unreachable server, the forecast of its real failure. */
-    public ReadinessForecast ifDead(Member member) {
+    public ReadinessForecast forecastFailureOf(Member member) {
         return snapshot.diagnoses().stream()
                 .filter(d -> d.key().equals(member.key()) && !member.isLastCheckValid())
                 .findFirst()
@@ -138,15 +138,19 @@ public final class ReadinessEvaluator {
     }
 
     private ReadinessForecast simulateFailure(InstanceKey key) {
-        Topology after = SimulatedFailure.of(
+        Topology simulatedTopology = SimulatedFailure.of(
                 key, ProbeSkew.compensate(snapshot.topology(), key), rules.hasLagQuery(), snapshot.now());
-        AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH).after(after);
-        Diagnosis diagnosis =
-                Analyzer.examine(after.member(key).orElseThrow(), after, rules.analysis(), memory, snapshot.now());
+        AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH).updatedWith(simulatedTopology);
+        Diagnosis diagnosis = Analyzer.diagnoseServer(
+                simulatedTopology.member(key).orElseThrow(),
+                simulatedTopology,
+                rules.analysis(),
+                memory,
+                snapshot.now());
         boolean isHandledByGroup = diagnosis.code() == DiagnosisCode.NO_PROBLEM
                 && diagnosis.facts().isGroupMember()
                 && !snapshot.topology().member(key).orElseThrow().isLastCheckValid();
-        return evaluate(diagnosis, after, !isHandledByGroup);
+        return evaluate(diagnosis, simulatedTopology, !isHandledByGroup);
     }
 
     private ReadinessForecast evaluate(Diagnosis diagnosis, Topology topology, boolean isSimulated) {
@@ -157,17 +161,20 @@ public final class ReadinessEvaluator {
                         rules.policy(),
                         snapshot.gateState().recoveries(),
                         snapshot.now()))
-                .orElseGet(() -> SuccessorForecast.none(NOTHING_TO_DO));
+                .orElseGet(() -> SuccessorForecast.none(NO_RECOVERY_REASON));
         List<Check> checks = new ArrayList<>();
         checks.add(checkKind(diagnosis, isSimulated));
         checks.add(checkEvidence(diagnosis, isSimulated));
         checks.add(checkIgnoredHost(diagnosis));
-        checks.addAll(gates(diagnosis, topology));
-        checks.add(recoveryKind(diagnosis).isPresent() ? leader() : Check.notReached(Gate.LEADER, NOTHING_TO_DO));
+        checks.addAll(checkGates(diagnosis, topology));
+        checks.add(
+                recoveryKind(diagnosis).isPresent()
+                        ? checkLeader()
+                        : Check.notReached(Gate.LEADER, NO_RECOVERY_REASON));
         checks.add(
                 recoveryKind(diagnosis).isPresent()
                         ? AgreementCheck.of(diagnosis, isSimulated, snapshot.nodes())
-                        : Check.notReached(Gate.AGREEMENT, NOTHING_TO_DO));
+                        : Check.notReached(Gate.AGREEMENT, NO_RECOVERY_REASON));
         checks.add(successorForecast.check());
         checks.add(checkPrivileges(successorForecast));
         checks.add(checkHooks(diagnosis));
@@ -190,7 +197,7 @@ public final class ReadinessEvaluator {
      */
     private Optional<RecoveryKind> recoveryKind(Diagnosis diagnosis) {
         boolean isReplaced = switch (diagnosis.code()) {
-            case PRIMARY_CANNOT_WRITE -> rules.analysis().replacesUnableToWrite();
+            case PRIMARY_CANNOT_WRITE -> rules.analysis().replacesPrimaryThatCannotWrite();
             case REFUSES_CLIENTS ->
                 diagnosis.facts().serverRole() == ServerRole.PRIMARY
                         && !rules.analysis().refusalTimeout().isZero();
@@ -219,10 +226,10 @@ public final class ReadinessEvaluator {
         String code = diagnosis.code().apiName();
         Optional<ProbeFailure> probeError = diagnosis.facts().failure().filter(failure -> !failure.isUnreachable());
         if (recoveryKind(diagnosis).isEmpty() && probeError.isPresent()) {
-            return notKnownToBeDead(code, probeError.get());
+            return notKnownToBeDeadCheck(code, probeError.get());
         }
         boolean isDeadPrimary =
-                !diagnosis.facts().isValid() && diagnosis.facts().isPrimary();
+                !diagnosis.facts().isReachable() && diagnosis.facts().isPrimary();
         return recoveryKind(diagnosis).isPresent()
                 ? Check.pass(Gate.KIND, code + " has an automatic recovery", "")
                 : Check.fail(
@@ -238,7 +245,7 @@ public final class ReadinessEvaluator {
      * The failed check for a probe error that does not mean "unreachable". A server that rejects Quorate's account, for
      * example, is alive.
      */
-    private static Check notKnownToBeDead(String code, ProbeFailure probeError) {
+    private static Check notKnownToBeDeadCheck(String code, ProbeFailure probeError) {
         return Check.fail(
                 Gate.KIND,
                 code + " is not recovered: the server is not known to be dead: " + probeError.message(),
@@ -251,20 +258,20 @@ public final class ReadinessEvaluator {
 
     private Check checkEvidence(Diagnosis diagnosis, boolean isSimulated) {
         Actionability verdict = diagnosis.actionability();
-        String keys = "FailureConfirmationAttempts, FailureConfirmationSeconds, FailureConfirmationReplicas";
+        String configKeys = "FailureConfirmationAttempts, FailureConfirmationSeconds, FailureConfirmationReplicas";
         if (recoveryKind(diagnosis).isEmpty()) {
-            return Check.notReached(Gate.EVIDENCE, NOTHING_TO_DO);
+            return Check.notReached(Gate.EVIDENCE, NO_RECOVERY_REASON);
         }
         if (verdict.kind() == Actionability.Kind.ACTIONABLE) {
             return Check.pass(
-                    Gate.EVIDENCE, isSimulated ? describeExpectedEvidence(diagnosis) : verdict.reason(), keys);
+                    Gate.EVIDENCE, isSimulated ? describeExpectedEvidence(diagnosis) : verdict.reason(), configKeys);
         }
         return verdict.reviewAt().isPresent()
-                ? Check.unknown(Gate.EVIDENCE, verdict.reason(), keys)
+                ? Check.unknown(Gate.EVIDENCE, verdict.reason(), configKeys)
                 : Check.fail(
                         Gate.EVIDENCE,
                         verdict.reason(),
-                        keys,
+                        configKeys,
                         isSimulated
                                 ? "start its replicas; a stopped replica cannot confirm a failure"
                                 : "to override: quorate-client "
@@ -280,8 +287,10 @@ public final class ReadinessEvaluator {
      */
     private String describeExpectedEvidence(Diagnosis diagnosis) {
         Facts facts = diagnosis.facts();
-        int all = facts.replicaKeys().size();
-        return (all == 1 ? "its replica" : facts.confirmingReplicaCount() + " of its " + all + " replicas")
+        int replicaCount = facts.replicaKeys().size();
+        return (replicaCount == 1
+                        ? "its replica"
+                        : facts.confirmingReplicaCount() + " of its " + replicaCount + " replicas")
                 + " would confirm the failure; required if it stops responding: "
                 + rules.analysis().confirmation().describeForTimeout(facts.reachableReplicaCount());
     }
@@ -297,7 +306,7 @@ public final class ReadinessEvaluator {
                 : Check.pass(Gate.IGNORED_HOST, "no ignore filter matches", key);
     }
 
-    private List<Check> gates(Diagnosis diagnosis, Topology topology) {
+    private List<Check> checkGates(Diagnosis diagnosis, Topology topology) {
         Optional<RecoveryKind> kind = recoveryKind(diagnosis);
         if (kind.isEmpty()) {
             return List.of();
@@ -305,14 +314,14 @@ public final class ReadinessEvaluator {
         FailureSummary failure = diagnosis.summary(topology.name(), snapshot.alias(), snapshot.domain(), "");
         return RecoveryGate.checks(
                         failure,
-                        Adjustment.rule(kind.get(), failure, topology, rules.policy(), snapshot.now()),
+                        Adjustment.startRule(kind.get(), failure, topology, rules.policy(), snapshot.now()),
                         topology,
                         snapshot.gateState().relevantTo(kind.get()),
                         false,
                         snapshot.now())
                 .stream()
                 .map(check -> check.gate() == Gate.DOWNTIME && !check.hasFailed() && diagnosis.areReplicasDowntimed()
-                        ? replicasDowntimed()
+                        ? replicasDowntimedCheck()
                         : check)
                 .map(check -> check.gate() == Gate.RUNNING_RECOVERY && isBeingRecovered(diagnosis)
                         ? asInProgress(check)
@@ -330,13 +339,13 @@ public final class ReadinessEvaluator {
      * so it is not an obstacle.
      */
     private static Check asInProgress(Check check) {
-        return check.hasFailed() ? Check.unknown(check.gate(), check.message(), check.setBy()) : check;
+        return check.hasFailed() ? Check.unknown(check.gate(), check.message(), check.controllingSetting()) : check;
     }
 
     /**
      * The failed downtime check for a diagnosis that describes the server's replicas when all of them are downtimed.
      */
-    private static Check replicasDowntimed() {
+    private static Check replicasDowntimedCheck() {
         return Check.fail(
                 Gate.DOWNTIME,
                 "all its replicas are downtimed",
@@ -344,7 +353,7 @@ public final class ReadinessEvaluator {
                 "quorate-client end-downtime REPLICA");
     }
 
-    private Check leader() {
+    private Check checkLeader() {
         return snapshot.leader()
                 .map(node -> Check.pass(Gate.LEADER, node + " is the leader", ""))
                 .orElseGet(() -> Check.fail(
@@ -362,33 +371,36 @@ public final class ReadinessEvaluator {
                         .map(CandidateVerdict::key)
                         .findFirst());
         if (successor.isEmpty()) {
-            return Check.notReached(Gate.PRIVILEGES, NOTHING_TO_DO);
+            return Check.notReached(Gate.PRIVILEGES, NO_RECOVERY_REASON);
         }
-        List<String> missing = snapshot.topology().member(successor.get()).flatMap(Member::instance).stream()
-                .flatMap(instance -> instance.hindrances().missingPrivileges().stream())
+        List<String> missingPrivileges = snapshot.topology().member(successor.get()).flatMap(Member::instance).stream()
+                .flatMap(instance -> instance.impairments().missingPrivileges().stream())
                 .filter(privilege -> Privileges.isRequired(
                         privilege, rules.policy().promotion().isApplied()))
                 .toList();
-        return missing.isEmpty()
+        return missingPrivileges.isEmpty()
                 ? Check.pass(
                         Gate.PRIVILEGES,
                         "no privilege is known to be missing on " + successor.get(),
                         "MySQLTopologyUser")
                 : Check.fail(
                         Gate.PRIVILEGES,
-                        "the topology account lacks " + String.join(", ", missing) + " on " + successor.get(),
+                        "the topology account lacks " + String.join(", ", missingPrivileges) + " on " + successor.get(),
                         "MySQLTopologyUser",
-                        "GRANT " + String.join(", ", missing) + " ON *.* to that account on the primary");
+                        "GRANT " + String.join(", ", missingPrivileges) + " ON *.* to that account on the primary");
     }
 
     private Check checkHooks(Diagnosis diagnosis) {
         boolean wouldRun = recoveryKind(diagnosis).isPresent();
         if (!wouldRun) {
-            return Check.notReached(Gate.HOOKS, NOTHING_TO_DO);
+            return Check.notReached(Gate.HOOKS, NO_RECOVERY_REASON);
         }
         return rules.hookProblem()
                 .map(problem -> Check.fail(
-                        Gate.HOOKS, problem, "ProcessesShellCommand", "install that shell, or configure a different shell"))
+                        Gate.HOOKS,
+                        problem,
+                        "ProcessesShellCommand",
+                        "install that shell, or configure a different shell"))
                 .orElseGet(() -> Check.pass(Gate.HOOKS, "no problem found with the hooks", "ProcessesShellCommand"));
     }
 }

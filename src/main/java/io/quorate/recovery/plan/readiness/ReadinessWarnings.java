@@ -29,7 +29,7 @@ final class ReadinessWarnings {
     private static final Duration MAX_SUCCESSOR_LAG = Duration.ofSeconds(10);
 
     private final Topology topology;
-    private final List<Warning> found = new ArrayList<>();
+    private final List<Warning> collectedWarnings = new ArrayList<>();
 
     private ReadinessWarnings(Topology topology) {
         this.topology = topology;
@@ -59,14 +59,14 @@ final class ReadinessWarnings {
                 .forEach(sentence -> warnings.add(Kind.IMPATIENT_SEMI_SYNC, sentence));
         sources.forEach(warnings::checkIntermediateSource);
         topology.members().stream().filter(Member::isLastCheckValid).forEach(warnings::checkServer);
-        return warnings.found;
+        return warnings.collectedWarnings;
     }
 
     private void add(Kind kind, String sentence) {
-        found.add(new Warning(kind, sentence));
+        collectedWarnings.add(new Warning(kind, sentence));
     }
 
-    static String names(List<InstanceKey> servers) {
+    static String joinNames(List<InstanceKey> servers) {
         return servers.stream().map(InstanceKey::toString).collect(Collectors.joining(" or "));
     }
 
@@ -81,9 +81,11 @@ final class ReadinessWarnings {
     private void checkServer(Member member) {
         InstanceKey key = member.key();
         member.instance().ifPresent(instance -> {
-            List<String> missing = instance.hindrances().missingPrivileges();
-            if (!missing.isEmpty()) {
-                add(Kind.MISSING_PRIVILEGE, "the topology account lacks " + String.join(", ", missing) + " on " + key);
+            List<String> missingPrivileges = instance.impairments().missingPrivileges();
+            if (!missingPrivileges.isEmpty()) {
+                add(
+                        Kind.MISSING_PRIVILEGE,
+                        "the topology account lacks " + String.join(", ", missingPrivileges) + " on " + key);
             }
             if (member.depth() > 0 && !member.isCoPrimary() && instance.group().isEmpty() && !instance.isReadOnly()) {
                 add(
@@ -99,46 +101,46 @@ final class ReadinessWarnings {
         });
         topology.primary()
                 .filter(primary -> !primary.key().equals(key))
-                .flatMap(primary -> IncompleteData.of(member, primary, topology))
+                .flatMap(primary -> IncompleteData.describeMissingRows(member, primary, topology))
                 .ifPresent(cause -> add(Kind.INCOMPLETE_DATA, "the data of " + key + " may be incomplete: " + cause));
     }
 
     private void checkCandidates(SuccessorForecast successorForecast, InstanceKey successor) {
         successorForecast.candidates().stream()
                 .filter(CandidateVerdict::isChosen)
-                .forEach(chosen -> {
-                    if (chosen.drawbacks().contains(Drawback.MINOR_FLAW)
-                            || chosen.drawbacks().contains(Drawback.FILTERED)
-                            || chosen.drawbacks().contains(Drawback.DOWNTIMED)) {
-                        add(Kind.LAST_RESORT, "as a last resort, " + chosen.describe());
+                .forEach(chosenVerdict -> {
+                    if (chosenVerdict.drawbacks().contains(Drawback.MINOR_FLAW)
+                            || chosenVerdict.drawbacks().contains(Drawback.FILTERED)
+                            || chosenVerdict.drawbacks().contains(Drawback.DOWNTIMED)) {
+                        add(Kind.LAST_RESORT, "as a last resort, " + chosenVerdict.describe());
                     }
                     // A server in offline_mode also counts as BLOCKED but gets a warning of its own, so look for a real
                     // lock.
                     boolean isLocked = topology.member(successor)
                             .flatMap(Member::instance)
-                            .flatMap(instance -> instance.hindrances().blockage())
+                            .flatMap(instance -> instance.impairments().blockage())
                             .isPresent();
-                    if (isLocked && chosen.drawbacks().contains(Drawback.BLOCKED)) {
-                        add(Kind.SLOW_PROMOTION, "the promotion would wait for a lock; " + chosen.describe());
+                    if (isLocked && chosenVerdict.drawbacks().contains(Drawback.BLOCKED)) {
+                        add(Kind.SLOW_PROMOTION, "the promotion would wait for a lock; " + chosenVerdict.describe());
                     }
                 });
         successorForecast.candidates().stream()
-                .filter(other -> !other.isChosen()
-                        && !other.isIneligible()
-                        && other.drawbacks().contains(Drawback.DOWNTIMED))
+                .filter(verdict -> !verdict.isChosen()
+                        && !verdict.isIneligible()
+                        && verdict.drawbacks().contains(Drawback.DOWNTIMED))
                 .forEach(
-                        other -> add(
+                        verdict -> add(
                                 Kind.DOWNTIMED_REPLICA,
-                                other.key()
+                                verdict.key()
                                         + " is downtimed, so it is promoted only as a last resort; to exclude it, give it the promotion rule must_not"));
-        InFlightRisk inFlight = successorForecast.inFlight();
-        if (!inFlight.alternatives().isEmpty()) {
+        InFlightRisk inFlight = successorForecast.inFlightRisk();
+        if (!inFlight.alternativeSuccessors().isEmpty()) {
             add(
                     Kind.ALTERNATIVE_SUCCESSOR,
-                    names(inFlight.alternatives()) + " may be promoted instead, if " + successor
+                    joinNames(inFlight.alternativeSuccessors()) + " may be promoted instead, if " + successor
                             + " lacks the last transactions");
         }
-        inFlight.errantDonors()
+        inFlight.donorsWithErrantTransactions()
                 .forEach(donor -> add(
                         Kind.ERRANT_DONOR,
                         "if " + successor + " has to catch up from " + donor
@@ -153,21 +155,23 @@ final class ReadinessWarnings {
                 .flatMap(Member::instance);
         topology.member(readinessForecast.server())
                 .flatMap(Member::instance)
-                .flatMap(old -> successor.map(
-                        next -> new EventHandover(old, next, promotion.movesEvents() && promotion.isApplied())))
+                .flatMap(oldPrimary -> successor.map(newPrimary -> new EventHandover(
+                        oldPrimary, newPrimary, promotion.movesScheduledEvents() && promotion.isApplied())))
                 .flatMap(EventHandover::warning)
                 .ifPresent(sentence -> add(Kind.SCHEDULED_EVENTS, sentence));
     }
 
-    private void checkConfirmingReplicas(ReadinessForecast readinessForecast, int required) {
-        int reachable = readinessForecast.diagnosis().facts().reachableReplicaCount();
-        if (reachable < required) {
+    private void checkConfirmingReplicas(ReadinessForecast readinessForecast, int requiredCount) {
+        int reachableCount = readinessForecast.diagnosis().facts().reachableReplicaCount();
+        if (reachableCount < requiredCount) {
             add(
                     Kind.FEW_WITNESSES,
-                    "only " + reachable + (reachable == 1 ? " replica of " : " replicas of ")
+                    "only " + reachableCount + (reachableCount == 1 ? " replica of " : " replicas of ")
                             + readinessForecast.server()
-                            + (reachable == 1 ? " answers" : " answer") + ", and FailureConfirmationReplicas requires "
-                            + required + ": " + (reachable == 1 ? "its" : "their") + " confirmation alone would trigger a failover");
+                            + (reachableCount == 1 ? " answers" : " answer")
+                            + ", and FailureConfirmationReplicas requires "
+                            + requiredCount + ": " + (reachableCount == 1 ? "its" : "their")
+                            + " confirmation alone would trigger a failover");
         }
     }
 
@@ -177,7 +181,7 @@ final class ReadinessWarnings {
                 .filter(verdict -> !verdict.isChosen() && verdict.isIneligible())
                 .toList();
         if (successorForecast.candidates().size() - ineligible.size() == 1) {
-            add(Kind.LAST_CANDIDATE, "no promotion candidate is left after " + successor + reasons(ineligible));
+            add(Kind.LAST_CANDIDATE, "no promotion candidate is left after " + successor + describeReasons(ineligible));
         }
         checkCandidates(successorForecast, successor);
         checkBinaryLogs(readinessForecast.server());
@@ -191,22 +195,26 @@ final class ReadinessWarnings {
                         successor + " lags by " + lag
                                 + ": writes would be unavailable until it has applied its relay logs"));
         successorForecast.losses().forEach(loss -> add(Kind.KNOWN_LOSS, loss));
-        for (Map.Entry<InstanceKey, String> lost :
+        for (Map.Entry<InstanceKey, String> lostReplica :
                 successorForecast.lostReplicas().entrySet()) {
-            add(Kind.LOST_REPLICA, lost.getKey() + " would not follow " + successor + ": " + lost.getValue());
+            add(
+                    Kind.LOST_REPLICA,
+                    lostReplica.getKey() + " would not follow " + successor + ": " + lostReplica.getValue());
         }
     }
 
-    private static String reasons(List<CandidateVerdict> ineligible) {
-        List<String> each = ineligible.stream()
+    private static String describeReasons(List<CandidateVerdict> ineligible) {
+        List<String> descriptions = ineligible.stream()
                 .map(verdict -> verdict.key() + ": " + String.join(", ", verdict.reasons()))
                 .toList();
-        return each.isEmpty() ? "" : " (" + String.join("; ", each) + ")";
+        return descriptions.isEmpty() ? "" : " (" + String.join("; ", descriptions) + ")";
     }
 
     private void checkSemiSyncPlugin(InstanceKey primary, InstanceKey successor) {
-        SemiSync next = semiSync(successor);
-        if (semiSync(primary).sourceEnabled() && !next.isAvailable() && !next.sourceEnabled()) {
+        SemiSync successorSemiSync = semiSync(successor);
+        if (semiSync(primary).sourceEnabled()
+                && !successorSemiSync.isAvailable()
+                && !successorSemiSync.sourceEnabled()) {
             add(
                     Kind.NO_SEMI_SYNC_PLUGIN,
                     successor + " would commit without semi-sync; install the source and replica plugins there");
@@ -248,7 +256,7 @@ final class ReadinessWarnings {
     }
 
     private String dataCenter(InstanceKey key) {
-        return topology.member(key).map(m -> m.place().dataCenter()).orElse("");
+        return topology.member(key).map(m -> m.location().dataCenter()).orElse("");
     }
 
     private void checkIntermediateSource(ReadinessForecast readinessForecast) {
@@ -259,13 +267,13 @@ final class ReadinessWarnings {
                     "the replicas of " + readinessForecast.server() + " would get no new source: "
                             + obstacle.get().message());
         }
-        for (Map.Entry<InstanceKey, String> lost :
+        for (Map.Entry<InstanceKey, String> lostReplica :
                 readinessForecast.successorForecast().lostReplicas().entrySet()) {
             if (obstacle.isEmpty()) {
                 add(
                         Kind.LOST_REPLICA,
-                        lost.getKey() + " would get no new source if " + readinessForecast.server() + " died: "
-                                + lost.getValue());
+                        lostReplica.getKey() + " would get no new source if " + readinessForecast.server() + " died: "
+                                + lostReplica.getValue());
             }
         }
     }

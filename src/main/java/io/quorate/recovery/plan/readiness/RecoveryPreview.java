@@ -32,13 +32,14 @@ public record RecoveryPreview(Plan plan, Prediction prediction, List<String> not
      * Previews the replacement of a primary.
      *
      * @param plan the planner's preview for the failure
-     * @param first steps that run before all others; may be empty
+     * @param initialSteps steps that run before all others; may be empty
      */
     public static RecoveryPreview of(
-            PrimaryFailure failure, RecoveryPlan plan, DeadPrimaryPlanner planner, Plan first) {
+            PrimaryFailure failure, RecoveryPlan plan, DeadPrimaryPlanner planner, Plan initialSteps) {
         Plan freeze = planner.prepare(failure).foldPreparation(f -> f.plan(), refusal -> Plan.EMPTY);
-        Plan whole = first.then(freeze)
-                .then(plan.untilWritable())
+        Plan fullPlan = initialSteps
+                .then(freeze)
+                .then(plan.stepsUntilWritable())
                 .then(plan.fencing())
                 .then(plan.repointing());
         Prediction prediction =
@@ -50,31 +51,32 @@ public record RecoveryPreview(Plan plan, Prediction prediction, List<String> not
         }
         List<String> notes = new ArrayList<>();
         plan.verdicts().stream().map(CandidateVerdict::describe).forEach(notes::add);
-        notes.addAll(plan.lossNotes());
+        notes.addAll(plan.lossDescriptions());
         notes.add("the replicas' positions are read after their I/O threads stop, and may change the choice");
-        return new RecoveryPreview(whole, prediction.withSkipped(plan.lost()), notes);
+        return new RecoveryPreview(fullPlan, prediction.withSkipped(plan.lostReplicas()), notes);
     }
 
     /** Previews the relocation of a dead server's replicas, assuming that each move succeeds at the first attempt. */
     static RecoveryPreview of(RelocationState relocationState, RelocationPlanner planner) {
-        RelocationState remaining = relocationState;
+        RelocationState remainingState = relocationState;
         List<Round> rounds = new ArrayList<>();
         Plan plan = Plan.EMPTY;
         Prediction prediction = Prediction.UNCHANGED;
         while (rounds.size() < MAX_ROUNDS) {
-            var next = planner.next(remaining, rounds);
-            if (next.isEmpty()) {
+            var nextRound = planner.next(remainingState, rounds);
+            if (nextRound.isEmpty()) {
                 break;
             }
-            Round round = next.get();
+            Round round = nextRound.get();
             for (InstanceKey replica : round.replicas()) {
                 prediction = prediction.withSource(replica, round.target());
             }
             plan = plan.then(round.plan());
-            remaining = remaining.moved(round.replicas(), round.target());
+            remainingState = remainingState.withMovedReplicas(round.replicas(), round.target());
             rounds.add(round);
         }
         List<String> notes = rounds.stream().map(Round::describe).toList();
-        return new RecoveryPreview(plan, prediction.withSkipped(planner.reasons(remaining, rounds)), notes);
+        return new RecoveryPreview(
+                plan, prediction.withSkipped(planner.reasonsNotMoved(remainingState, rounds)), notes);
     }
 }

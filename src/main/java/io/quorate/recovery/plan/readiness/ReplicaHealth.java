@@ -12,7 +12,7 @@ final class ReplicaHealth {
 
     private ReplicaHealth() {}
 
-    static Optional<Diagnosis> stalled(InstanceKey replica, List<Diagnosis> diagnoses) {
+    static Optional<Diagnosis> findStallDiagnosis(InstanceKey replica, List<Diagnosis> diagnoses) {
         return diagnoses.stream()
                 .filter(diagnosis -> diagnosis.key().equals(replica) && isStalled(diagnosis.code()))
                 .findFirst();

@@ -17,28 +17,28 @@ import java.util.stream.Collectors;
  * Whether the semi-sync settings guarantee that every commit acknowledged to a client is on a replica.
  *
  * @param primary {@link SemiSync#NONE} if no primary was probed
- * @param all the settings of every server that has semi-sync, because each may become the primary
+ * @param settingsByServer the settings of every server that has semi-sync, because each may become the primary
  */
-record SemiSyncGuarantee(SemiSync primary, SortedMap<InstanceKey, SemiSync> all) {
+record SemiSyncGuarantee(SemiSync primary, SortedMap<InstanceKey, SemiSync> settingsByServer) {
 
     /** Long enough for a failover or an operator to act before semi-sync falls back to asynchronous replication. */
     private static final Duration MIN_SAFE_TIMEOUT = Duration.ofHours(1);
 
     static SemiSyncGuarantee of(Topology topology) {
-        SortedMap<InstanceKey, SemiSync> all = new TreeMap<>();
+        SortedMap<InstanceKey, SemiSync> settingsByServer = new TreeMap<>();
         topology.members().stream()
                 .flatMap(member -> member.instance().stream())
                 .filter(instance -> instance.semiSync().isAvailable())
-                .forEach(instance -> all.put(instance.key(), instance.semiSync()));
+                .forEach(instance -> settingsByServer.put(instance.key(), instance.semiSync()));
         return new SemiSyncGuarantee(
                 topology.primary()
                         .flatMap(member -> member.instance())
                         .map(Instance::semiSync)
                         .orElse(SemiSync.NONE),
-                all);
+                settingsByServer);
     }
 
-    boolean isWaiting() {
+    boolean waitsForAcknowledgements() {
         return primary.sourceEnabled()
                 && primary.sourceActive()
                 && primary.waitForReplicas() > 0
@@ -46,19 +46,19 @@ record SemiSyncGuarantee(SemiSync primary, SortedMap<InstanceKey, SemiSync> all)
     }
 
     boolean mayFallBack() {
-        return hasShortTimeout(primary) || !primary.waitsAlone();
+        return hasShortTimeout(primary) || !primary.waitsWithoutReplicas();
     }
 
     /** Describes which recent transactions would be lost with the primary. */
     String risk() {
-        if (!isWaiting()) {
+        if (!waitsForAcknowledgements()) {
             return "transactions that no replica has received: replication is asynchronous";
         }
-        String waiting = "commits wait for " + primary.waitForReplicas() + " of " + primary.sourceClients()
+        String waitDescription = "commits wait for " + primary.waitForReplicas() + " of " + primary.sourceClients()
                 + " semi-synchronous replicas";
         return mayFallBack()
-                ? "no acknowledged commits, unless semi-sync fell back to asynchronous: " + waiting
-                : "no acknowledged commits: " + waiting;
+                ? "no acknowledged commits, unless semi-sync fell back to asynchronous: " + waitDescription
+                : "no acknowledged commits: " + waitDescription;
     }
 
     /**
@@ -66,20 +66,20 @@ record SemiSyncGuarantee(SemiSync primary, SortedMap<InstanceKey, SemiSync> all)
      * semi-sync.
      */
     List<String> fallbackWarnings() {
-        List<String> found = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
         if (primary.sourceEnabled()) {
-            String withShortTimeout = serversWhere(SemiSyncGuarantee::hasShortTimeout);
-            String withoutWaitNoReplica = serversWhere(semiSync -> !semiSync.waitsAlone());
-            if (!withShortTimeout.isEmpty()) {
-                found.add("semi-sync falls back to asynchronous after rpl_semi_sync_source_timeout, which"
-                        + " is less than an hour on " + withShortTimeout);
+            String serversWithShortTimeout = serversWhere(SemiSyncGuarantee::hasShortTimeout);
+            String serversWithWaitNoReplicaOff = serversWhere(semiSync -> !semiSync.waitsWithoutReplicas());
+            if (!serversWithShortTimeout.isEmpty()) {
+                warnings.add("semi-sync falls back to asynchronous after rpl_semi_sync_source_timeout, which"
+                        + " is less than an hour on " + serversWithShortTimeout);
             }
-            if (!withoutWaitNoReplica.isEmpty()) {
-                found.add("commits do not wait at all once too few replicas are connected:"
-                        + " rpl_semi_sync_source_wait_no_replica is OFF on " + withoutWaitNoReplica);
+            if (!serversWithWaitNoReplicaOff.isEmpty()) {
+                warnings.add("commits do not wait at all once too few replicas are connected:"
+                        + " rpl_semi_sync_source_wait_no_replica is OFF on " + serversWithWaitNoReplicaOff);
             }
         }
-        return found;
+        return warnings;
     }
 
     private static boolean hasShortTimeout(SemiSync semiSync) {
@@ -87,7 +87,7 @@ record SemiSyncGuarantee(SemiSync primary, SortedMap<InstanceKey, SemiSync> all)
     }
 
     private String serversWhere(Predicate<SemiSync> condition) {
-        return all.entrySet().stream()
+        return settingsByServer.entrySet().stream()
                 .filter(entry -> condition.test(entry.getValue()))
                 .map(Map.Entry::getKey)
                 .map(InstanceKey::toString)

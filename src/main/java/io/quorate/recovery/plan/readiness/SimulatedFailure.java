@@ -30,7 +30,7 @@ final class SimulatedFailure {
 
     private static final ProbeFailure REFUSED =
             new ProbeFailure(ProbeFailure.Kind.REFUSED, "connection refused", false);
-    private static final ReplicationError LOST = new ReplicationError(2003, "connection refused");
+    private static final ReplicationError CONNECTION_ERROR = new ReplicationError(2003, "connection refused");
 
     private SimulatedFailure() {}
 
@@ -39,18 +39,18 @@ final class SimulatedFailure {
      *
      * @param hasLagQuery whether replicas report their lag through a query that works without the source
      */
-    static Topology of(InstanceKey dead, Topology topology, boolean hasLagQuery, Instant now) {
+    static Topology of(InstanceKey deadServer, Topology topology, boolean hasLagQuery, Instant now) {
         return Topology.of(
                 topology.name(),
                 topology.members().stream()
-                        .map(member -> member.key().equals(dead)
-                                ? failed(member, now)
-                                : withSourceLost(member, dead, hasLagQuery))
+                        .map(member -> member.key().equals(deadServer)
+                                ? failedObservation(member, now)
+                                : withSourceLost(member, deadServer, hasLagQuery))
                         .toList(),
                 key -> topology.member(key).map(Member::annotations).orElse(Annotations.NONE));
     }
 
-    private static Observation failed(Member member, Instant now) {
+    private static Observation failedObservation(Member member, Instant now) {
         Observation observation = member.observation();
         return new Observation(
                 observation.key(),
@@ -65,33 +65,33 @@ final class SimulatedFailure {
                 observation.latency());
     }
 
-    private static Observation withSourceLost(Member member, InstanceKey dead, boolean hasLagQuery) {
+    private static Observation withSourceLost(Member member, InstanceKey deadServer, boolean hasLagQuery) {
         Observation observation = member.observation();
         return observation
                 .instance()
-                .map(i -> observation.withInstance(withSourceLost(i, dead, hasLagQuery)))
+                .map(i -> observation.withInstance(withSourceLost(i, deadServer, hasLagQuery)))
                 .orElse(observation);
     }
 
-    private static Instance withSourceLost(Instance replica, InstanceKey dead, boolean hasLagQuery) {
+    private static Instance withSourceLost(Instance replica, InstanceKey deadServer, boolean hasLagQuery) {
         boolean isDirectReplica =
-                replica.channels().stream().anyMatch(channel -> channel.source().equals(dead));
+                replica.channels().stream().anyMatch(channel -> channel.source().equals(deadServer));
         if (!isDirectReplica) {
             return replica;
         }
         Instance disconnected = replica.withChannels(replica.channels().stream()
-                .map(channel -> channel.source().equals(dead) ? withSourceLost(channel) : channel)
+                .map(channel -> channel.source().equals(deadServer) ? withSourceLost(channel) : channel)
                 .toList());
         // If the lag query is not set or has failed, the lag comes from the channel's status, which shows no lag once
         // the source is gone.
         boolean hasLagFromQuery = hasLagQuery
-                && !replica.hindrances().unanswered().containsKey(ClassificationKeys.REPLICATION_LAG_QUERY.name());
+                && !replica.impairments().queryErrors().containsKey(ClassificationKeys.REPLICATION_LAG_QUERY.name());
         return hasLagFromQuery ? disconnected : disconnected.withLag(ReplicationLag.UNKNOWN);
     }
 
     private static ReplicationChannel withSourceLost(ReplicationChannel channel) {
-        boolean wouldNotice = channel.ioThread() != ThreadState.STOPPED
+        boolean wouldNoticeFailure = channel.ioThread() != ThreadState.STOPPED
                 && (channel.ioThread().isRunning() || !channel.ioError().isPresent());
-        return wouldNotice ? channel.withLostSource(LOST) : channel;
+        return wouldNoticeFailure ? channel.withConnectionError(CONNECTION_ERROR) : channel;
     }
 }

@@ -33,14 +33,16 @@ final class SuccessorCheck {
         return Check.pass(Gate.SUCCESSOR, plan.successor() + " is eligible", "");
     }
 
-    static Check predicted(RecoveryPlan plan, InFlightRisk inFlight, Topology topology, RecoveryPolicy policy) {
-        String refusal = "the failover is refused if only " + ReadinessWarnings.names(inFlight.nonDonors())
+    static Check forSimulatedFailure(
+            RecoveryPlan plan, InFlightRisk inFlight, Topology topology, RecoveryPolicy policy) {
+        String refusal = "the failover is refused if only " + ReadinessWarnings.joinNames(inFlight.unusableDonors())
                 + " received the last commit, because no candidate can copy it from there";
         if (inFlight.canBlockFailover()) {
             return Check.fail(
                     Gate.SUCCESSOR, refusal, "", "quorate-client disable-semi-sync-replica on each of these replicas");
         }
-        if (policy.constraints().refusesKnownLoss() && !inFlight.nonDonors().isEmpty()) {
+        if (policy.constraints().refusesKnownLoss()
+                && !inFlight.unusableDonors().isEmpty()) {
             return Check.fail(
                     Gate.SUCCESSOR,
                     refusal,
@@ -64,7 +66,7 @@ final class SuccessorCheck {
                 .flatMap(Member::instance)
                 .map(Instance::semiSync)
                 .orElse(SemiSync.NONE);
-        long acknowledging = Stream.concat(
+        long acknowledgingCount = Stream.concat(
                         plan.repointing().servers().stream().flatMap(key -> topology.member(key).stream()),
                         topology.replicasOf(plan.successor()).stream())
                 .filter(Member::isLastCheckValid)
@@ -74,9 +76,9 @@ final class SuccessorCheck {
                 .filter(channel -> !channel.isStoppedByOperator())
                 .count();
         return (successorSemiSync.sourceEnabled() || successorSemiSync.priority() > 0)
-                && successorSemiSync.waitsAlone()
+                && successorSemiSync.waitsWithoutReplicas()
                 && successorSemiSync.sourceTimeout().compareTo(COMMIT_TIMEOUT) > 0
-                && acknowledging < successorSemiSync.waitForReplicas();
+                && acknowledgingCount < successorSemiSync.waitForReplicas();
     }
 
     static Check refused(Refusal refusal, PrimaryFailure failure, RecoveryPolicy policy) {
@@ -93,7 +95,8 @@ final class SuccessorCheck {
                                     + ShellWord.of(failure.topology().name()) + " set refuseKnownLoss=false")
                     : Check.fail(Gate.SUCCESSOR, reason, "", "");
         }
-        if (failure.designated().isEmpty() && verdicts.stream().anyMatch(CandidateVerdict::lacksOnlyPrivileges)) {
+        if (failure.designatedSuccessor().isEmpty()
+                && verdicts.stream().anyMatch(CandidateVerdict::lacksOnlyPrivileges)) {
             return Check.notReached(Gate.SUCCESSOR, "only missing privileges prevent a promotion");
         }
         return Check.fail(
@@ -107,11 +110,11 @@ final class SuccessorCheck {
 
     /** The objections against each replica if there are at most three, otherwise against the first. */
     private static String describeObjections(List<CandidateVerdict> verdicts) {
-        List<String> each = verdicts.stream()
+        List<String> objections = verdicts.stream()
                 .limit(verdicts.size() <= 3 ? 3 : 1)
                 .map(verdict -> verdict.key() + ": " + String.join(", ", verdict.reasons()))
                 .toList();
-        String more = verdicts.size() > 3 ? "; and " + Plurals.of(verdicts.size() - 1, "other") : "";
-        return each.isEmpty() ? "" : " (" + String.join("; ", each) + more + ")";
+        String remainderText = verdicts.size() > 3 ? "; and " + Plurals.of(verdicts.size() - 1, "other") : "";
+        return objections.isEmpty() ? "" : " (" + String.join("; ", objections) + remainderText + ")";
     }
 }

@@ -33,7 +33,7 @@ import java.util.TreeMap;
  * @param losses transactions that are known to be left behind, one sentence each
  * @param lostReplicas replicas that could not be repointed, each with the reason
  * @param preview the steps; empty if there would be none
- * @param inFlight how the outcome could differ depending on which replica receives the last transactions; {@code NONE}
+ * @param inFlightRisk how the outcome could differ depending on which replica receives the last transactions; {@code NONE}
  *     once the primary has really failed
  */
 public record SuccessorForecast(
@@ -43,7 +43,7 @@ public record SuccessorForecast(
         List<String> losses,
         Map<InstanceKey, String> lostReplicas,
         Optional<RecoveryPreview> preview,
-        InFlightRisk inFlight) {
+        InFlightRisk inFlightRisk) {
 
     public SuccessorForecast {
         candidates = List.copyOf(candidates);
@@ -65,7 +65,7 @@ public record SuccessorForecast(
             Instant now) {
         return switch (kind) {
             case PRIMARY -> ofPrimary(failure, policy);
-            case CO_PRIMARY -> ofPrimary(failure.ofCoPrimary(policy, recoveries), policy);
+            case CO_PRIMARY -> ofPrimary(failure.asCoPrimaryFailure(policy, recoveries), policy);
             case INTERMEDIATE_SOURCE -> ofSource(failure, new IntermediatePlanner(), policy, now);
             case GROUP_MEMBER -> ofSource(failure, new GroupMemberPlanner(), policy, now);
             case SEMI_SYNC, WRITABILITY, TAKEOVER -> none("this kind of recovery replaces no server");
@@ -86,25 +86,25 @@ public record SuccessorForecast(
     private static SuccessorForecast ofPrimary(PrimaryFailure failure, RecoveryPolicy policy) {
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(policy);
         return planner.preview(failure)
-                .fold(plan -> promoting(plan, failure, policy), refusal -> refused(refusal, failure, policy));
+                .fold(plan -> ofPlan(plan, failure, policy), refusal -> ofRefusal(refusal, failure, policy));
     }
 
-    private static SuccessorForecast promoting(RecoveryPlan plan, PrimaryFailure failure, RecoveryPolicy policy) {
-        boolean isSimulated = failure.reprobed().isEmpty();
-        InFlightRisk inFlight = isSimulated ? InFlightRisk.of(failure, policy) : InFlightRisk.NONE;
+    private static SuccessorForecast ofPlan(RecoveryPlan plan, PrimaryFailure failure, RecoveryPolicy policy) {
+        boolean isSimulated = failure.reprobedPositions().isEmpty();
+        InFlightRisk inFlightRisk = isSimulated ? InFlightRisk.of(failure, policy) : InFlightRisk.NONE;
         return new SuccessorForecast(
                 isSimulated
-                        ? SuccessorCheck.predicted(plan, inFlight, failure.topology(), policy)
+                        ? SuccessorCheck.forSimulatedFailure(plan, inFlightRisk, failure.topology(), policy)
                         : SuccessorCheck.passed(plan),
                 Optional.of(plan.successor()),
                 plan.verdicts(),
-                plan.lossNotes(),
-                plan.lost(),
+                plan.lossDescriptions(),
+                plan.lostReplicas(),
                 Optional.of(RecoveryPreview.of(failure, plan, new DeadPrimaryPlanner(policy), Plan.EMPTY)),
-                inFlight);
+                inFlightRisk);
     }
 
-    private static SuccessorForecast refused(Refusal refusal, PrimaryFailure failure, RecoveryPolicy policy) {
+    private static SuccessorForecast ofRefusal(Refusal refusal, PrimaryFailure failure, RecoveryPolicy policy) {
         return new SuccessorForecast(
                 SuccessorCheck.refused(refusal, failure, policy),
                 Optional.empty(),
@@ -121,21 +121,24 @@ public record SuccessorForecast(
                 failure.topology(),
                 failure.failed(),
                 Set.of(),
-                policy.otherFailures().moves(),
+                policy.otherFailures().operationPolicy(),
                 policy.lostServers(),
                 policy.constraints().lastResort(),
                 now);
         RecoveryPreview preview = RecoveryPreview.of(relocationState, planner);
         Map<InstanceKey, String> lostReplicas = preview.prediction().skipped();
-        Optional<InstanceKey> first = planner.next(relocationState, List.of()).map(round -> round.target());
+        Optional<InstanceKey> firstTarget =
+                planner.next(relocationState, List.of()).map(round -> round.target());
         return new SuccessorForecast(
-                first.map(key -> Check.pass(Gate.SUCCESSOR, key + " can become the new source of the failed server's replicas", ""))
+                firstTarget
+                        .map(key -> Check.pass(
+                                Gate.SUCCESSOR, key + " can become the new source of the failed server's replicas", ""))
                         .orElseGet(() -> Check.fail(
                                 Gate.SUCCESSOR,
                                 "no replica of " + failure.failed() + " can be moved",
                                 "",
                                 "resolve the reason given for each replica")),
-                first,
+                firstTarget,
                 List.of(),
                 List.of(),
                 lostReplicas,

@@ -24,11 +24,12 @@ public record UnmatchedFilterEntry(String key, String entry, String targetKind) 
 
     /** The entries of a cluster filter that match no known cluster. */
     public static List<UnmatchedFilterEntry> ofClusters(
-            String key, ClusterFilter filter, Collection<ClusterName> known) {
+            String key, ClusterFilter filter, Collection<ClusterName> knownClusters) {
         List<UnmatchedFilterEntry> unmatched = new ArrayList<>();
         for (String entry : filter.entries()) {
-            ClusterFilter single = ClusterFilter.of(List.of(entry));
-            if (known.stream().noneMatch(cluster -> single.covers(cluster.name(), cluster.alias()))) {
+            ClusterFilter singleEntryFilter = ClusterFilter.of(List.of(entry));
+            if (knownClusters.stream()
+                    .noneMatch(cluster -> singleEntryFilter.matches(cluster.name(), cluster.alias()))) {
                 unmatched.add(new UnmatchedFilterEntry(key, entry, "cluster"));
             }
         }
@@ -44,11 +45,11 @@ public record UnmatchedFilterEntry(String key, String entry, String targetKind) 
     public static List<UnmatchedFilterEntry> ofHosts(
             String key,
             Map<String, UserPattern> patterns,
-            Collection<InstanceKey> known,
+            Collection<InstanceKey> knownServers,
             Function<InstanceKey, String> searchText) {
         List<UnmatchedFilterEntry> unmatched = new ArrayList<>();
         patterns.forEach((entry, pattern) -> {
-            if (known.stream().noneMatch(matcher(pattern, searchText))) {
+            if (knownServers.stream().noneMatch(matcher(pattern, searchText))) {
                 unmatched.add(new UnmatchedFilterEntry(key, entry, "host"));
             }
         });

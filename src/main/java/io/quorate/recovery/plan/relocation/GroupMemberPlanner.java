@@ -19,7 +19,8 @@ public final class GroupMemberPlanner implements RelocationPlanner {
 
     @Override
     public Optional<Round> next(RelocationState state, List<Round> previousRounds) {
-        return next(state, previousRounds, state.immediate()).or(() -> next(state, previousRounds, state.postponed()));
+        return next(state, previousRounds, state.immediateReplicas())
+                .or(() -> next(state, previousRounds, state.postponedReplicas()));
     }
 
     private static Optional<Round> next(RelocationState state, List<Round> previousRounds, List<InstanceKey> replicas) {
@@ -40,14 +41,14 @@ public final class GroupMemberPlanner implements RelocationPlanner {
     }
 
     /** The other members of the group that this node knows. */
-    private static List<Member> members(RelocationState state) {
+    private static List<Member> otherGroupMembers(RelocationState state) {
         Optional<GroupMembership> group =
                 state.topology().member(state.failed()).flatMap(GroupMemberPlanner::groupOf);
         return state.topology().members().stream()
                 .filter(m -> !m.key().equals(state.failed()))
                 .filter(m -> groupOf(m)
-                        .filter(other -> group.map(GroupMembership::groupName)
-                                .filter(other.groupName()::equals)
+                        .filter(membership -> group.map(GroupMembership::groupName)
+                                .filter(membership.groupName()::equals)
                                 .isPresent())
                         .isPresent())
                 .toList();
@@ -56,13 +57,13 @@ public final class GroupMemberPlanner implements RelocationPlanner {
     private static List<InstanceKey> eligibleTargets(RelocationState state) {
         String failedDataCenter = state.topology()
                 .member(state.failed())
-                .map(m -> m.place().dataCenter())
+                .map(m -> m.location().dataCenter())
                 .orElse("");
-        return members(state).stream()
+        return otherGroupMembers(state).stream()
                 .filter(Member::isLastCheckValid)
                 .filter(m -> groupOf(m).map(g -> g.state().equals("ONLINE")).orElse(false))
                 .sorted(Comparator.comparing(
-                                (Member m) -> !m.place().dataCenter().equals(failedDataCenter))
+                                (Member m) -> !m.location().dataCenter().equals(failedDataCenter))
                         .thenComparing(
                                 m -> groupOf(m).map(GroupMembership::isPrimary).orElse(false))
                         .thenComparing(Member::key))
@@ -71,7 +72,7 @@ public final class GroupMemberPlanner implements RelocationPlanner {
     }
 
     @Override
-    public Map<InstanceKey, String> reasons(RelocationState state, List<Round> previousRounds) {
+    public Map<InstanceKey, String> reasonsNotMoved(RelocationState state, List<Round> previousRounds) {
         return new RelocationAttempts(state, previousRounds)
                 .reasons(
                         eligibleTargets(state),
@@ -80,11 +81,11 @@ public final class GroupMemberPlanner implements RelocationPlanner {
 
     @Override
     public List<InstanceKey> serversToProbe(RelocationState state) {
-        List<InstanceKey> all = new ArrayList<>(state.pending());
-        members(state).stream()
+        List<InstanceKey> servers = new ArrayList<>(state.pendingReplicas());
+        otherGroupMembers(state).stream()
                 .filter(Member::isLastCheckValid)
                 .map(Member::key)
-                .forEach(all::add);
-        return all;
+                .forEach(servers::add);
+        return servers;
     }
 }

@@ -29,7 +29,8 @@ public final class IntermediatePlanner implements RelocationPlanner {
 
     @Override
     public Optional<Round> next(RelocationState state, List<Round> previousRounds) {
-        return next(state, previousRounds, state.immediate()).or(() -> next(state, previousRounds, state.postponed()));
+        return next(state, previousRounds, state.immediateReplicas())
+                .or(() -> next(state, previousRounds, state.postponedReplicas()));
     }
 
     private static Optional<Round> next(RelocationState state, List<Round> previousRounds, List<InstanceKey> replicas) {
@@ -38,7 +39,7 @@ public final class IntermediatePlanner implements RelocationPlanner {
         }
         RelocationAttempts attempts = new RelocationAttempts(state, previousRounds);
         SiblingTargets siblingTargets = SiblingTargets.of(state);
-        return first(
+        return firstPossibleRound(
                         siblingTargets.local(),
                         sibling -> attempts.moveTo(
                                 sibling,
@@ -67,7 +68,7 @@ public final class IntermediatePlanner implements RelocationPlanner {
             return Optional.empty();
         }
         Optional<InstanceKey> replacement = FailoverRanking.of(state.policy())
-                .with(state.lastResort())
+                .withLastResort(state.lastResort())
                 .rank(
                         state.topology(),
                         state.failed(),
@@ -90,24 +91,26 @@ public final class IntermediatePlanner implements RelocationPlanner {
             List<Round> previousRounds,
             List<InstanceKey> replicas,
             RelocationAttempts attempts) {
-        return first(
+        return firstPossibleRound(
                 previousRounds.stream()
                         .filter(Round::movesReplacement)
                         .flatMap(round -> round.replicas().stream())
                         .filter(replacement -> !replicas.contains(replacement)
-                                && !state.givenUp().contains(replacement))
+                                && !state.skippedReplicas().contains(replacement))
                         .toList(),
                 replacement -> attempts.moveTo(replacement, replicas, "it has replaced their source", false));
     }
 
     private static Optional<Round> tryRemoteSiblingsThenSource(
-            RelocationState state, SiblingTargets siblingTargets, Function<InstanceKey, Optional<Round>> attempt) {
-        return first(siblingTargets.remote(), attempt).or(() -> source(state).flatMap(attempt));
+            RelocationState state, SiblingTargets siblingTargets, Function<InstanceKey, Optional<Round>> planMove) {
+        return firstPossibleRound(siblingTargets.remote(), planMove)
+                .or(() -> source(state).flatMap(planMove));
     }
 
-    private static Optional<Round> first(List<InstanceKey> targets, Function<InstanceKey, Optional<Round>> attempt) {
+    private static Optional<Round> firstPossibleRound(
+            List<InstanceKey> targets, Function<InstanceKey, Optional<Round>> planMove) {
         return targets.stream()
-                .flatMap(target -> attempt.apply(target).stream())
+                .flatMap(target -> planMove.apply(target).stream())
                 .findFirst();
     }
 
@@ -126,7 +129,7 @@ public final class IntermediatePlanner implements RelocationPlanner {
     }
 
     @Override
-    public Map<InstanceKey, String> reasons(RelocationState state, List<Round> previousRounds) {
+    public Map<InstanceKey, String> reasonsNotMoved(RelocationState state, List<Round> previousRounds) {
         SiblingTargets siblingTargets = SiblingTargets.of(state);
         List<InstanceKey> targets = new ArrayList<>(siblingTargets.local());
         targets.addAll(siblingTargets.remote());
@@ -140,14 +143,14 @@ public final class IntermediatePlanner implements RelocationPlanner {
 
     @Override
     public List<InstanceKey> serversToProbe(RelocationState state) {
-        List<InstanceKey> all = new ArrayList<>(state.pending());
+        List<InstanceKey> servers = new ArrayList<>(state.pendingReplicas());
         Optional<Member> source = state.topology().sourceOf(state.failed());
         source.ifPresent(member -> {
-            all.add(member.key());
+            servers.add(member.key());
             state.topology().replicasOf(member.key()).stream()
                     .filter(sibling -> !sibling.key().equals(state.failed()) && sibling.isLastCheckValid())
-                    .forEach(sibling -> all.add(sibling.key()));
+                    .forEach(sibling -> servers.add(sibling.key()));
         });
-        return all;
+        return servers;
     }
 }

@@ -27,21 +27,24 @@ final class RelocationAttempts {
      */
     Optional<Round> moveTo(
             InstanceKey target, List<InstanceKey> replicas, String explanation, boolean movesReplacement) {
-        List<InstanceKey> untried =
+        List<InstanceKey> untriedReplicas =
                 replicas.stream().filter(key -> !wasTried(key, target)).toList();
-        if (untried.isEmpty()) {
+        if (untriedReplicas.isEmpty()) {
             return Optional.empty();
         }
-        return plan(target, untried)
+        return plan(target, untriedReplicas)
                 .fold(
-                        ready -> Optional.of(ready)
-                                .filter(r -> !r.plan().isEmpty())
-                                .map(r -> new Round(
+                        readyPlan -> Optional.of(readyPlan)
+                                .filter(nonEmptyPlan -> !nonEmptyPlan.plan().isEmpty())
+                                .map(nonEmptyPlan -> new Round(
                                         target,
-                                        List.copyOf(r.prediction().sources().keySet()),
+                                        List.copyOf(nonEmptyPlan
+                                                .prediction()
+                                                .sources()
+                                                .keySet()),
                                         explanation,
                                         movesReplacement,
-                                        r.plan().withoutSettleTimes())),
+                                        nonEmptyPlan.plan().withoutSettleTimes())),
                         refusal -> Optional.empty());
     }
 
@@ -58,16 +61,16 @@ final class RelocationAttempts {
         }
         return plan(target, List.of(replica))
                 .fold(
-                        ready ->
-                                Optional.ofNullable(ready.prediction().skipped().get(replica)),
+                        readyPlan -> Optional.ofNullable(
+                                readyPlan.prediction().skipped().get(replica)),
                         refusal -> Optional.of(extractReason(replica, refusal.message())));
     }
 
     /** Removes the replica's name, which the bulk operation puts before each reason. */
     private static String extractReason(InstanceKey replica, String sentence) {
         String prefix = replica + ": ";
-        int at = sentence.indexOf(prefix);
-        return at < 0 ? sentence : sentence.substring(at + prefix.length());
+        int prefixIndex = sentence.indexOf(prefix);
+        return prefixIndex < 0 ? sentence : sentence.substring(prefixIndex + prefix.length());
     }
 
     private PlanningResult plan(InstanceKey target, List<InstanceKey> replicas) {
@@ -80,14 +83,14 @@ final class RelocationAttempts {
 
     /** For each remaining replica, why it cannot be moved to any of the targets. */
     Map<InstanceKey, String> reasons(List<InstanceKey> targets, String noTargetReason) {
-        Map<InstanceKey, String> all = new TreeMap<>();
-        for (InstanceKey replica : state.pending()) {
-            List<String> against = new ArrayList<>();
+        Map<InstanceKey, String> reasonsByReplica = new TreeMap<>();
+        for (InstanceKey replica : state.pendingReplicas()) {
+            List<String> objections = new ArrayList<>();
             targets.forEach(target -> reason(target, replica)
-                    .ifPresent(explanation -> against.add("cannot move below " + target + ": " + explanation)));
-            all.put(replica, targets.isEmpty() ? noTargetReason : String.join("; ", against));
+                    .ifPresent(explanation -> objections.add("cannot move below " + target + ": " + explanation)));
+            reasonsByReplica.put(replica, targets.isEmpty() ? noTargetReason : String.join("; ", objections));
         }
-        state.unreachable().forEach(key -> all.put(key, "it is unreachable"));
-        return all;
+        state.unreachableReplicas().forEach(key -> reasonsByReplica.put(key, "it is unreachable"));
+        return reasonsByReplica;
     }
 }

@@ -15,7 +15,7 @@ public interface RelocationPlanner {
     Optional<Round> next(RelocationState state, List<Round> previousRounds);
 
     /** For each remaining replica, the reasons against each possible target. */
-    Map<InstanceKey, String> reasons(RelocationState state, List<Round> previousRounds);
+    Map<InstanceKey, String> reasonsNotMoved(RelocationState state, List<Round> previousRounds);
 
     /** The servers to probe before planning. */
     List<InstanceKey> serversToProbe(RelocationState state);

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * @param topology as last probed, with moved replicas below their new sources
  * @param failed the failed source; a member of the topology
- * @param givenUp replicas that are not touched again, because an interrupted step left their state unknown
+ * @param skippedReplicas replicas that are not touched again, because an interrupted step left their state unknown
  * @param policy how replicas are moved
  * @param postponement decides which replicas are moved after all others
  * @param lastResort whether a server with errant transactions or filters may become a source
@@ -36,14 +36,14 @@ import java.util.stream.Stream;
 public record RelocationState(
         Topology topology,
         InstanceKey failed,
-        Set<InstanceKey> givenUp,
+        Set<InstanceKey> skippedReplicas,
         OperationPolicy policy,
         RecoveryPolicy.LostServers postponement,
         LastResort lastResort,
         Instant now) {
 
     public RelocationState {
-        givenUp = Set.copyOf(givenUp);
+        skippedReplicas = Set.copyOf(skippedReplicas);
     }
 
     PlanContext planContext() {
@@ -51,11 +51,11 @@ public record RelocationState(
     }
 
     /** The reachable direct replicas that are still to be moved. */
-    public List<InstanceKey> pending() {
+    public List<InstanceKey> pendingReplicas() {
         return directReplicas()
                 .filter(Member::isLastCheckValid)
                 .map(Member::key)
-                .filter(key -> !givenUp.contains(key))
+                .filter(key -> !skippedReplicas.contains(key))
                 .toList();
     }
 
@@ -70,19 +70,19 @@ public record RelocationState(
     }
 
     /** The pending replicas that are not postponed. */
-    List<InstanceKey> immediate() {
-        return pending().stream().filter(key -> !isPostponed(key)).toList();
+    List<InstanceKey> immediateReplicas() {
+        return pendingReplicas().stream().filter(key -> !isPostponed(key)).toList();
     }
 
-    List<InstanceKey> postponed() {
-        return pending().stream().filter(this::isPostponed).toList();
+    List<InstanceKey> postponedReplicas() {
+        return pendingReplicas().stream().filter(this::isPostponed).toList();
     }
 
     private boolean isPostponed(InstanceKey key) {
         return topology.member(key).filter(postponement::isPostponed).isPresent();
     }
 
-    public List<InstanceKey> unreachable() {
+    public List<InstanceKey> unreachableReplicas() {
         return directReplicas()
                 .filter(member -> !member.isLastCheckValid())
                 .map(Member::key)
@@ -90,8 +90,8 @@ public record RelocationState(
     }
 
     /** The pending replicas with at least one thread that is running or connecting. */
-    public List<InstanceKey> running() {
-        return pending().stream()
+    public List<InstanceKey> runningReplicas() {
+        return pendingReplicas().stream()
                 .filter(key -> channelOf(key)
                         .map(c -> c.ioThread() != ThreadState.STOPPED
                                 || c.sqlThread().isRunning())
@@ -100,10 +100,11 @@ public record RelocationState(
     }
 
     /** A replica that is connected now and was not in the earlier state. It proves that the source is alive. */
-    public Optional<InstanceKey> reconnectedSince(RelocationState earlier) {
-        return pending().stream()
+    public Optional<InstanceKey> replicaReconnectedSince(RelocationState earlierState) {
+        return pendingReplicas().stream()
                 .filter(key -> channelOf(key).map(c -> c.ioThread().isRunning()).orElse(false))
-                .filter(key -> earlier.channelOf(key)
+                .filter(key -> earlierState
+                        .channelOf(key)
                         .map(c -> !c.ioThread().isRunning())
                         .orElse(false))
                 .findFirst();
@@ -113,20 +114,20 @@ public record RelocationState(
         return topology.member(key).flatMap(Member::instance).flatMap(Instance::channel);
     }
 
-    public RelocationState withTopology(Topology fresh, Instant at) {
-        return new RelocationState(fresh, failed, givenUp, policy, postponement, lastResort, at);
+    public RelocationState withTopology(Topology freshTopology, Instant probedAt) {
+        return new RelocationState(freshTopology, failed, skippedReplicas, policy, postponement, lastResort, probedAt);
     }
 
     /** The state after the replicas were moved below the target. */
-    public RelocationState moved(Collection<InstanceKey> replicas, InstanceKey target) {
+    public RelocationState withMovedReplicas(Collection<InstanceKey> replicas, InstanceKey target) {
         return withChangedChannels(
                 replicas, channel -> channel.withSourceAndThreads(target, ThreadState.CONNECTING, channel.sqlThread()));
     }
 
-    public RelocationState withGivenUp(Collection<InstanceKey> replicas) {
-        Set<InstanceKey> all = new HashSet<>(givenUp);
-        all.addAll(replicas);
-        return new RelocationState(topology, failed, all, policy, postponement, lastResort, now);
+    public RelocationState withSkippedReplicas(Collection<InstanceKey> replicas) {
+        Set<InstanceKey> allSkipped = new HashSet<>(skippedReplicas);
+        allSkipped.addAll(replicas);
+        return new RelocationState(topology, failed, allSkipped, policy, postponement, lastResort, now);
     }
 
     /**
@@ -134,14 +135,15 @@ public record RelocationState(
      * planner then starts them below their new source. Such a thread gave up after an error, is in a forced reconnect,
      * or was stopped by a recovery.
      *
-     * @param earlier the state at the diagnosis
+     * @param earlierState the state at the diagnosis
      * @param stoppedByRecovery replicas that an interrupted recovery stopped
      */
-    public RelocationState withRestartable(RelocationState earlier, Collection<InstanceKey> stoppedByRecovery) {
-        List<InstanceKey> restartable = pending().stream()
+    public RelocationState withRestartableReplicas(
+            RelocationState earlierState, Collection<InstanceKey> stoppedByRecovery) {
+        List<InstanceKey> restartable = pendingReplicas().stream()
                 .filter(key -> !stoppedByRecovery.contains(key))
                 .filter(key -> channelOf(key)
-                        .map(now -> isStoppedUnintentionally(now, earlier.channelOf(key)))
+                        .map(currentChannel -> isStoppedUnintentionally(currentChannel, earlierState.channelOf(key)))
                         .orElse(false))
                 .toList();
         return withChangedChannels(
@@ -158,37 +160,38 @@ public record RelocationState(
         return state == ThreadState.STOPPED ? ThreadState.CONNECTING : state;
     }
 
-    private static boolean isStoppedUnintentionally(ReplicationChannel now, Optional<ReplicationChannel> earlier) {
-        boolean isOnlyIoStopped =
-                now.ioThread() == ThreadState.STOPPED && now.sqlThread().isRunning();
+    private static boolean isStoppedUnintentionally(
+            ReplicationChannel currentChannel, Optional<ReplicationChannel> earlierChannel) {
+        boolean isOnlyIoStopped = currentChannel.ioThread() == ThreadState.STOPPED
+                && currentChannel.sqlThread().isRunning();
         boolean wasRunning =
-                earlier.map(c -> c.ioThread() != ThreadState.STOPPED).orElse(false);
-        return isOnlyIoStopped && (wasRunning || now.ioError().isPresent());
+                earlierChannel.map(c -> c.ioThread() != ThreadState.STOPPED).orElse(false);
+        return isOnlyIoStopped && (wasRunning || currentChannel.ioError().isPresent());
     }
 
     private RelocationState withChangedChannels(
             Collection<InstanceKey> replicas, UnaryOperator<ReplicationChannel> change) {
-        List<Observation> all = new ArrayList<>();
+        List<Observation> observations = new ArrayList<>();
         for (Member member : topology.members()) {
-            all.add(
+            observations.add(
                     replicas.contains(member.key())
                             ? member.instance()
-                                    .map(i -> member.observation().withInstance(changed(i, change)))
+                                    .map(i -> member.observation().withInstance(withChangedChannel(i, change)))
                                     .orElse(member.observation())
                             : member.observation());
         }
-        Topology next = Topology.of(topology.name(), all, this::annotations);
-        return new RelocationState(next, failed, givenUp, policy, postponement, lastResort, now);
+        Topology newTopology = Topology.of(topology.name(), observations, this::annotations);
+        return new RelocationState(newTopology, failed, skippedReplicas, policy, postponement, lastResort, now);
     }
 
     /**
      * Applies the change to the server's channel within this cluster. The other channels of a multi-source replica stay
      * as they are.
      */
-    private static Instance changed(Instance instance, UnaryOperator<ReplicationChannel> change) {
-        Optional<ReplicationChannel> main = instance.channel();
+    private static Instance withChangedChannel(Instance instance, UnaryOperator<ReplicationChannel> change) {
+        Optional<ReplicationChannel> clusterChannel = instance.channel();
         return instance.withChannels(instance.channels().stream()
-                .map(c -> main.filter(c::equals).isPresent() ? change.apply(c) : c)
+                .map(c -> clusterChannel.filter(c::equals).isPresent() ? change.apply(c) : c)
                 .toList());
     }
 

@@ -27,18 +27,19 @@ import java.util.stream.Collectors;
 record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<InstanceKey, String> ineligible) {
 
     static SiblingTargets of(RelocationState state) {
-        Optional<Member> failed = state.topology().member(state.failed());
+        Optional<Member> failedServer = state.topology().member(state.failed());
         List<Member> eligible = new ArrayList<>();
         Map<InstanceKey, String> ineligible = new TreeMap<>();
         for (Member sibling : siblings(state)) {
-            reasonAgainst(sibling, failed, state)
+            ineligibilityReason(sibling, failedServer, state)
                     .ifPresentOrElse(reason -> ineligible.put(sibling.key(), reason), () -> eligible.add(sibling));
         }
         eligible.sort(bestFirst(state));
-        String failedDataCenter = failed.map(m -> m.place().dataCenter()).orElse("");
+        String failedDataCenter =
+                failedServer.map(m -> m.location().dataCenter()).orElse("");
         return new SiblingTargets(
-                keys(eligible, m -> m.place().dataCenter().equals(failedDataCenter)),
-                keys(eligible, m -> !m.place().dataCenter().equals(failedDataCenter)),
+                keys(eligible, m -> m.location().dataCenter().equals(failedDataCenter)),
+                keys(eligible, m -> !m.location().dataCenter().equals(failedDataCenter)),
                 ineligible);
     }
 
@@ -63,7 +64,8 @@ record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<Ins
                 .thenComparing(Member::key);
     }
 
-    private static Optional<String> reasonAgainst(Member sibling, Optional<Member> failed, RelocationState state) {
+    private static Optional<String> ineligibilityReason(
+            Member sibling, Optional<Member> failedServer, RelocationState state) {
         Optional<Instance> instance = sibling.instance().filter(i -> sibling.isLastCheckValid());
         if (instance.isEmpty()) {
             return Optional.of("it is unreachable");
@@ -80,15 +82,15 @@ record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<Ins
         if (sibling.hasOwnDowntimeAt(state.now()) || sibling.annotations().isInMaintenanceAt(state.now())) {
             return Optional.of("it is downtimed or in maintenance");
         }
-        return reasonAgainst(sibling, instance.get(), failed.flatMap(Member::instance), state)
-                .or(() -> dataProblem(sibling, failed, state));
+        return ineligibilityReason(sibling, instance.get(), failedServer.flatMap(Member::instance), state)
+                .or(() -> dataProblem(sibling, failedServer, state));
     }
 
     /**
      * Why the sibling's data makes it unfit as a source. Replicas would inherit its errant transactions and would lack
      * the rows that it lacks.
      */
-    private static Optional<String> dataProblem(Member sibling, Optional<Member> failed, RelocationState state) {
+    private static Optional<String> dataProblem(Member sibling, Optional<Member> failedServer, RelocationState state) {
         if (state.lastResort().isPrevented()
                 && sibling.instance()
                         .flatMap(server -> server.gtid().errant())
@@ -98,30 +100,35 @@ record SiblingTargets(List<InstanceKey> local, List<InstanceKey> remote, Map<Ins
         }
         return state.topology()
                 .sourceOf(state.failed())
-                .filter(source -> !state.lastResort().allowsFiltered())
-                .filter(source -> failed.flatMap(old -> IncompleteData.of(old, source, state.topology()))
+                .filter(source -> !state.lastResort().allowsFilteredReplicas())
+                .filter(source -> failedServer
+                        .flatMap(failedMember ->
+                                IncompleteData.describeMissingRows(failedMember, source, state.topology()))
                         .isEmpty())
-                .flatMap(source -> IncompleteData.of(sibling, source, state.topology()));
+                .flatMap(source -> IncompleteData.describeMissingRows(sibling, source, state.topology()));
     }
 
-    private static Optional<String> reasonAgainst(
-            Member sibling, Instance instance, Optional<Instance> failed, RelocationState state) {
-        if (!instance.binaryLog().canFeedReplicas()) {
+    private static Optional<String> ineligibilityReason(
+            Member sibling, Instance instance, Optional<Instance> failedServer, RelocationState state) {
+        if (!instance.binaryLog().canBeIntermediateSource()) {
             return Optional.of("it does not log replicated transactions");
         }
         if (!sibling.isReplicating()) {
             return Optional.of("it does not replicate");
         }
-        if (!instance.hindrances().appliersWaitFor().isEmpty()) {
+        if (!instance.impairments().applierWaitState().isEmpty()) {
             return Optional.of(Blockage.APPLIER_WAITING.describe());
         }
-        if (!sibling.lagsAtMost(state.policy().thresholds().maintenanceLag())) {
+        if (!sibling.isLagWithin(state.policy().thresholds().maintenanceLag())) {
             return Optional.of("its lag is too high or unknown (ReasonableMaintenanceReplicationLagSeconds)");
         }
-        boolean isOfTheSameKind = failed.map(
-                        f -> f.isBinlogServer() == instance.isBinlogServer() && isFiltered(f) == isFiltered(instance))
+        boolean matchesFailedServer = failedServer
+                .map(failedInstance -> failedInstance.isBinlogServer() == instance.isBinlogServer()
+                        && isFiltered(failedInstance) == isFiltered(instance))
                 .orElse(true);
-        return isOfTheSameKind ? Optional.empty() : Optional.of("its replication filters or server type differ from the failed server's");
+        return matchesFailedServer
+                ? Optional.empty()
+                : Optional.of("its replication filters or server type differ from the failed server's");
     }
 
     private static boolean isFiltered(Instance instance) {

@@ -7,7 +7,8 @@ import io.quorate.model.InstanceKey;
  * The moment of a promotion, as coordinates in the binary logs of both the failed primary and its successor. A replica
  * without GTIDs that has reached the first position can continue from the second.
  *
- * @param inFailed how far the successor had read the failed primary's log
- * @param inSuccessor where the successor's own log ended before it took writes
+ * @param failedPrimaryCoordinates how far the successor had read the failed primary's log
+ * @param successorCoordinates where the successor's own log ended before it took writes
  */
-public record PromotionPoint(BinlogCoordinates inFailed, InstanceKey successor, BinlogCoordinates inSuccessor) {}
+public record PromotionPoint(
+        BinlogCoordinates failedPrimaryCoordinates, InstanceKey successor, BinlogCoordinates successorCoordinates) {}

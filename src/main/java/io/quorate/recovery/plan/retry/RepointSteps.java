@@ -18,11 +18,12 @@ public final class RepointSteps {
      * Steps that reach the same source despite the blockage; empty if the replica must wait for the blockage to end.
      */
     public static Optional<ServerSteps> avoidingBlockage(
-            Blockage blockage, ServerSteps planned, List<ReplicationChannel> channels) {
+            Blockage blockage, ServerSteps plannedSteps, List<ReplicationChannel> channels) {
         if (blockage == Blockage.STOP_PENDING) {
             return Optional.empty();
         }
-        return receiverOnly(planned, channels).or(() -> Optional.of(planned).filter(all -> !blockage.preventsStop()));
+        return stoppingOnlyIoThread(plannedSteps, channels)
+                .or(() -> Optional.of(plannedSteps).filter(steps -> !blockage.preventsStop()));
     }
 
     /**
@@ -30,21 +31,21 @@ public final class RepointSteps {
      * MySQL can change the source while the SQL thread runs. The replica then keeps its relay logs, and acknowledges
      * semi-sync commits even while its applier is blocked.
      */
-    static Optional<ServerSteps> receiverOnly(ServerSteps planned, List<ReplicationChannel> channels) {
-        List<Step> steps = planned.steps();
+    static Optional<ServerSteps> stoppingOnlyIoThread(ServerSteps plannedSteps, List<ReplicationChannel> channels) {
+        List<Step> steps = plannedSteps.steps();
         for (int i = 0; i < steps.size(); i++) {
-            if (steps.get(i) instanceof Step.ChangeSource change && allowsReceiverOnly(change, channels)) {
-                List<Step> adapted = new ArrayList<>();
-                adapted.add(new Step.StopReplication(change.key(), change.channel(), Step.Threads.IO));
-                adapted.add(Step.ChangeSource.ofReceiver(change.key(), change.channel(), change.source()));
-                adapted.addAll(steps.subList(i + 1, steps.size()));
-                return Optional.of(new ServerSteps(planned.key(), planned.failurePolicy(), adapted));
+            if (steps.get(i) instanceof Step.ChangeSource change && canStopOnlyIoThread(change, channels)) {
+                List<Step> adaptedSteps = new ArrayList<>();
+                adaptedSteps.add(new Step.StopReplication(change.key(), change.channel(), Step.Threads.IO));
+                adaptedSteps.add(Step.ChangeSource.ofReceiver(change.key(), change.channel(), change.source()));
+                adaptedSteps.addAll(steps.subList(i + 1, steps.size()));
+                return Optional.of(new ServerSteps(plannedSteps.key(), plannedSteps.failurePolicy(), adaptedSteps));
             }
         }
         return Optional.empty();
     }
 
-    private static boolean allowsReceiverOnly(Step.ChangeSource change, List<ReplicationChannel> channels) {
+    private static boolean canStopOnlyIoThread(Step.ChangeSource change, List<ReplicationChannel> channels) {
         return change.positioning() == Positioning.ORACLE_GTID
                 && channels.stream()
                         .anyMatch(channel -> channel.name().equals(change.channel())

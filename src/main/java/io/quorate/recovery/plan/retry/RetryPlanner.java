@@ -26,9 +26,9 @@ import java.util.stream.Collectors;
  * Decides the next attempt to repoint a replica that a recovery could not repoint at the time. Hours may have passed,
  * so the decision relies on fresh probes and not on the recovery's plan. Pure.
  *
- * @param point the coordinates of the promotion; empty with GTIDs, and on a node that did not run the recovery
+ * @param promotionPoint the coordinates of the promotion; empty with GTIDs, and on a node that did not run the recovery
  */
-public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optional<PromotionPoint> point) {
+public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optional<PromotionPoint> promotionPoint) {
 
     /** What to do with the replica now. */
     public sealed interface Decision {}
@@ -47,8 +47,8 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
 
     /** Whether the replica is started after repointing. False if an operator had stopped it before the failure. */
     public boolean shouldRun(Instance replica) {
-        return recovery.undertaking()
-                        .filter(intent -> intent.cutOff().contains(replica.key()))
+        return recovery.intent()
+                        .filter(intent -> intent.stoppedReplicas().contains(replica.key()))
                         .isPresent()
                 || replica.channel()
                         .filter(channel -> !channel.isStoppedByOperator())
@@ -62,18 +62,18 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
      */
     public Decision decide(
             Instance replica, Optional<Blockage> blockage, Optional<Instance> target, boolean shouldRun) {
-        Optional<ReplicationChannel> found =
+        Optional<ReplicationChannel> attachedChannel =
                 replica.channel().filter(channel -> !channel.source().isDetached());
-        if (found.isEmpty()) {
+        if (attachedChannel.isEmpty()) {
             return new GiveUp("its replication was reset or detached");
         }
         if (blockage.equals(Optional.of(Blockage.STOP_PENDING))) {
             return new Wait(Blockage.STOP_PENDING.describe());
         }
-        ReplicationChannel channel = found.get();
+        ReplicationChannel channel = attachedChannel.get();
         if (target.isEmpty()
                 && recovery.kind().replacesPrimary()
-                && channel.source().equals(failed())) {
+                && channel.source().equals(failedServer())) {
             return new GiveUp("the recovery ended without a new primary");
         }
         if (target.isEmpty() || keepsItsSource(channel, target.get())) {
@@ -83,7 +83,7 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
                 .orElseGet(() -> repoint(new Replica(replica, channel), blockage, target.get(), shouldRun));
     }
 
-    private InstanceKey failed() {
+    private InstanceKey failedServer() {
         return recovery.failure().key();
     }
 
@@ -93,14 +93,14 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
      */
     private boolean keepsItsSource(ReplicationChannel channel, Instance target) {
         boolean isPrimaryFailover = recovery.kind().replacesPrimary();
-        if (channel.source().equals(failed())) {
+        if (channel.source().equals(failedServer())) {
             return channel.ioThread().isRunning()
                     && (!isPrimaryFailover || (target.isReplica() && target.isReadOnly()));
         }
-        boolean isLeftAtDonor = isPrimaryFailover
+        boolean isStoppedAtCatchUpSource = isPrimaryFailover
                 && channel.ioThread() == ThreadState.STOPPED
                 && recovery.failure().replicas().contains(channel.source());
-        return channel.source().equals(target.key()) || !isLeftAtDonor;
+        return channel.source().equals(target.key()) || !isStoppedAtCatchUpSource;
     }
 
     private Decision resume(InstanceKey key, ReplicationChannel channel, boolean shouldRun) {
@@ -108,7 +108,7 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
                 channel.ioThread() != ThreadState.STOPPED && channel.sqlThread().isRunning();
         if (!shouldRun
                 || channel.isReplicating()
-                || (isStarted && channel.source().equals(failed()))) {
+                || (isStarted && channel.source().equals(failedServer()))) {
             return new Done();
         }
         if (isStarted) {
@@ -123,7 +123,7 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
         return new Run(ServerSteps.of(
                 key,
                 ServerSteps.FailurePolicy.REPORT_ONLY,
-                Step.StartReplication.guardingAgainstHang(key, channel.name())));
+                Step.StartReplication.withShortNetTimeout(key, channel.name())));
     }
 
     private Optional<Decision> obstacle(Replica replica, Instance target) {
@@ -134,8 +134,8 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
         // A new primary will never get the replica's extra transactions, and repointing would delete the relay logs
         // that hold them, so give up. Any other new source may just be lagging, so wait.
         return extraTransactions(replica, target)
-                .map(surplus -> recovery.kind().replacesPrimary()
-                        ? new GiveUp("it holds transactions that " + target.key() + " lacks: " + surplus.toLine())
+                .map(extraGtids -> recovery.kind().replacesPrimary()
+                        ? new GiveUp("it holds transactions that " + target.key() + " lacks: " + extraGtids.toLine())
                         : new Wait("it is ahead of " + target.key()));
     }
 
@@ -147,12 +147,12 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
                 .map(executed ->
                         replica.channel().retrievedGtids().map(executed::union).orElse(executed))
                 .flatMap(received -> target.gtid().executed().map(received::subtract))
-                .map(extra -> extra.<GtidSet>fold(
+                .map(extraGtids -> extraGtids.<GtidSet>fold(
                         oracle -> oracle.without(oracle.sourceUuids().stream()
                                 .filter(uuid -> uuid.toString().equalsIgnoreCase(server.serverUuid()))
                                 .collect(Collectors.toSet())),
                         mariaDb -> mariaDb.withoutServers(Set.of(server.serverId()))))
-                .filter(extra -> !extra.isEmpty());
+                .filter(extraGtids -> !extraGtids.isEmpty());
     }
 
     private Decision repoint(Replica replica, Optional<Blockage> blockage, Instance target, boolean shouldRun) {
@@ -161,11 +161,11 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
             return new GiveUp("without GTIDs or Pseudo-GTID its position on " + target.key() + " is not known");
         }
         if (shouldRun) {
-            steps.add(Step.StartReplication.guardingAgainstHang(
+            steps.add(Step.StartReplication.withShortNetTimeout(
                     replica.key(), replica.channel().name()));
         }
         ServerSteps fullRepoint = new ServerSteps(replica.key(), ServerSteps.FailurePolicy.REPORT_ONLY, steps);
-        return RepointSteps.receiverOnly(fullRepoint, List.of(replica.channel()))
+        return RepointSteps.stoppingOnlyIoThread(fullRepoint, List.of(replica.channel()))
                 .<Decision>map(Run::new)
                 .or(() -> blockage.filter(Blockage::preventsStop).map(cause -> new Wait(cause.describe())))
                 .orElseGet(() -> new Run(fullRepoint));
@@ -184,14 +184,15 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
         Step stop = new Step.StopReplication(key, channel.name(), Step.Threads.BOTH);
         boolean isMariaDb = replica.instance().version().isMariaDb();
         if (isMariaDb || channel.usesGtid() || replica.instance().gtid().mode().equals("ON")) {
-            Positioning byGtid = isMariaDb ? Positioning.MARIADB_GTID : Positioning.ORACLE_GTID;
-            return List.of(stop, Step.ChangeSource.byGtid(key, channel.name(), target.key(), byGtid));
+            Positioning gtidPositioning = isMariaDb ? Positioning.MARIADB_GTID : Positioning.ORACLE_GTID;
+            return List.of(stop, Step.ChangeSource.byGtid(key, channel.name(), target.key(), gtidPositioning));
         }
-        Optional<PromotionPoint> reached = point.filter(at -> at.successor().equals(target.key())
-                && channel.source().equals(failed())
-                && channel.ioThread() == ThreadState.STOPPED
-                && at.inFailed().equals(channel.readCoordinates()));
-        if (reached.isPresent()) {
+        Optional<PromotionPoint> reachedPoint = promotionPoint.filter(
+                candidatePoint -> candidatePoint.successor().equals(target.key())
+                        && channel.source().equals(failedServer())
+                        && channel.ioThread() == ThreadState.STOPPED
+                        && candidatePoint.failedPrimaryCoordinates().equals(channel.readCoordinates()));
+        if (reachedPoint.isPresent()) {
             return List.of(
                     new Step.StartReplication(key, channel.name(), Step.Threads.SQL),
                     new Step.AwaitRelayLogsApplied(
@@ -201,16 +202,16 @@ public record RetryPlanner(RecoveryRecord recovery, RecoveryPolicy policy, Optio
                             key,
                             channel.name(),
                             target.key(),
-                            new Position.Fixed(reached.get().inSuccessor())));
+                            new Position.Fixed(reachedPoint.get().successorCoordinates())));
         }
-        OperationPolicy moves = policy.otherFailures().moves();
-        if (!moves.pseudoGtidSettings().pattern().isConfigured()) {
+        OperationPolicy movePolicy = policy.otherFailures().operationPolicy();
+        if (!movePolicy.pseudoGtidSettings().pattern().isConfigured()) {
             return List.of();
         }
         return List.of(
                 stop,
                 new Step.ReadPositions(key),
-                Correlate.of(replica, target, moves, moves.catchUpTimeout(), false),
+                Correlate.of(replica, target, movePolicy, movePolicy.catchUpTimeout(), false),
                 Step.ChangeSource.at(
                         key, channel.name(), target.key(), new Position.CorrelatedWith(key, target.key())));
     }

@@ -54,19 +54,20 @@ public final class InterruptedTakeover {
     private final boolean isFromOlderRelease;
     private final boolean wasPrimaryReadOnly;
     private final Instant startedAt;
-    private final Topology fresh;
+    private final Topology freshTopology;
     private final TakeoverPolicy policy;
 
-    private InterruptedTakeover(RecoveryRecord interrupted, Topology fresh, TakeoverPolicy policy) {
-        RecoveryRecord.RecoveryIntent recoveryIntent = interrupted.undertaking().orElseThrow();
-        this.primary = interrupted.failure().key();
+    private InterruptedTakeover(RecoveryRecord interruptedRecord, Topology freshTopology, TakeoverPolicy policy) {
+        RecoveryRecord.RecoveryIntent recoveryIntent =
+                interruptedRecord.intent().orElseThrow();
+        this.primary = interruptedRecord.failure().key();
         this.target = recoveryIntent.successor().orElseThrow();
-        this.siblings = interrupted.failure().replicas();
-        this.pausedReplicas = recoveryIntent.cutOff();
-        this.isFromOlderRelease = TakeoverEvidence.isFromOlderRelease(interrupted.failure());
-        this.wasPrimaryReadOnly = TakeoverEvidence.wasPrimaryReadOnly(interrupted.failure());
-        this.startedAt = interrupted.startedAt();
-        this.fresh = fresh;
+        this.siblings = interruptedRecord.failure().replicas();
+        this.pausedReplicas = recoveryIntent.stoppedReplicas();
+        this.isFromOlderRelease = TakeoverEvidence.isFromOlderRelease(interruptedRecord.failure());
+        this.wasPrimaryReadOnly = TakeoverEvidence.wasPrimaryReadOnly(interruptedRecord.failure());
+        this.startedAt = interruptedRecord.startedAt();
+        this.freshTopology = freshTopology;
         this.policy = policy;
     }
 
@@ -80,35 +81,36 @@ public final class InterruptedTakeover {
     /**
      * Reads the primary and the target from the record.
      *
-     * @param interrupted a takeover that had recorded its intent
+     * @param interruptedRecord a takeover that had recorded its intent
      */
-    public static InterruptedTakeover of(RecoveryRecord interrupted, Topology fresh, TakeoverPolicy policy) {
-        return new InterruptedTakeover(interrupted, fresh, policy);
+    public static InterruptedTakeover of(
+            RecoveryRecord interruptedRecord, Topology freshTopology, TakeoverPolicy policy) {
+        return new InterruptedTakeover(interruptedRecord, freshTopology, policy);
     }
 
     /**
      * All servers of the takeover, whichever cluster they are in now. A target that has dropped its source forms a
      * cluster of its own, with the replicas that were moved below it.
      *
-     * @param known the old primary's cluster
+     * @param knownTopology the old primary's cluster
      */
-    public static Topology serversToProbe(RecoveryRecord interrupted, Topology known) {
-        Set<InstanceKey> keys = new TreeSet<>(interrupted.failure().replicas());
-        keys.add(interrupted.failure().key());
-        interrupted.undertaking().ifPresent(recoveryIntent -> {
-            keys.addAll(recoveryIntent.cutOff());
+    public static Topology serversToProbe(RecoveryRecord interruptedRecord, Topology knownTopology) {
+        Set<InstanceKey> keys = new TreeSet<>(interruptedRecord.failure().replicas());
+        keys.add(interruptedRecord.failure().key());
+        interruptedRecord.intent().ifPresent(recoveryIntent -> {
+            keys.addAll(recoveryIntent.stoppedReplicas());
             recoveryIntent.successor().ifPresent(keys::add);
         });
-        List<Observation> all = new ArrayList<>(
-                known.members().stream().map(Member::observation).toList());
+        List<Observation> observations = new ArrayList<>(
+                knownTopology.members().stream().map(Member::observation).toList());
         keys.stream()
-                .filter(key -> known.member(key).isEmpty())
+                .filter(key -> knownTopology.member(key).isEmpty())
                 .map(Observation::unprobed)
-                .forEach(all::add);
+                .forEach(observations::add);
         return Topology.of(
-                known.name(),
-                all,
-                key -> known.member(key).map(Member::annotations).orElse(Annotations.NONE));
+                knownTopology.name(),
+                observations,
+                key -> knownTopology.member(key).map(Member::annotations).orElse(Annotations.NONE));
     }
 
     public InstanceKey primary() {
@@ -120,8 +122,8 @@ public final class InterruptedTakeover {
     }
 
     public State state() {
-        return ifReachable(target)
-                .map(t -> t.isReadOnly() ? State.TARGET_READ_ONLY : State.TARGET_WRITABLE)
+        return reachableInstance(target)
+                .map(targetInstance -> targetInstance.isReadOnly() ? State.TARGET_READ_ONLY : State.TARGET_WRITABLE)
                 .orElse(State.TARGET_UNREACHABLE);
     }
 
@@ -130,11 +132,14 @@ public final class InterruptedTakeover {
      * takeover publishes the target, and resets its replication, only after making it writable.
      */
     public boolean hasTargetBeenWritable(boolean isPublished) {
-        boolean isPrimaryWritable =
-                ifReachable(primary).filter(old -> !old.isReadOnly()).isPresent();
+        boolean isPrimaryWritable = reachableInstance(primary)
+                .filter(oldPrimary -> !oldPrimary.isReadOnly())
+                .isPresent();
         return !isPrimaryWritable
                 && (isPublished
-                        || ifReachable(target).filter(next -> !next.isReplica()).isPresent()
+                        || reachableInstance(target)
+                                .filter(newPrimary -> !newPrimary.isReplica())
+                                .isPresent()
                         || isTargetAhead());
     }
 
@@ -143,39 +148,42 @@ public final class InterruptedTakeover {
      * did not restart, its extra transactions are errant or come from another channel.
      */
     private boolean isTargetAhead() {
-        boolean hasRestarted = fresh.member(target)
+        boolean hasRestarted = freshTopology
+                .member(target)
                 .filter(member -> Restarts.mayHaveStartedAfter(member.observation(), startedAt))
                 .isPresent();
         return hasRestarted
-                && ifReachable(primary)
-                        .flatMap(old -> old.gtid().executed())
-                        .flatMap(before -> ifReachable(target)
-                                .flatMap(next -> next.gtid().executed())
-                                .filter(now -> now.contains(before) && !before.contains(now)))
+                && reachableInstance(primary)
+                        .flatMap(oldPrimary -> oldPrimary.gtid().executed())
+                        .flatMap(primaryGtids -> reachableInstance(target)
+                                .flatMap(newPrimary -> newPrimary.gtid().executed())
+                                .filter(targetGtids ->
+                                        targetGtids.contains(primaryGtids) && !primaryGtids.contains(targetGtids)))
                         .isPresent();
     }
 
-    public String method() {
+    public String recoveryMethodName() {
         return positioning().isPresent() ? "MasterRecoveryGTID" : "NotMasterRecovery";
     }
 
-    private Optional<Instance> ifReachable(InstanceKey key) {
-        return fresh.member(key).filter(Member::isLastCheckValid).flatMap(Member::instance);
+    private Optional<Instance> reachableInstance(InstanceKey key) {
+        return freshTopology.member(key).filter(Member::isLastCheckValid).flatMap(Member::instance);
     }
 
     /** The kind of GTID with which the two servers can replicate from each other; empty if there is none. */
     private Optional<Positioning> positioning() {
-        Optional<Instance> old = ifReachable(primary);
-        Optional<Instance> next = ifReachable(target);
-        if (old.isEmpty() || next.isEmpty()) {
+        Optional<Instance> oldPrimary = reachableInstance(primary);
+        Optional<Instance> newPrimary = reachableInstance(target);
+        if (oldPrimary.isEmpty() || newPrimary.isEmpty()) {
             return Optional.empty();
         }
-        if (old.get().version().isMariaDb()) {
-            return next.get().version().isMariaDb() && isByGtid()
+        if (oldPrimary.get().version().isMariaDb()) {
+            return newPrimary.get().version().isMariaDb() && allReplicasUseGtid()
                     ? Optional.of(Positioning.MARIADB_GTID)
                     : Optional.empty();
         }
-        return old.get().gtid().supportsOracleGtid() && next.get().gtid().supportsOracleGtid()
+        return oldPrimary.get().gtid().supportsOracleGtid()
+                        && newPrimary.get().gtid().supportsOracleGtid()
                 ? Optional.of(Positioning.ORACLE_GTID)
                 : Optional.empty();
     }
@@ -184,8 +192,8 @@ public final class InterruptedTakeover {
      * Whether all replicas of the cluster replicate by GTID. MariaDB always has GTIDs, but its replicas may still use
      * binlog coordinates.
      */
-    private boolean isByGtid() {
-        return fresh.members().stream()
+    private boolean allReplicasUseGtid() {
+        return freshTopology.members().stream()
                 .flatMap(m -> m.instance().stream())
                 .flatMap(i -> i.channel().stream())
                 .allMatch(ReplicationChannel::usesGtid);
@@ -196,17 +204,18 @@ public final class InterruptedTakeover {
      * replicas move below the target.
      */
     public Plan rollForward() {
-        Plan plan = single("Set " + primary + " read-only", new Step.SetReadOnly(primary, true, true, STEP_TIMEOUT));
-        Optional<ReplicationChannel> targetChannel = ifReachable(target)
+        Plan plan = singleStepPlan(
+                "Set " + primary + " read-only", new Step.SetReadOnly(primary, true, true, STEP_TIMEOUT));
+        Optional<ReplicationChannel> targetChannel = reachableInstance(target)
                 .flatMap(Instance::channel)
                 .filter(c -> c.source().equals(primary));
         if (targetChannel.isPresent()) {
             plan = plan.then(catchUp(targetChannel.get()))
-                    .then(single(
+                    .then(singleStepPlan(
                             "Disconnect " + target + " from " + primary,
                             new Step.StopReplication(target, targetChannel.get().name(), Step.Threads.BOTH)))
                     .then(attachOldPrimary(Optional.of(targetChannel.get())))
-                    .then(single(
+                    .then(singleStepPlan(
                             "Reset replication on " + target,
                             new Step.ResetReplication(
                                     target, targetChannel.get().name())));
@@ -215,7 +224,7 @@ public final class InterruptedTakeover {
         }
         return plan.then(move(
                         target,
-                        fresh.replicasOf(primary).stream()
+                        freshTopology.replicasOf(primary).stream()
                                 .map(Member::key)
                                 .filter(key -> !key.equals(target))
                                 .toList()))
@@ -226,10 +235,10 @@ public final class InterruptedTakeover {
      * Enables, on the given server, the scheduled events that the interrupted takeover had disabled on the old primary.
      */
     private Plan enableEvents(InstanceKey server) {
-        return ifReachable(primary)
-                .filter(old -> policy.recovery().promotion().movesEvents())
-                .map(old -> EventHandover.switchPlan(
-                        server, old.events().withStatus(ScheduledEvents.Status.HANDED_OVER), true))
+        return reachableInstance(primary)
+                .filter(oldPrimary -> policy.recovery().promotion().movesScheduledEvents())
+                .map(oldPrimary -> EventHandover.switchPlan(
+                        server, oldPrimary.events().withStatus(ScheduledEvents.Status.HANDED_OVER), true))
                 .orElse(Plan.EMPTY);
     }
 
@@ -239,13 +248,13 @@ public final class InterruptedTakeover {
      */
     public boolean leavesPrimaryDetached() {
         boolean isByPosition = positioning().isEmpty()
-                || ifReachable(target)
+                || reachableInstance(target)
                         .flatMap(Instance::channel)
                         .filter(targetChannel -> targetChannel.source().equals(primary) && !targetChannel.usesGtid())
                         .isPresent();
         return isByPosition
-                && ifReachable(primary)
-                        .filter(old -> !old.upstream().equals(Optional.of(target)))
+                && reachableInstance(primary)
+                        .filter(oldPrimary -> !oldPrimary.upstream().equals(Optional.of(target)))
                         .isPresent();
     }
 
@@ -254,7 +263,7 @@ public final class InterruptedTakeover {
      * catch-up has finished, because the target may have been writable before the takeover.
      */
     private Plan catchUp(ReplicationChannel targetChannel) {
-        return ifReachable(primary).isPresent() && targetChannel.usesGtid()
+        return reachableInstance(primary).isPresent() && targetChannel.usesGtid()
                 ? Plan.of(Stage.of(
                         "Apply the remaining transactions on " + target,
                         ServerSteps.of(
@@ -273,29 +282,35 @@ public final class InterruptedTakeover {
      */
     private Plan attachOldPrimary(Optional<ReplicationChannel> targetChannel) {
         Optional<Positioning> positioning = positioning();
-        if (positioning.isEmpty() || targetChannel.filter(l -> !l.usesGtid()).isPresent()) {
+        if (positioning.isEmpty()
+                || targetChannel
+                        .filter(sourceChannel -> !sourceChannel.usesGtid())
+                        .isPresent()) {
             return Plan.EMPTY;
         }
         String channel = targetChannel
-                .or(() -> ifReachable(primary)
-                        .flatMap(old -> old.channels().stream().findFirst()))
+                .or(() -> reachableInstance(primary)
+                        .flatMap(oldPrimary -> oldPrimary.channels().stream().findFirst()))
                 .map(ReplicationChannel::name)
                 .orElse("");
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.StopReplication(primary, channel, Step.Threads.BOTH));
-        targetChannel.ifPresent(l -> steps.add(new Step.CopyAccount(primary, channel, target, l.name())));
+        targetChannel.ifPresent(
+                sourceChannel -> steps.add(new Step.CopyAccount(primary, channel, target, sourceChannel.name())));
         if (positioning.get() == Positioning.MARIADB_GTID) {
             steps.add(new Step.Perform(primary, new ServerAction.SetSlavePosFromBinlog()));
         }
         steps.add(Step.ChangeSource.byGtid(primary, channel, target, positioning.get()));
         steps.addAll(TakeoverSteps.demoteSemiSync(
-                ifReachable(primary).orElseThrow(), ifReachable(target).orElseThrow()));
+                reachableInstance(primary).orElseThrow(),
+                reachableInstance(target).orElseThrow()));
         // Start replication only if the two servers are compatible. A takeover between incompatible servers was allowed
         // on condition that the old primary stays stopped.
         if (policy.recovery()
                 .compatibility()
                 .canReplicateFrom(
-                        ifReachable(primary).orElseThrow(), ifReachable(target).orElseThrow())) {
+                        reachableInstance(primary).orElseThrow(),
+                        reachableInstance(target).orElseThrow())) {
             steps.add(new Step.StartReplication(primary, channel, Step.Threads.BOTH));
             steps.add(new Step.AwaitReplicating(
                     primary, channel, policy.operations().replicaTimeout()));
@@ -313,7 +328,7 @@ public final class InterruptedTakeover {
     public Plan restoreWrites() {
         return wasPrimaryReadOnly
                 ? Plan.EMPTY
-                : single(
+                : singleStepPlan(
                         "Make " + primary + " writable again",
                         new Step.SetReadOnly(primary, false, false, STEP_TIMEOUT));
     }
@@ -321,25 +336,25 @@ public final class InterruptedTakeover {
     /** Restarts the target's replication, and moves back the replicas that the takeover moved below the target. */
     public Plan rollBack() {
         Plan plan = Plan.EMPTY;
-        Optional<ReplicationChannel> targetChannel = ifReachable(target)
+        Optional<ReplicationChannel> targetChannel = reachableInstance(target)
                 .flatMap(Instance::channel)
                 .filter(c -> c.source().equals(primary));
         if (targetChannel.isPresent()) {
-            plan = plan.then(single(
+            plan = plan.then(singleStepPlan(
                     "Restore replication on " + target,
                     new Step.StartReplication(target, targetChannel.get().name(), Step.Threads.BOTH)));
         }
-        List<InstanceKey> below = fresh.replicasOf(target).stream()
+        List<InstanceKey> movedReplicas = freshTopology.replicasOf(target).stream()
                 .map(Member::key)
                 .filter(siblings::contains)
                 .toList();
-        return plan.then(move(primary, below)).then(enableEvents(primary));
+        return plan.then(move(primary, movedReplicas)).then(enableEvents(primary));
     }
 
     /** Runs after {@link #rollForward} or {@link #rollBack}, whose moves leave a stopped replica stopped. */
     public Plan restartPausedReplicas() {
         List<ServerSteps> restarts = pausedReplicas.stream()
-                .filter(key -> whyStaysStopped(key).isEmpty())
+                .filter(key -> reasonToStayStopped(key).isEmpty())
                 .flatMap(key -> stoppedChannel(key).map(channel -> restart(key, channel.name())).stream())
                 .toList();
         return restarts.isEmpty()
@@ -359,14 +374,14 @@ public final class InterruptedTakeover {
     }
 
     /** One error for each replica that the takeover may have stopped and that cannot be restarted. */
-    public List<String> replicasLeftStopped() {
+    public List<String> stoppedReplicaErrors() {
         return pausedReplicas.stream()
-                .flatMap(key -> whyStaysStopped(key).stream())
+                .flatMap(key -> reasonToStayStopped(key).stream())
                 .toList();
     }
 
-    private Optional<String> whyStaysStopped(InstanceKey key) {
-        if (ifReachable(key).isEmpty()) {
+    private Optional<String> reasonToStayStopped(InstanceKey key) {
+        if (reachableInstance(key).isEmpty()) {
             return Optional.of(key + " is unreachable and may have been stopped for its move: check its source, and run"
                     + " start-replica on it");
         }
@@ -379,21 +394,23 @@ public final class InterruptedTakeover {
         }
         // On MariaDB, starting could delete the only copy of a dead primary's last commits.
         return new StartReplica(key, false)
-                .plan(new PlanContext(fresh, policy.operations(), Instant.EPOCH))
+                .plan(new PlanContext(freshTopology, policy.operations(), Instant.EPOCH))
                 .fold(ready -> Optional.empty(), refusal -> Optional.of(key + " stays stopped: " + refusal.message()));
     }
 
     private Optional<ReplicationChannel> stoppedChannel(InstanceKey key) {
-        return ifReachable(key)
+        return reachableInstance(key)
                 .flatMap(Instance::channel)
                 .filter(channel ->
                         channel.ioThread() == ThreadState.STOPPED || channel.sqlThread() == ThreadState.STOPPED);
     }
 
-    private Plan move(InstanceKey to, List<InstanceKey> replicas) {
-        PlanContext planContext = new PlanContext(fresh, policy.operations(), Instant.EPOCH);
+    private Plan move(InstanceKey newSource, List<InstanceKey> replicas) {
+        PlanContext planContext = new PlanContext(freshTopology, policy.operations(), Instant.EPOCH);
         return replicas.stream()
-                .map(key -> new Relocate(key, to).plan(planContext).fold(ready -> ready.plan(), refusal -> Plan.EMPTY))
+                .map(key -> new Relocate(key, newSource)
+                        .plan(planContext)
+                        .fold(ready -> ready.plan(), refusal -> Plan.EMPTY))
                 .map(InterruptedTakeover::withoutAborting)
                 .reduce(Plan.EMPTY, Plan::then);
     }
@@ -416,7 +433,7 @@ public final class InterruptedTakeover {
                 plan.finallySteps());
     }
 
-    private static Plan single(String purpose, Step step) {
+    private static Plan singleStepPlan(String purpose, Step step) {
         return Plan.of(Stage.of(purpose, ServerSteps.of(step.key(), FailurePolicy.REPORT_ONLY, step)));
     }
 }

@@ -46,10 +46,11 @@ final class PreFlight {
         this.primary = pair.oldPrimary();
         this.target = pair.newPrimary();
         checkConcurrentActivity();
-        TakeoverCandidates choice = new TakeoverCandidates(takeoverProbe.topology(), primary.key(), policy.recovery());
-        checkTarget(choice);
+        TakeoverCandidates candidates =
+                new TakeoverCandidates(takeoverProbe.topology(), primary.key(), policy.recovery());
+        checkTarget(candidates);
         checkLag();
-        checkReverseReplication(choice.blockingObjections(target.key()));
+        checkReverseReplication(candidates.blockingObjections(target.key()));
         checkAccount();
         checkSemiSync();
         checkPersistedSettings();
@@ -64,26 +65,27 @@ final class PreFlight {
         return notes;
     }
 
-    private void obstacle(RefusalCode code, String reason, String remedy) {
+    private void addObstacle(RefusalCode code, String reason, String remedy) {
         obstacles.add(new Refusal(code, reason, remedy));
     }
 
     private void checkConcurrentActivity() {
         takeoverProbe
                 .runningRecovery()
-                .ifPresent(running ->
-                        obstacle(RefusalCode.RECOVERY_RUNNING, running, "wait for it to finish, or acknowledge it"));
+                .ifPresent(recoveryDescription -> addObstacle(
+                        RefusalCode.RECOVERY_RUNNING, recoveryDescription, "wait for it to finish, or acknowledge it"));
         takeoverProbe.topology().members().stream()
                 .filter(member -> member.annotations().isInMaintenanceAt(takeoverProbe.now()))
                 .filter(this::isAffected)
-                .forEach(member -> obstacle(
+                .forEach(member -> addObstacle(
                         RefusalCode.LOCKED,
                         member.key() + " is in maintenance, or locked by another operation",
                         "run end-maintenance, or wait for the operation to finish"));
         Optional<Downtime> downtime = pair.target().annotations().ownDowntimeAt(takeoverProbe.now());
-        downtime.ifPresent(d -> obstacle(
+        downtime.ifPresent(activeDowntime -> addObstacle(
                 RefusalCode.WRONG_STATE,
-                target.key() + " is downtimed until " + WallTime.text(d.ends()) + ": " + d.reason(),
+                target.key() + " is downtimed until " + WallTime.text(activeDowntime.ends()) + ": "
+                        + activeDowntime.reason(),
                 "run end-downtime, or choose another target"));
     }
 
@@ -93,8 +95,8 @@ final class PreFlight {
                 || member.observation().upstream().map(primary.key()::equals).orElse(false);
     }
 
-    private void checkTarget(TakeoverCandidates choice) {
-        for (Objection objection : choice.blockingObjections(target.key())) {
+    private void checkTarget(TakeoverCandidates candidates) {
+        for (Objection objection : candidates.blockingObjections(target.key())) {
             Refusal refusal = new Refusal(
                     RefusalCode.CANNOT_REPLICATE,
                     target.key() + " may not be promoted: " + objection.reason(),
@@ -104,7 +106,7 @@ final class PreFlight {
                             ? refusal.because(Cause.TARGET_BANNED.of(target.key()))
                             : refusal);
         }
-        choice.overridableObjections(target.key()).stream()
+        candidates.overridableObjections(target.key()).stream()
                 .filter(objection -> target.configuredDelay().isZero() || objection.topic() != Topic.DELAY)
                 .filter(objection -> !target.gtid().hasErrant() || objection.topic() != Topic.ERRANT_TRANSACTIONS)
                 .forEach(objection -> notes.add(target.key() + " is accepted although " + objection.reason()));
@@ -119,13 +121,13 @@ final class PreFlight {
         }
 
         if (Stream.of(primary, target).anyMatch(i -> i.group().isPresent())) {
-            obstacle(
+            addObstacle(
                     RefusalCode.GROUP_MEMBER,
                     "the primary or the target is a member of a replication group, which elects its own primary",
                     "use group_replication_set_as_primary");
         }
         if (!pair.primary().observation().otherChannels().isEmpty()) {
-            obstacle(
+            addObstacle(
                     RefusalCode.WRONG_STATE,
                     primary.key() + " also replicates from another cluster, so read_only does not stop its writes",
                     "remove its other channels first");
@@ -143,13 +145,13 @@ final class PreFlight {
         Duration limit = policy.operations().thresholds().maintenanceLag();
         Duration delay = target.configuredDelay();
         if (!delay.isZero()) {
-            obstacle(
-                    RefusalCode.LAGS,
+            addObstacle(
+                    RefusalCode.REPLICATION_LAG,
                     target.key() + " has a configured delay of " + delay.toSeconds() + " s",
                     "set the delay to 0 with delay-replication first");
-        } else if (pair.targetChannel().isReplicating() && !pair.target().lagsAtMost(limit)) {
+        } else if (pair.targetChannel().isReplicating() && !pair.target().isLagWithin(limit)) {
             obstacles.add(new Refusal(
-                            RefusalCode.LAGS,
+                            RefusalCode.REPLICATION_LAG,
                             target.key() + " lags by " + target.lag() + ", but at most " + limit.toSeconds()
                                     + " s of lag is allowed (ReasonableMaintenanceReplicationLagSeconds)",
                             "wait until it has caught up")
@@ -158,9 +160,9 @@ final class PreFlight {
     }
 
     /** Checks that the old primary can replicate from the new one: versions, binary logs and server IDs. */
-    private void checkReverseReplication(List<Objection> reported) {
+    private void checkReverseReplication(List<Objection> reportedObjections) {
         policy.recovery().compatibility().check(primary, target).stream()
-                .filter(incompatibility -> !isReported(incompatibility.detail().cause(), reported))
+                .filter(incompatibility -> !isReported(incompatibility.detail().cause(), reportedObjections))
                 .forEach(this::checkIncompatibility);
         if (target.gtid().hasErrant()) {
             notes.add(target.key() + " has errant transactions that would replicate to all other servers: "
@@ -179,15 +181,16 @@ final class PreFlight {
     private void checkIncompatibility(ReplicationCompatibility.Reason incompatibility) {
         Cause cause = incompatibility.detail().cause();
         String reason = primary.key() + " could not replicate from " + target.key() + ": " + incompatibility.text();
-        String leaveStopped = "use graceful-master-takeover, which leaves " + primary.key() + " stopped";
+        String leaveStoppedRemedy = "use graceful-master-takeover, which leaves " + primary.key() + " stopped";
         if (cause != Cause.OLDER_VERSION && cause != Cause.BINLOG_FORMAT) {
-            obstacle(RefusalCode.CANNOT_REPLICATE, reason, "choose another target");
+            addObstacle(RefusalCode.CANNOT_REPLICATE, reason, "choose another target");
         } else if (!request.startsOldPrimary()) {
             notes.add(reason + "; its replication is left stopped: fix the incompatibility before you start it");
         } else if (cause == Cause.OLDER_VERSION) {
-            obstacle(RefusalCode.CANNOT_REPLICATE, reason, leaveStopped + ", or set LowerReplicaVersionAllowed");
+            addObstacle(
+                    RefusalCode.CANNOT_REPLICATE, reason, leaveStoppedRemedy + ", or set LowerReplicaVersionAllowed");
         } else {
-            obstacle(RefusalCode.CANNOT_REPLICATE, reason, "change its binlog_format, or " + leaveStopped);
+            addObstacle(RefusalCode.CANNOT_REPLICATE, reason, "change its binlog_format, or " + leaveStoppedRemedy);
         }
     }
 
@@ -204,22 +207,22 @@ final class PreFlight {
      * Whether another check already reports this problem. For example, a target without a binary log can neither be
      * promoted nor be replicated from.
      */
-    private static boolean isReported(Cause cause, List<Objection> reported) {
+    private static boolean isReported(Cause cause, List<Objection> reportedObjections) {
         // checkLag reports every configured delay.
         if (cause == Cause.DELAYED_SOURCE) {
             return true;
         }
         return (cause == Cause.NO_BINARY_LOG || cause == Cause.NO_REPLICA_UPDATES)
-                && reported.stream().anyMatch(objection -> objection.topic() == Topic.BINARY_LOG);
+                && reportedObjections.stream().anyMatch(objection -> objection.topic() == Topic.BINARY_LOG);
     }
 
     private void checkAccount() {
-        boolean isNew = primary.channels().isEmpty();
-        if (isNew && !target.replicationCredentialsAvailable()) {
+        boolean hasNoChannel = primary.channels().isEmpty();
+        if (hasNoChannel && !target.replicationCredentialsAvailable()) {
             String message = "the replication account for " + primary.key() + " is unknown: it cannot be read from "
                     + target.key();
             if (request.startsOldPrimary()) {
-                obstacle(
+                addObstacle(
                         RefusalCode.WRONG_STATE,
                         message,
                         "set ReplicationCredentialsQuery, or use graceful-master-takeover, which leaves "
@@ -228,8 +231,11 @@ final class PreFlight {
                 notes.add(message + "; configure the account manually after the takeover");
             }
         }
-        if (takeoverProbe.mayReplicate().filter(may -> !may).isPresent()) {
-            obstacle(
+        if (takeoverProbe
+                .acceptsReplicationAccount()
+                .filter(isAllowed -> !isAllowed)
+                .isPresent()) {
+            addObstacle(
                     RefusalCode.CANNOT_REPLICATE,
                     "the account '" + pair.targetChannel().user() + "' cannot replicate from " + target.key()
                             + ": it does not exist, or lacks REPLICATION SLAVE",
@@ -239,8 +245,8 @@ final class PreFlight {
 
     private void checkSemiSync() {
         SemiSync semiSync = primary.semiSync();
-        if (semiSync.isShortOfReplicas()) {
-            obstacle(
+        if (semiSync.hasTooFewReplicas()) {
+            addObstacle(
                     RefusalCode.WRONG_STATE,
                     primary.key() + " waits for " + Plurals.of(semiSync.waitForReplicas(), "acknowledgement")
                             + " and has "
@@ -256,16 +262,16 @@ final class PreFlight {
                 + primary.key().host() + "/" + primary.key().port() + "/" + client.connectionId();
         switch (client.activity()) {
             case TABLE_LOCKS ->
-                obstacle(
+                addObstacle(
                         RefusalCode.LOCKED,
                         connection + " holds table locks, which block setting " + primary.key() + " read-only",
                         remedyForClient);
             case WRITES -> {
                 String message = connection + " has had a write transaction open for "
-                        + client.since().toSeconds() + " s and is running a statement, which blocks setting "
+                        + client.minDuration().toSeconds() + " s and is running a statement, which blocks setting "
                         + primary.key() + " read-only";
-                if (client.since().compareTo(policy.window()) >= 0) {
-                    obstacle(RefusalCode.WRONG_STATE, message, remedyForClient);
+                if (client.minDuration().compareTo(policy.window()) >= 0) {
+                    addObstacle(RefusalCode.WRONG_STATE, message, remedyForClient);
                 } else {
                     notes.add(message);
                 }
@@ -273,7 +279,7 @@ final class PreFlight {
             case IDLE_TRANSACTION ->
                 notes.add(connection
                         + " has uncommitted changes and will not be able to commit: idle in a transaction for "
-                        + client.since().toSeconds() + " s");
+                        + client.minDuration().toSeconds() + " s");
         }
     }
 }

@@ -38,24 +38,25 @@ final class RoleCheck {
     /**
      * Runs the checks.
      *
-     * @param leftBehind replicas that will not follow the target
+     * @param unmovedReplicas replicas that will not follow the target
      */
     RoleCheck(
             TakeoverPair pair,
             TakeoverRequest request,
             TakeoverProbe takeoverProbe,
             TakeoverPolicy policy,
-            Set<InstanceKey> leftBehind) {
+            Set<InstanceKey> unmovedReplicas) {
         this.primary = pair.oldPrimary();
         this.target = pair.newPrimary();
         this.events =
-                new EventHandover(primary, target, policy.recovery().promotion().movesEvents());
-        boolean oldAcknowledges = request.startsOldPrimary()
+                new EventHandover(primary, target, policy.recovery().promotion().movesScheduledEvents());
+        boolean willOldPrimaryAcknowledge = request.startsOldPrimary()
                 && (primary.semiSync().replicaEnabled() || TakeoverSteps.becomesSemiSyncReplica(primary, target));
-        this.semiSyncReplicaCount = (oldAcknowledges ? 1 : 0)
+        this.semiSyncReplicaCount = (willOldPrimaryAcknowledge ? 1 : 0)
                 + Stream.of(primary, target)
                         .flatMap(source -> takeoverProbe.topology().replicasOf(source.key()).stream())
-                        .filter(replica -> !replica.key().equals(target.key()) && !leftBehind.contains(replica.key()))
+                        .filter(replica ->
+                                !replica.key().equals(target.key()) && !unmovedReplicas.contains(replica.key()))
                         .filter(Member::isLastCheckValid)
                         .flatMap(replica -> replica.instance().stream())
                         .filter(replica ->
@@ -63,7 +64,7 @@ final class RoleCheck {
                         .count();
         checkChannel(takeoverProbe.channel());
         checkSemiSync();
-        events.obstacle()
+        events.blockingReason()
                 .ifPresentOrElse(
                         cause -> refuse(cause, "fix this problem, or turn moveScheduledEvents off for the cluster"),
                         () -> events.warning().ifPresent(notes::add));
@@ -83,7 +84,7 @@ final class RoleCheck {
 
     /** The semi-sync settings that the target inherits from the primary; empty if the target keeps its own settings. */
     Optional<SemiSyncSettings> semiSyncSettings() {
-        return SemiSyncSettings.inherited(primary.semiSync(), target.semiSync(), semiSyncReplicaCount);
+        return SemiSyncSettings.forNewPrimary(primary.semiSync(), target.semiSync(), semiSyncReplicaCount);
     }
 
     private void refuse(String reason, String remedy) {
@@ -106,24 +107,24 @@ final class RoleCheck {
     }
 
     private void checkSemiSync() {
-        SemiSync old = primary.semiSync();
-        SemiSync next = target.semiSync();
-        if (!old.sourceEnabled()) {
+        SemiSync primarySemiSync = primary.semiSync();
+        SemiSync targetSemiSync = target.semiSync();
+        if (!primarySemiSync.sourceEnabled()) {
             return;
         }
-        if (!next.isAvailable() && !next.sourceEnabled()) {
+        if (!targetSemiSync.isAvailable() && !targetSemiSync.sourceEnabled()) {
             refuse(
                     primary.key() + " uses semi-sync, but " + target.key() + " lacks a semi-sync plugin",
                     "install the source and replica plugins there, or name another target");
             return;
         }
-        int needed = Math.max(old.waitForReplicas(), next.waitForReplicas());
-        if (semiSyncReplicaCount < needed) {
-            String message = "semi-sync needs " + Plurals.of(needed, "acknowledging replica") + ", and " + target.key()
-                    + " would have " + semiSyncReplicaCount;
-            if (semiSyncReplicaCount < next.waitForReplicas()
-                    && next.waitsAlone()
-                    && next.sourceTimeout().compareTo(TOLERATED_STALL) > 0) {
+        int requiredCount = Math.max(primarySemiSync.waitForReplicas(), targetSemiSync.waitForReplicas());
+        if (semiSyncReplicaCount < requiredCount) {
+            String message = "semi-sync needs " + Plurals.of(requiredCount, "acknowledging replica") + ", and "
+                    + target.key() + " would have " + semiSyncReplicaCount;
+            if (semiSyncReplicaCount < targetSemiSync.waitForReplicas()
+                    && targetSemiSync.waitsWithoutReplicas()
+                    && targetSemiSync.sourceTimeout().compareTo(TOLERATED_STALL) > 0) {
                 refuse(
                         message + ": its commits would hang",
                         "run enable-semi-sync-replica on more replicas, or let the takeover start the old primary");

@@ -30,9 +30,9 @@ final class SiblingMoves {
     private final TakeoverPair pair;
     private final PlanContext planContext;
     private final boolean isByGtid;
-    private final List<ServerSteps> beforeSwitch = new ArrayList<>();
-    private final List<ServerSteps> afterSwitch = new ArrayList<>();
-    private final List<Plan> sequential = new ArrayList<>();
+    private final List<ServerSteps> stepsBeforeSwitch = new ArrayList<>();
+    private final List<ServerSteps> stepsAfterSwitch = new ArrayList<>();
+    private final List<Plan> sequentialPlans = new ArrayList<>();
     private final List<InstanceKey> movedBeforeSwitch = new ArrayList<>();
     private final List<InstanceKey> pausedReplicas = new ArrayList<>();
     private final SortedMap<InstanceKey, String> leftBehind = new TreeMap<>();
@@ -47,36 +47,36 @@ final class SiblingMoves {
                 .withoutSource(pair.target().key());
         planContext.replicasOf(pair.primary().key()).stream()
                 .filter(member -> !member.key().equals(pair.target().key()))
-                .forEach(this::add);
+                .forEach(this::planMove);
     }
 
-    private void add(Member sibling) {
+    private void planMove(Member sibling) {
         new Relocate(sibling.key(), pair.target().key())
                 .plan(planContext)
                 .fold(
                         ready -> {
-                            move(sibling, ready.plan());
+                            addMove(sibling, ready.plan());
                             return true;
                         },
                         refusal -> {
-                            leave(sibling, refusal);
+                            leaveBehind(sibling, refusal);
                             return false;
                         });
     }
 
-    private void move(Member sibling, Plan plan) {
-        List<ServerSteps> servers = plan.stages().stream()
+    private void addMove(Member sibling, Plan plan) {
+        List<ServerSteps> stepsPerServer = plan.stages().stream()
                 .flatMap(stage -> stage.stepsPerServer().stream())
                 .toList();
-        boolean isSimple =
-                servers.stream().allMatch(serverSteps -> serverSteps.key().equals(sibling.key()));
+        boolean changesOnlySibling = stepsPerServer.stream()
+                .allMatch(serverSteps -> serverSteps.key().equals(sibling.key()));
         prediction = prediction.withSource(sibling.key(), pair.target().key());
-        if (isByGtid && isSimple) {
-            (isNeededForSemiSync(sibling) ? afterSwitch : beforeSwitch).addAll(servers);
+        if (isByGtid && changesOnlySibling) {
+            (isNeededForSemiSync(sibling) ? stepsAfterSwitch : stepsBeforeSwitch).addAll(stepsPerServer);
         } else {
-            sequential.add(plan);
+            sequentialPlans.add(plan);
         }
-        if (!(isByGtid && isSimple && isNeededForSemiSync(sibling))) {
+        if (!(isByGtid && changesOnlySibling && isNeededForSemiSync(sibling))) {
             movedBeforeSwitch.add(sibling.key());
         }
         if (sibling.instance()
@@ -96,20 +96,22 @@ final class SiblingMoves {
      * without its acknowledgements.
      */
     private boolean isNeededForSemiSync(Member sibling) {
-        SemiSync primary = pair.primary().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
-        SemiSync target = pair.target().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
-        boolean isTargetEnough = target.replicaEnabled() && primary.waitForReplicas() <= 1;
-        boolean acknowledges =
+        SemiSync primarySemiSync =
+                pair.primary().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
+        SemiSync targetSemiSync =
+                pair.target().instance().map(Instance::semiSync).orElse(SemiSync.NONE);
+        boolean isTargetAckSufficient = targetSemiSync.replicaEnabled() && primarySemiSync.waitForReplicas() <= 1;
+        boolean isSemiSyncReplica =
                 sibling.instance().map(i -> i.semiSync().replicaEnabled()).orElse(false);
-        return primary.sourceEnabled() && !isTargetEnough && acknowledges;
+        return primarySemiSync.sourceEnabled() && !isTargetAckSufficient && isSemiSyncReplica;
     }
 
-    private void leave(Member sibling, Refusal refusal) {
+    private void leaveBehind(Member sibling, Refusal refusal) {
         leftBehind.put(sibling.key(), refusal.message());
         if (!sibling.hasOwnDowntimeAt(planContext.now())) {
             obstacles.add(new Refusal(
-                            refusal.code() == RefusalCode.TOO_COMPLEX
-                                    ? RefusalCode.TOO_COMPLEX
+                            refusal.code() == RefusalCode.NO_MOVE_METHOD
+                                    ? RefusalCode.NO_MOVE_METHOD
                                     : RefusalCode.CANNOT_REPLICATE,
                             sibling.key() + " cannot be placed below "
                                     + pair.target().key() + ": " + refusal.reason(),
@@ -120,27 +122,27 @@ final class SiblingMoves {
     }
 
     List<Plan> movesBeforeSwitch() {
-        List<Plan> plans = new ArrayList<>(sequential);
-        if (!beforeSwitch.isEmpty()) {
-            plans.add(stage("Place the other replicas below " + pair.target().key(), beforeSwitch));
+        List<Plan> plans = new ArrayList<>(sequentialPlans);
+        if (!stepsBeforeSwitch.isEmpty()) {
+            plans.add(stage("Place the other replicas below " + pair.target().key(), stepsBeforeSwitch));
         }
         return plans;
     }
 
     Plan movesAfterSwitch() {
-        return afterSwitch.isEmpty()
+        return stepsAfterSwitch.isEmpty()
                 ? Plan.EMPTY
                 : stage(
                         "Place the semi-sync replicas of " + pair.primary().key() + " below "
                                 + pair.target().key(),
-                        afterSwitch);
+                        stepsAfterSwitch);
     }
 
-    private Plan stage(String purpose, List<ServerSteps> servers) {
-        List<ServerSteps> lost = servers.stream()
+    private Plan stage(String purpose, List<ServerSteps> stepsPerServer) {
+        List<ServerSteps> stepsMarkingLost = stepsPerServer.stream()
                 .map(s -> new ServerSteps(s.key(), ServerSteps.FailurePolicy.MARK_LOST, s.steps(), s.rollback()))
                 .toList();
-        return Plan.of(new Stage(purpose, lost, planContext.policy().maxConcurrency()));
+        return Plan.of(new Stage(purpose, stepsMarkingLost, planContext.policy().maxConcurrency()));
     }
 
     List<InstanceKey> movedBeforeSwitch() {

@@ -59,7 +59,7 @@ public record TakeoverPlan(
     }
 
     /** Orchestrator's name for the way replicas are repointed. */
-    public String method() {
+    public String recoveryMethodName() {
         return isByGtid() ? "MasterRecoveryGTID" : "NotMasterRecovery";
     }
 
@@ -85,13 +85,13 @@ public record TakeoverPlan(
     }
 
     /** Waits until the target has executed the given GTIDs. */
-    public Plan catchUp(GtidSet all, Duration timeout) {
-        return steps.catchUp(all, timeout);
+    public Plan catchUp(GtidSet gtids, Duration timeout) {
+        return steps.catchUp(gtids, timeout);
     }
 
     /** Without GTIDs: runs the target up to the end of the primary's binary log. */
-    public Plan catchUp(BinlogCoordinates end, Duration timeout) {
-        return steps.catchUp(end, timeout);
+    public Plan catchUp(BinlogCoordinates binlogEnd, Duration timeout) {
+        return steps.catchUp(binlogEnd, timeout);
     }
 
     /** Makes the target writable, which ends the write outage. */
@@ -119,11 +119,11 @@ public record TakeoverPlan(
     /**
      * Makes the old primary a replica of the new one.
      *
-     * @param from the end of the new primary's binary log before it took writes; empty if unknown, which matters only
+     * @param startCoordinates the end of the new primary's binary log before it took writes; empty if unknown, which matters only
      *     without GTIDs
      */
-    public Plan attachOldPrimary(Optional<BinlogCoordinates> from) {
-        return steps.attachOldPrimary(from, request.startsOldPrimary());
+    public Plan attachOldPrimary(Optional<BinlogCoordinates> startCoordinates) {
+        return steps.attachOldPrimary(startCoordinates, request.startsOldPrimary());
     }
 
     /** All steps in order, for a dry run. Positions that are known only later appear as descriptions. */

@@ -38,11 +38,11 @@ public final class TakeoverPlanner {
         if (primaries.size() == 1) {
             return Checked.of(primaries.get(0));
         }
-        String found = primaries.stream().map(m -> m.key().toString()).collect(Collectors.joining(", "));
+        String primaryNames = primaries.stream().map(m -> m.key().toString()).collect(Collectors.joining(", "));
         return Checked.refused(new Refusal(
                         RefusalCode.WRONG_STATE,
                         "Cannot deduce the master of cluster " + topology.name() + ": found " + primaries.size()
-                                + " masters" + (primaries.isEmpty() ? "" : ": " + found),
+                                + " masters" + (primaries.isEmpty() ? "" : ": " + primaryNames),
                         "a takeover requires a cluster with exactly one primary")
                 .because(Cause.NO_SINGLE_PRIMARY.of(topology.name())));
     }
@@ -52,9 +52,11 @@ public final class TakeoverPlanner {
         return primaryOf(topology)
                 .check(TakeoverPlanner::refuseIfUnreachable)
                 .check(primary -> refuseIfGroupMember(primary, topology))
-                .then(primary -> target(request, topology, primary.key())
-                        .map(chosen -> new TakeoverPair(
-                                primary, topology.member(chosen.key()).orElseThrow(), List.of(chosen.reason()))));
+                .then(primary -> chooseTarget(request, topology, primary.key())
+                        .map(targetChoice -> new TakeoverPair(
+                                primary,
+                                topology.member(targetChoice.key()).orElseThrow(),
+                                List.of(targetChoice.reason()))));
     }
 
     /**
@@ -65,13 +67,14 @@ public final class TakeoverPlanner {
         return primary.instance()
                 .flatMap(Instance::group)
                 .flatMap(group -> group.members().stream()
-                        .filter(other -> topology.member(other)
+                        .filter(otherMember -> topology.member(otherMember)
                                 .filter(Member::isLastCheckValid)
                                 .isPresent())
                         .findFirst())
-                .map(other -> new Refusal(
+                .map(otherMember -> new Refusal(
                         RefusalCode.GROUP_MEMBER,
-                        primary.key() + " is in a replication group with " + other + ", which elects its own primary",
+                        primary.key() + " is in a replication group with " + otherMember
+                                + ", which elects its own primary",
                         "call group_replication_set_as_primary on a member to change the primary"));
     }
 
@@ -84,30 +87,30 @@ public final class TakeoverPlanner {
                         "recover it, or use force-master-failover"));
     }
 
-    private record Chosen(InstanceKey key, String reason) {}
+    private record TargetChoice(InstanceKey key, String reason) {}
 
-    private Checked<Chosen> target(TakeoverRequest request, Topology topology, InstanceKey primary) {
+    private Checked<TargetChoice> chooseTarget(TakeoverRequest request, Topology topology, InstanceKey primary) {
         List<InstanceKey> replicas =
                 topology.replicasOf(primary).stream().map(Member::key).toList();
         if (replicas.isEmpty()) {
-            return Checked.refused(Refusal.of(RefusalCode.NOBODY, "Master " + primary + " has no replicas")
+            return Checked.refused(Refusal.of(RefusalCode.NO_SUITABLE_SERVER, "Master " + primary + " has no replicas")
                     .because(Cause.PRIMARY_WITHOUT_REPLICAS.of(primary)));
         }
-        Checked<Chosen> chosen;
+        Checked<TargetChoice> targetChoice;
         if (request.designated().isPresent()) {
-            chosen = designated(request.designated().get(), primary, replicas);
+            targetChoice = chooseDesignated(request.designated().get(), primary, replicas);
         } else if (replicas.size() == 1) {
-            chosen = onlyReplica(topology.replicasOf(primary).get(0));
+            targetChoice = chooseOnlyReplica(topology.replicasOf(primary).get(0));
         } else if (request.mayChoose()) {
-            chosen = best(topology, primary);
+            targetChoice = chooseBest(topology, primary);
         } else {
-            chosen = Checked.refused(new Refusal(
+            targetChoice = Checked.refused(new Refusal(
                     RefusalCode.BAD_ARGUMENT,
                     "GracefulMasterTakeover: target instance not indicated, auto=false, and master " + primary + " has "
                             + replicas.size() + " replicas",
                     "name one of " + replicas + ", or use graceful-master-takeover-auto"));
         }
-        return chosen.check(c -> topology.member(c.key())
+        return targetChoice.check(selection -> topology.member(selection.key())
                 .filter(m -> !m.isLastCheckValid())
                 .map(m -> new Refusal(
                         RefusalCode.UNREACHABLE,
@@ -115,23 +118,24 @@ public final class TakeoverPlanner {
                         "check that server, or choose another target")));
     }
 
-    private static Checked<Chosen> onlyReplica(Member replica) {
+    private static Checked<TargetChoice> chooseOnlyReplica(Member replica) {
         return replica.instance().filter(ClusterScope::isMultiSource).isEmpty()
-                ? Checked.of(new Chosen(replica.key(), replica.key() + " is the only replica"))
+                ? Checked.of(new TargetChoice(replica.key(), replica.key() + " is the only replica"))
                 : Checked.refused(new Refusal(
-                        RefusalCode.NOBODY,
+                        RefusalCode.NO_SUITABLE_SERVER,
                         "the only replica, " + replica.key() + ", also replicates from other sources",
                         "name it as the target if it should become the primary"));
     }
 
-    private static Checked<Chosen> designated(InstanceKey requested, InstanceKey primary, List<InstanceKey> replicas) {
+    private static Checked<TargetChoice> chooseDesignated(
+            InstanceKey requested, InstanceKey primary, List<InstanceKey> replicas) {
         if (requested.equals(primary)) {
             return Checked.refused(new Refusal(
                             RefusalCode.BAD_ARGUMENT, requested + " is already the primary", "name one of " + replicas)
-                    .because(Cause.TARGET_NOT_DIRECT.of(requested)));
+                    .because(Cause.TARGET_NOT_DIRECT_REPLICA.of(requested)));
         }
         return replicas.contains(requested)
-                ? Checked.of(new Chosen(requested, "an operator requested " + requested))
+                ? Checked.of(new TargetChoice(requested, "an operator requested " + requested))
                 : Checked.refused(new Refusal(
                         RefusalCode.BAD_ARGUMENT,
                         requested + " must be directly replicating from the master " + primary + ", whose replicas are "
@@ -139,14 +143,16 @@ public final class TakeoverPlanner {
                         "relocate it below " + primary + " first, or name one of them"));
     }
 
-    private Checked<Chosen> best(Topology topology, InstanceKey primary) {
-        TakeoverCandidates choice = new TakeoverCandidates(topology, primary, policy.recovery());
-        return choice.best()
-                .map(key -> Checked.of(new Chosen(key, key + " is the best replica by promotion rule and location")))
+    private Checked<TargetChoice> chooseBest(Topology topology, InstanceKey primary) {
+        TakeoverCandidates candidates = new TakeoverCandidates(topology, primary, policy.recovery());
+        return candidates
+                .bestCandidate()
+                .map(key ->
+                        Checked.of(new TargetChoice(key, key + " is the best replica by promotion rule and location")))
                 .orElseGet(() -> Checked.refused(new Refusal(
-                                RefusalCode.NOBODY,
+                                RefusalCode.NO_SUITABLE_SERVER,
                                 "no replica of " + primary + " may be promoted: "
-                                        + choice.ineligibleVerdicts().stream()
+                                        + candidates.ineligibleVerdicts().stream()
                                                 .map(CandidateVerdict::describe)
                                                 .collect(Collectors.joining("; ")),
                                 "name a target explicitly to override the optional checks")
@@ -155,14 +161,14 @@ public final class TakeoverPlanner {
 
     /** Makes the plan from probes taken after the target was chosen. */
     public TakeoverResult plan(TakeoverPair pair, TakeoverRequest request, TakeoverProbe takeoverProbe) {
-        PreFlight checks = new PreFlight(pair, request, takeoverProbe, policy);
+        PreFlight preFlight = new PreFlight(pair, request, takeoverProbe, policy);
         SiblingMoves siblingMoves = new SiblingMoves(
                 pair, new PlanContext(takeoverProbe.topology(), policy.operations(), takeoverProbe.now()));
-        List<Refusal> obstacles = new ArrayList<>(checks.obstacles());
+        List<Refusal> obstacles = new ArrayList<>(preFlight.obstacles());
         obstacles.addAll(siblingMoves.obstacles());
-        RoleCheck role = new RoleCheck(
+        RoleCheck roleCheck = new RoleCheck(
                 pair, request, takeoverProbe, policy, siblingMoves.leftBehind().keySet());
-        obstacles.addAll(role.obstacles());
+        obstacles.addAll(roleCheck.obstacles());
         obstacles.addAll(AccountCheck.checkReplicas(
                 takeoverProbe.topology(),
                 pair.primary().key(),
@@ -171,13 +177,13 @@ public final class TakeoverPlanner {
             return new TakeoverResult.Obstacles(obstacles);
         }
         List<String> notes = new ArrayList<>(pair.reasons());
-        List<String> risks = new ArrayList<>(checks.notes());
-        risks.addAll(role.notes());
+        List<String> risks = new ArrayList<>(preFlight.notes());
+        risks.addAll(roleCheck.notes());
         notes.addAll(risks);
         return new TakeoverPlan(
                 pair,
                 request,
-                new TakeoverSteps(pair, policy, role),
+                new TakeoverSteps(pair, policy, roleCheck),
                 siblingMoves.movesBeforeSwitch(),
                 siblingMoves.movedBeforeSwitch(),
                 siblingMoves.movesAfterSwitch(),

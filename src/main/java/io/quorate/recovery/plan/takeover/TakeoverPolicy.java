@@ -17,7 +17,7 @@ public record TakeoverPolicy(RecoveryPolicy recovery, OperationPolicy operations
     public static final TakeoverPolicy DEFAULT =
             new TakeoverPolicy(RecoveryPolicy.DEFAULT, OperationPolicy.DEFAULTS, Duration.ofSeconds(5));
 
-    public TakeoverPolicy with(RecoveryPolicy newRecovery) {
+    public TakeoverPolicy withRecoveryPolicy(RecoveryPolicy newRecovery) {
         return new TakeoverPolicy(newRecovery, operations, window);
     }
 }

@@ -11,14 +11,14 @@ import java.util.Optional;
  *
  * @param topology with every server freshly probed
  * @param busyClients sessions on the primary that would block setting it read-only
- * @param mayReplicate whether the target accepts replicas that use the target's own
+ * @param acceptsReplicationAccount whether the target accepts replicas that use the target's own
  *     replication account; empty if unknown
  * @param runningRecovery describes a running recovery of the cluster
  */
 public record TakeoverProbe(
         Topology topology,
         List<BusyClient> busyClients,
-        Optional<Boolean> mayReplicate,
+        Optional<Boolean> acceptsReplicationAccount,
         Optional<String> runningRecovery,
         Channel channel,
         Instant now) {

@@ -10,10 +10,10 @@ public sealed interface TakeoverResult permits TakeoverPlan, TakeoverResult.Obst
     <T> T fold(Function<TakeoverPlan, T> plan, Function<Obstacles, T> obstacles);
 
     /** The takeover is refused, and no server was changed. */
-    record Obstacles(List<Refusal> all) implements TakeoverResult {
+    record Obstacles(List<Refusal> refusals) implements TakeoverResult {
 
         public Obstacles {
-            all = List.copyOf(all);
+            refusals = List.copyOf(refusals);
         }
 
         @Override

@@ -33,10 +33,10 @@ public final class TakeoverSteps {
     private final Instance target;
     private final ReplicationChannel targetChannel;
     private final TakeoverPolicy policy;
-    private final RoleCheck role;
+    private final RoleCheck roleCheck;
 
-    TakeoverSteps(TakeoverPair pair, TakeoverPolicy policy, RoleCheck role) {
-        this.role = role;
+    TakeoverSteps(TakeoverPair pair, TakeoverPolicy policy, RoleCheck roleCheck) {
+        this.roleCheck = roleCheck;
         this.primary = pair.oldPrimary();
         this.target = pair.newPrimary();
         this.targetChannel = pair.targetChannel();
@@ -44,7 +44,7 @@ public final class TakeoverSteps {
     }
 
     EventHandover events() {
-        return role.events();
+        return roleCheck.events();
     }
 
     Duration window() {
@@ -52,37 +52,37 @@ public final class TakeoverSteps {
     }
 
     Plan setPrimaryReadOnly(Duration timeout) {
-        return required(
+        return requiredPlan(
                 "Set " + primary.key() + " read-only",
                 primary.key(),
                 new Step.SetReadOnly(primary.key(), true, true, timeout),
                 new Step.ReadPositions(primary.key()));
     }
 
-    Plan catchUp(GtidSet all, Duration timeout) {
-        return required(
+    Plan catchUp(GtidSet gtids, Duration timeout) {
+        return requiredPlan(
                 "Apply the remaining transactions on " + target.key(),
                 target.key(),
-                new Step.AwaitExecuted(target.key(), all, timeout));
+                new Step.AwaitExecuted(target.key(), gtids, timeout));
     }
 
-    Plan catchUp(BinlogCoordinates end, Duration timeout) {
-        return required(
+    Plan catchUp(BinlogCoordinates binlogEnd, Duration timeout) {
+        return requiredPlan(
                 "Apply the remaining transactions on " + target.key(),
                 target.key(),
                 new Step.StopReplication(target.key(), targetChannel.name(), Step.Threads.BOTH),
-                new Step.RunUntil(target.key(), targetChannel.name(), new Position.Fixed(end), timeout),
+                new Step.RunUntil(target.key(), targetChannel.name(), new Position.Fixed(binlogEnd), timeout),
                 new Step.StopReplication(target.key(), targetChannel.name(), Step.Threads.BOTH));
     }
 
     /** The catch-up for a dry run, in which the primary's final position is not known yet. */
     Plan previewCatchUp() {
         return targetChannel.usesGtid()
-                ? required(
+                ? requiredPlan(
                         "Apply the remaining transactions on " + target.key(),
                         primary.key(),
                         new Step.AwaitSource(primary.key(), target.key(), policy.window()))
-                : required(
+                : requiredPlan(
                         "Apply the remaining transactions on " + target.key(),
                         target.key(),
                         new Step.StopReplication(target.key(), targetChannel.name(), Step.Threads.BOTH),
@@ -96,7 +96,7 @@ public final class TakeoverSteps {
 
     Plan makeTargetWritable() {
         List<Step> steps = new ArrayList<>();
-        role.semiSyncSettings().map(this::configureSemiSync).ifPresent(steps::add);
+        roleCheck.semiSyncSettings().map(this::configureSemiSync).ifPresent(steps::add);
         if (needsSemiSyncSource()) {
             steps.add(new Step.SetSemiSync(target.key(), Side.SOURCE, true));
         }
@@ -111,9 +111,11 @@ public final class TakeoverSteps {
 
     /** The target uses semi-sync as a source if it has a semi-sync priority, or if the primary uses it. */
     private boolean needsSemiSyncSource() {
-        boolean isWanted =
+        boolean wantsSemiSync =
                 target.semiSync().priority() > 0 || primary.semiSync().sourceEnabled();
-        return isWanted && target.semiSync().isAvailable() && !target.semiSync().sourceEnabled();
+        return wantsSemiSync
+                && target.semiSync().isAvailable()
+                && !target.semiSync().sourceEnabled();
     }
 
     Plan restoreWrites() {
@@ -133,7 +135,7 @@ public final class TakeoverSteps {
             steps.add(new Step.SetSemiSync(target.key(), Side.SOURCE, false));
         }
         steps.add(new Step.StartReplication(target.key(), targetChannel.name(), Step.Threads.BOTH));
-        if (role.semiSyncSettings().isPresent()) {
+        if (roleCheck.semiSyncSettings().isPresent()) {
             steps.add(configureSemiSync(SemiSyncSettings.of(target.semiSync())));
         }
         return Plan.of(Stage.of(
@@ -142,7 +144,7 @@ public final class TakeoverSteps {
     }
 
     Plan stopTargetReplication() {
-        return bestEffort(
+        return bestEffortPlan(
                 "Disconnect " + target.key() + " from " + primary.key(),
                 target.key(),
                 new Step.StopReplication(target.key(), targetChannel.name(), Step.Threads.BOTH));
@@ -175,17 +177,17 @@ public final class TakeoverSteps {
                         new Step.ResetReplication(target.key(), targetChannel.name()))));
     }
 
-    Plan attachOldPrimary(Optional<BinlogCoordinates> from, boolean isStarted) {
-        return targetChannel.usesGtid() || from.isPresent()
-                ? attachOldPrimaryAt(from.<Position>map(Position.Fixed::new), isStarted)
+    Plan attachOldPrimary(Optional<BinlogCoordinates> startPosition, boolean startsReplication) {
+        return targetChannel.usesGtid() || startPosition.isPresent()
+                ? attachOldPrimaryAt(startPosition.<Position>map(Position.Fixed::new), startsReplication)
                 : Plan.EMPTY;
     }
 
-    Plan previewAttachOldPrimary(boolean isStarted) {
-        return attachOldPrimaryAt(Optional.of(new Position.EndOfLog(target.key())), isStarted);
+    Plan previewAttachOldPrimary(boolean startsReplication) {
+        return attachOldPrimaryAt(Optional.of(new Position.EndOfLog(target.key())), startsReplication);
     }
 
-    private Plan attachOldPrimaryAt(Optional<Position> from, boolean isStarted) {
+    private Plan attachOldPrimaryAt(Optional<Position> startPosition, boolean startsReplication) {
         InstanceKey key = primary.key();
         String channel = targetChannel.name();
         List<Step> steps = new ArrayList<>();
@@ -195,9 +197,9 @@ public final class TakeoverSteps {
         steps.add(
                 targetChannel.usesGtid()
                         ? Step.ChangeSource.byGtid(key, channel, target.key(), targetChannel.gtidMode())
-                        : Step.ChangeSource.at(key, channel, target.key(), from.orElseThrow()));
+                        : Step.ChangeSource.at(key, channel, target.key(), startPosition.orElseThrow()));
         steps.addAll(demoteSemiSync(primary, target));
-        if (isStarted) {
+        if (startsReplication) {
             steps.add(new Step.StartReplication(key, channel, Step.Threads.BOTH));
             steps.add(
                     new Step.AwaitReplicating(key, channel, policy.operations().replicaTimeout()));
@@ -222,18 +224,18 @@ public final class TakeoverSteps {
     }
 
     static boolean becomesSemiSyncReplica(Instance primary, Instance target) {
-        boolean isWanted =
+        boolean wantsSemiSync =
                 primary.semiSync().priority() > 0 || target.semiSync().replicaEnabled();
-        return isWanted
+        return wantsSemiSync
                 && primary.semiSync().isAvailable()
                 && !primary.semiSync().replicaEnabled();
     }
 
-    private static Plan bestEffort(String purpose, InstanceKey key, Step... steps) {
+    private static Plan bestEffortPlan(String purpose, InstanceKey key, Step... steps) {
         return Plan.of(Stage.of(purpose, ServerSteps.of(key, FailurePolicy.REPORT_ONLY, steps)));
     }
 
-    private static Plan required(String purpose, InstanceKey key, Step... steps) {
+    private static Plan requiredPlan(String purpose, InstanceKey key, Step... steps) {
         return Plan.of(Stage.of(purpose, ServerSteps.of(key, FailurePolicy.ABORT, steps)));
     }
 }

@@ -52,9 +52,9 @@ public final class SettingsAdjustment implements Procedure {
 
     @Override
     public RecoveryRecord.Result failed(String reason) {
-        progress.error(reason);
+        progress.addError(reason);
         context.record(reason);
-        return progress.failed();
+        return progress.failureResult();
     }
 
     /** The pre-failover hooks are skipped when only semi-sync is adjusted, because no server fails over. */
@@ -66,11 +66,11 @@ public final class SettingsAdjustment implements Procedure {
     }
 
     @Override
-    public Finished run() {
-        Topology seen = withRoleToRestore(probe());
-        return plan(seen)
+    public ProcedureResult run() {
+        Topology probedTopology = withRoleToRestore(probe());
+        return plan(probedTopology)
                 .fold(
-                        ready -> apply(ready.plan(), seen),
+                        ready -> apply(ready.plan(), probedTopology),
                         refusal -> unsuccessful("nothing was changed: " + refusal.message()));
     }
 
@@ -79,64 +79,69 @@ public final class SettingsAdjustment implements Procedure {
      * the primary lacks.
      */
     private Topology probe() {
-        Topology known = context.request().topology();
-        List<InstanceKey> replicas = adjustment.serversToProbe(known).stream()
+        Topology knownTopology = context.request().topology();
+        List<InstanceKey> replicas = adjustment.serversToProbe(knownTopology).stream()
                 .filter(key -> !key.equals(primary))
                 .toList();
-        return context.refresh(context.refresh(known, replicas, PROBE_LIMIT), List.of(primary), PROBE_LIMIT);
+        return context.refresh(context.refresh(knownTopology, replicas, PROBE_LIMIT), List.of(primary), PROBE_LIMIT);
     }
 
     /**
      * Updates the primary's tag that lists the settings it had before a restart, because the diagnosed topology may
      * predate that tag. If the tag is not committed yet, its value is derived from the server's last stored state.
      */
-    private Topology withRoleToRestore(Topology seen) {
+    private Topology withRoleToRestore(Topology probedTopology) {
         ReplicatedState state = context.services().log().state();
-        Optional<String> role = Optional.ofNullable(state.notes().tags().get(primary))
+        Optional<String> roleTag = Optional.ofNullable(state.metadata().tags().get(primary))
                 .map(tags -> tags.get(PrimaryRole.TAG))
                 .or(() -> Optional.ofNullable(state.fleet().lastKnown().get(primary))
-                        .flatMap(stored -> seen.member(primary)
-                                .flatMap(member -> PrimaryRole.interruptedByRestart(stored, member.observation())))
+                        .flatMap(lastKnownState -> probedTopology
+                                .member(primary)
+                                .flatMap(member ->
+                                        PrimaryRole.interruptedByRestart(lastKnownState, member.observation())))
                         .map(PrimaryRole::toTag));
         return Topology.of(
-                seen.name(), seen.members().stream().map(Member::observation).toList(), key -> {
-                    Annotations notes =
-                            seen.member(key).map(Member::annotations).orElse(Annotations.NONE);
+                probedTopology.name(),
+                probedTopology.members().stream().map(Member::observation).toList(),
+                key -> {
+                    Annotations annotations =
+                            probedTopology.member(key).map(Member::annotations).orElse(Annotations.NONE);
                     if (!key.equals(primary)) {
-                        return notes;
+                        return annotations;
                     }
-                    SortedMap<String, String> tags = new TreeMap<>(notes.tags());
-                    tags.compute(PrimaryRole.TAG, (name, old) -> role.orElse(null));
+                    SortedMap<String, String> tags = new TreeMap<>(annotations.tags());
+                    tags.compute(PrimaryRole.TAG, (name, oldValue) -> roleTag.orElse(null));
                     return new Annotations(
-                            notes.downtime(),
-                            notes.clusterDowntime(),
-                            notes.maintenance(),
-                            notes.registeredRule(),
+                            annotations.downtime(),
+                            annotations.clusterDowntime(),
+                            annotations.maintenance(),
+                            annotations.registeredRule(),
                             tags,
-                            notes.unresolvedHost());
+                            annotations.unresolvedHost());
                 });
     }
 
     private PlanningResult plan(Topology topology) {
         return adjustment.plan(new PlanContext(
                 topology,
-                context.policy().otherFailures().moves(),
+                context.policy().otherFailures().operationPolicy(),
                 context.tasks().instant()));
     }
 
-    private Finished apply(Plan plan, Topology seen) {
+    private ProcedureResult apply(Plan plan, Topology probedTopology) {
         PlanReport report = context.run(plan);
         progress.add(report);
-        report.failures().forEach(failed -> progress.error(failed.describeState()));
+        report.failures().forEach(failedSteps -> progress.addError(failedSteps.describeState()));
         if (report.interruption().isPresent()) {
-            return new Finished(failed("interrupted: " + report.interruption().get()), report.interruption());
+            return new ProcedureResult(
+                    failed("interrupted: " + report.interruption().get()), report.interruption());
         }
         if (!report.isDone()) {
             return unsuccessful("some steps failed; " + primary + " may be unchanged");
         }
-        Optional<Instance> server = seen.member(primary).flatMap(Member::instance);
-        return new Finished(
-                progress.succeeded(
+        Optional<Instance> server = probedTopology.member(primary).flatMap(Member::instance);
+        return new ProcedureResult(
+                progress.successResult(
                         primary,
                         server.map(Instance::alias).orElse(""),
                         "NotMasterRecovery",
@@ -145,7 +150,7 @@ public final class SettingsAdjustment implements Procedure {
                 Optional.empty());
     }
 
-    private Finished unsuccessful(String reason) {
-        return new Finished(failed(reason), Optional.empty());
+    private ProcedureResult unsuccessful(String reason) {
+        return new ProcedureResult(failed(reason), Optional.empty());
     }
 }

@@ -18,11 +18,11 @@ final class Abandonment {
     private Abandonment() {}
 
     /** The change that marks the recovery as abandoned, so that it no longer blocks other recoveries. */
-    static AbandonRecovery of(RecoveryRecord interrupted, Instant now) {
-        String state = interrupted.undertaking().map(Abandonment::describe).orElse("nothing had been changed");
+    static AbandonRecovery of(RecoveryRecord recovery, Instant now) {
+        String state = recovery.intent().map(Abandonment::describe).orElse("nothing had been changed");
         return new AbandonRecovery(
-                interrupted.uid(),
-                "node " + interrupted.node() + " did not finish the recovery: " + state + "; see its steps for details",
+                recovery.uid(),
+                "node " + recovery.node() + " did not finish the recovery: " + state + "; see its steps for details",
                 now);
     }
 
@@ -30,26 +30,28 @@ final class Abandonment {
         return intent.successor()
                 .map(successor -> successor + " was being promoted")
                 .orElseGet(() -> "the I/O thread may have been stopped on "
-                        + intent.cutOff().stream().map(InstanceKey::toString).collect(Collectors.joining(", ")));
+                        + intent.stoppedReplicas().stream()
+                                .map(InstanceKey::toString)
+                                .collect(Collectors.joining(", ")));
     }
 
     /** One sentence for each server that the recovery intended to change, from its last observation. */
-    static List<String> serverStates(RecoveryRecord interrupted, Map<InstanceKey, Observation> observations) {
-        return interrupted.undertaking().stream()
-                .flatMap(intent -> Stream.concat(intent.successor().stream(), intent.cutOff().stream()))
+    static List<String> serverStates(RecoveryRecord recovery, Map<InstanceKey, Observation> observations) {
+        return recovery.intent().stream()
+                .flatMap(intent -> Stream.concat(intent.successor().stream(), intent.stoppedReplicas().stream()))
                 .distinct()
                 .map(key -> key + " " + describe(observations.getOrDefault(key, Observation.unprobed(key))))
                 .toList();
     }
 
-    private static String describe(Observation seen) {
-        if (seen.instance().isEmpty()) {
+    private static String describe(Observation observation) {
+        if (observation.instance().isEmpty()) {
             return "was not seen by this node";
         }
-        if (!seen.isLastCheckValid()) {
+        if (!observation.isLastCheckValid()) {
             return "is unreachable";
         }
-        Instance server = seen.instance().get();
+        Instance server = observation.instance().get();
         String mode = server.isReadOnly() ? "read-only" : "writable";
         return server.channel()
                 .map(channel -> (channel.isReplicating() ? "replicates from " : "does not replicate from its source ")

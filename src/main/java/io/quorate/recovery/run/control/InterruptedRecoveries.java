@@ -75,8 +75,8 @@ public final class InterruptedRecoveries {
     private final Predicate<String> isNodeAlive;
 
     // These collections are keyed by recovery UID, and are cleared when this node becomes the leader again.
-    private final Map<String, Instant> foundAt = new HashMap<>();
-    private final Map<String, Instant> closedAt = new HashMap<>();
+    private final Map<String, Instant> firstSeenAt = new HashMap<>();
+    private final Map<String, Instant> closeProposedAt = new HashMap<>();
     private final Set<String> hooksStarted = new HashSet<>();
 
     private long epoch = -1;
@@ -86,7 +86,7 @@ public final class InterruptedRecoveries {
      * The last history that had no running recovery and no pending hooks. Kept so that an idle leader does not scan the
      * same history again.
      */
-    private @Nullable RecoveryHistory settled;
+    private @Nullable RecoveryHistory lastIdleHistory;
 
     /**
      * @param resume starts a recovery that replaces the interrupted recovery, once the servers have been probed; called
@@ -119,26 +119,26 @@ public final class InterruptedRecoveries {
             beginLeadership(leadership.epoch(), now);
         }
         RecoveryHistory history = log.state().recoveries();
-        if (history == settled) {
+        if (history == lastIdleHistory) {
             return;
         }
-        List<RecoveryRecord> open = history.recoveries().stream()
-                .filter(recovery -> recovery.isRunning() || (recovery.owesHooks() && recovery.epoch() != epoch))
+        List<RecoveryRecord> openRecoveries = history.recoveries().stream()
+                .filter(recovery -> recovery.isRunning() || (recovery.hasPendingHooks() && recovery.epoch() != epoch))
                 .toList();
-        Set<String> uids = open.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
-        foundAt.keySet().retainAll(uids);
-        closedAt.keySet().retainAll(uids);
-        settled = open.isEmpty() ? history : null;
-        for (RecoveryRecord found : open) {
-            if (runner.isRunning(found.uid()) || isBeingClosed(found, now)) {
+        Set<String> uids = openRecoveries.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
+        firstSeenAt.keySet().retainAll(uids);
+        closeProposedAt.keySet().retainAll(uids);
+        lastIdleHistory = openRecoveries.isEmpty() ? history : null;
+        for (RecoveryRecord openRecovery : openRecoveries) {
+            if (runner.isRunning(openRecovery.uid()) || isBeingClosed(openRecovery, now)) {
                 continue;
             }
             // Read the record again, because the recovery may have ended since the history was read.
-            RecoveryHistory latest = log.state().recoveries();
-            latest.recovery(found.uid()).ifPresent(recovery -> {
+            RecoveryHistory latestHistory = log.state().recoveries();
+            latestHistory.recovery(openRecovery.uid()).ifPresent(recovery -> {
                 if (recovery.isRunning()) {
-                    resumeOrAbandon(latest.withInheritedIntent(recovery), observations, now);
-                } else if (recovery.owesHooks() && recovery.epoch() != epoch) {
+                    resumeOrAbandon(latestHistory.withInheritedIntent(recovery), observations, now);
+                } else if (recovery.hasPendingHooks() && recovery.epoch() != epoch) {
                     runOrSkipHooks(recovery, now);
                 }
             });
@@ -148,31 +148,32 @@ public final class InterruptedRecoveries {
     private void beginLeadership(long newEpoch, Instant now) {
         epoch = newEpoch;
         leaderSince = now;
-        settled = null;
-        foundAt.clear();
-        closedAt.clear();
+        lastIdleHistory = null;
+        firstSeenAt.clear();
+        closeProposedAt.clear();
         hooksStarted.clear();
     }
 
     private boolean isBeingClosed(RecoveryRecord recovery, Instant now) {
-        return now.isBefore(closedAt.getOrDefault(recovery.uid(), Instant.MIN).plus(RETRY_DELAY));
+        return now.isBefore(
+                closeProposedAt.getOrDefault(recovery.uid(), Instant.MIN).plus(RETRY_DELAY));
     }
 
     private void resumeOrAbandon(RecoveryRecord recovery, Map<InstanceKey, Observation> observations, Instant now) {
-        if (foundAt.putIfAbsent(recovery.uid(), now) == null && recovery.epoch() == epoch) {
+        if (firstSeenAt.putIfAbsent(recovery.uid(), now) == null && recovery.epoch() == epoch) {
             LOG.warn(
                     "Recovery {} of {} exited without recording a result",
                     recovery.id(),
                     recovery.failure().key());
         }
-        Duration waited = Duration.between(foundAt.getOrDefault(recovery.uid(), now), now);
+        Duration elapsed = Duration.between(firstSeenAt.getOrDefault(recovery.uid(), now), now);
         if (recovery.isImported()) {
-            if (waited.compareTo(ABANDON_IMPORTED_AFTER) >= 0) {
+            if (elapsed.compareTo(ABANDON_IMPORTED_AFTER) >= 0) {
                 abandon(recovery, List.of(), now);
             }
         } else if (!runner.mayResume(recovery)) {
             abandon(recovery, List.of(), now);
-        } else if (waited.compareTo(RESUME_TIMEOUT) < 0) {
+        } else if (elapsed.compareTo(RESUME_TIMEOUT) < 0) {
             resume.accept(recovery);
         } else {
             List<String> steps = new ArrayList<>();
@@ -208,7 +209,7 @@ public final class InterruptedRecoveries {
 
     /** Proposes the change that ends the recovery or its hooks. If the proposal is lost, a later check repeats it. */
     private void close(RecoveryRecord recovery, List<String> steps, Change change, Instant now) {
-        if (closedAt.put(recovery.uid(), now) == null && !steps.isEmpty()) {
+        if (closeProposedAt.put(recovery.uid(), now) == null && !steps.isEmpty()) {
             var unused = log.propose(new RecordSteps(
                     recovery.uid(),
                     steps.stream().map(step -> new RecordSteps.Step(now, step)).toList()));

@@ -44,9 +44,9 @@ public final class PostHooks {
      * primary.
      */
     public static HookValues values(
-            HookPoint point, HookContext context, InstanceKey failed, RecoveryRecord.Result result) {
+            HookPoint point, HookContext context, InstanceKey failedServer, RecoveryRecord.Result result) {
         return point == HookPoint.POST_TAKE_PRIMARY
-                ? new RoleSwap(context.uid(), result.successor().orElseThrow(), failed)
+                ? new RoleSwap(context.uid(), result.successor().orElseThrow(), failedServer)
                 : context;
     }
 
@@ -66,16 +66,17 @@ public final class PostHooks {
     }
 
     private static void runPending(RecoveryRecord recovery, RecoveryServices services, StepJournal journal) {
-        LeaderLease lease = LeaderLease.now(services.log());
+        LeaderLease lease = LeaderLease.acquire(services.log());
         RecoveryRecord.Result result = recovery.result().orElseThrow();
         ClusterPolicy policy = services.policies().of(recovery.failure().clusterName());
-        HookContext context = HookContexts.after(HookContexts.of(recovery, policy.recovery(), services.node()), result);
+        HookContext context =
+                HookContexts.afterRecovery(HookContexts.of(recovery, policy.recovery(), services.node()), result);
         journal.record(
                 "node " + recovery.node() + " stopped before confirming the post-recovery hooks; running them on "
                         + services.node() + ", so some may run twice");
         RecoveryServices.Hooks hooks = services.hooks().ofSet(policy.hookSet());
         for (HookPoint point : points(recovery.kind(), result)) {
-            if (lease.objection().isPresent()) {
+            if (lease.rejectionReason().isPresent()) {
                 return;
             }
             hooks.run(

@@ -40,7 +40,7 @@ final class Procedures {
     }
 
     /** The servers to connect to while the recovery is being registered. */
-    static List<InstanceKey> servers(RecoveryKind kind, RecoveryRequest request) {
+    static List<InstanceKey> serversToPreconnect(RecoveryKind kind, RecoveryRequest request) {
         return switch (kind) {
             case INTERMEDIATE_SOURCE, GROUP_MEMBER ->
                 request.topology().members().stream()

@@ -42,7 +42,7 @@ final class RecoveryLifecycle {
 
     private final RecoveryRequest request;
     private final RecoveryServices services;
-    private final Function<RecoveryContext, Procedure> procedures;
+    private final Function<RecoveryContext, Procedure> procedureFactory;
     private final Tasks tasks;
     private final LeaderLease lease;
     private final StepGuard shutdownGuard;
@@ -56,18 +56,18 @@ final class RecoveryLifecycle {
     RecoveryLifecycle(
             RecoveryRequest request,
             RecoveryServices services,
-            Function<RecoveryContext, Procedure> procedures,
+            Function<RecoveryContext, Procedure> procedureFactory,
             StepGuard shutdownGuard) {
         this.request = request;
         this.services = services;
-        this.procedures = procedures;
+        this.procedureFactory = procedureFactory;
         this.tasks = services.tasks();
-        this.lease = LeaderLease.now(services.log());
+        this.lease = LeaderLease.acquire(services.log());
         this.shutdownGuard = shutdownGuard;
         this.context = new RecoveryContext(
                 request, services, lease, shutdownGuard.and(() -> Optional.ofNullable(cancellation.getNow(null))));
         this.registration = new Registration(context);
-        this.hookContext = HookContexts.before(request, context.policy(), services.node(), context.begun());
+        this.hookContext = HookContexts.beforeRecovery(request, context.policy(), services.node(), context.startedAt());
     }
 
     RecoveryRequest request() {
@@ -94,40 +94,42 @@ final class RecoveryLifecycle {
     }
 
     private RecoveryOutcome runStages() {
-        Optional<NotAttempted> refusal = announceAndRegister();
+        Optional<NotAttempted> refusal = recordDetectionAndRegister();
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Procedure.Finished finished = runProcedure(procedures.apply(context));
-        if (finished.interruption().isPresent() && !isCancelled()) {
+        Procedure.ProcedureResult procedureResult = runProcedure(procedureFactory.apply(context));
+        if (procedureResult.interruption().isPresent() && !isCancelled()) {
             return new RecoveryOutcome.Interrupted(
-                    request.uid(), finished.interruption().get());
+                    request.uid(), procedureResult.interruption().get());
         }
-        List<HookPoint> postHooks = postHooks(finished.result());
-        resolve(finished.result(), postHooks);
-        return new RecoveryOutcome.Completed(request.uid(), runPostHooks(finished.result(), postHooks));
+        List<HookPoint> postHooks = postHooks(procedureResult.result());
+        recordResult(procedureResult.result(), postHooks);
+        return new RecoveryOutcome.Completed(request.uid(), runPostHooks(procedureResult.result(), postHooks));
     }
 
-    private Optional<NotAttempted> announceAndRegister() {
+    private Optional<NotAttempted> recordDetectionAndRegister() {
         boolean isNewFailure = false;
         Optional<NotAttempted> refusal;
         try {
-            refusal = lease.and(shutdownGuard).objection().map(reason -> notAttempted(reason, RefusalCode.NOT_LEADING));
+            refusal = lease.and(shutdownGuard)
+                    .rejectionReason()
+                    .map(reason -> notAttempted(reason, RefusalCode.NOT_LEADER));
             if (refusal.isEmpty() && !request.isTakeover()) {
                 request.kind()
                         .filter(registration::isAllowed)
-                        .ifPresent(kind -> context.warmUp(Procedures.servers(kind, request)));
-                isNewFailure = request.predecessor().isEmpty() && registration.announce();
+                        .ifPresent(kind -> context.warmUp(Procedures.serversToPreconnect(kind, request)));
+                isNewFailure = request.predecessor().isEmpty() && registration.recordDetection();
             }
             if (isNewFailure) {
-                refusal = veto(HookPoint.ON_FAILURE_DETECTION, hookContext)
+                refusal = runVetoableHooks(HookPoint.ON_FAILURE_DETECTION, hookContext)
                         .map(reason -> notAttempted(reason, RefusalCode.WRONG_STATE));
             }
             refusal = refusal.or(registration::register);
         } catch (RuntimeException e) {
-            refusal = Optional.of(notAttempted(String.valueOf(e.getMessage()), RefusalCode.NOT_LEADING));
+            refusal = Optional.of(notAttempted(String.valueOf(e.getMessage()), RefusalCode.NOT_LEADER));
         }
-        refusal.ifPresent(refused -> context.record("not recovered: " + refused.reason()));
+        refusal.ifPresent(notAttempted -> context.record("not recovered: " + notAttempted.reason()));
         // Start writing the timeline only now, so that the registration does not queue in the Raft log behind the
         // detection's timeline messages.
         if (isNewFailure || refusal.isEmpty()) {
@@ -140,24 +142,26 @@ final class RecoveryLifecycle {
         return new NotAttempted(request.uid(), reason, request.isTakeover() ? code : RefusalCode.WRONG_STATE);
     }
 
-    private Procedure.Finished runProcedure(Procedure procedure) {
+    private Procedure.ProcedureResult runProcedure(Procedure procedure) {
         try {
             if (!request.isTakeover()) {
-                context.failedServer().start();
+                context.failedServerPing().start();
             }
             // A resumed recovery skips the refusal check and the pre-recovery hooks if its predecessor may already have
             // changed servers.
-            Optional<RecoveryRecord.Result> refused = request.inherited().isPresent()
+            Optional<RecoveryRecord.Result> refusalResult = request.inheritedIntent()
+                            .isPresent()
                     ? Optional.empty()
                     : procedure.refusal().or(() -> runPreHooks(procedure).map(procedure::failed));
-            return refused.map(result -> new Procedure.Finished(result, Optional.empty()))
+            return refusalResult
+                    .map(result -> new Procedure.ProcedureResult(result, Optional.empty()))
                     .orElseGet(procedure::run);
         } catch (RuntimeException e) {
-            if (shutdownGuard.objection().isPresent()) {
+            if (shutdownGuard.rejectionReason().isPresent()) {
                 throw e;
             }
             LOG.error("Recovery {} failed unexpectedly", request.uid(), e);
-            return new Procedure.Finished(procedure.failed(String.valueOf(e.getMessage())), Optional.empty());
+            return new Procedure.ProcedureResult(procedure.failed(String.valueOf(e.getMessage())), Optional.empty());
         }
     }
 
@@ -166,7 +170,9 @@ final class RecoveryLifecycle {
         for (HookPoint point : procedure.preHooks()) {
             hasRunPreFailoverHooks |= point == HookPoint.PRE_FAILOVER;
             HookContext values = procedure.hookValues(point, hookContext);
-            Optional<String> objection = kind().replacesPrimary() ? veto(point, values) : vetoOrCancel(point, values);
+            Optional<String> objection = kind().replacesPrimary()
+                    ? runVetoableHooks(point, values)
+                    : runVetoableHooksUntilCancelled(point, values);
             if (objection.isPresent()) {
                 return objection;
             }
@@ -178,18 +184,18 @@ final class RecoveryLifecycle {
      * Runs the hooks, but returns early if the recovery is cancelled. A failover may be waiting for this recovery to
      * end, and must not wait for its hooks.
      */
-    private Optional<String> vetoOrCancel(HookPoint point, HookValues values) {
-        return tasks.await(tasks.fork(() -> veto(point, values))
+    private Optional<String> runVetoableHooksUntilCancelled(HookPoint point, HookValues values) {
+        return tasks.await(tasks.fork(() -> runVetoableHooks(point, values))
                 .applyToEither(
                         cancellation.thenApply(
                                 reason -> Optional.of("cancelled before anything was changed: " + reason)),
-                        first -> first));
+                        firstResult -> firstResult));
     }
 
-    private Optional<String> veto(HookPoint point, HookValues values) {
+    private Optional<String> runVetoableHooks(HookPoint point, HookValues values) {
         return request.skipsHooks()
                 ? Optional.empty()
-                : runHooks(point, values).veto().map(reason -> "vetoed by " + reason);
+                : runHooks(point, values).vetoReason().map(reason -> "vetoed by " + reason);
     }
 
     private HookResult runHooks(HookPoint point, HookValues values) {
@@ -208,19 +214,21 @@ final class RecoveryLifecycle {
      * interrupted recovery is left open, to be resumed.
      */
     private boolean isCancelled() {
-        return cancellation.isDone() && lease.and(shutdownGuard).objection().isEmpty();
+        return cancellation.isDone()
+                && lease.and(shutdownGuard).rejectionReason().isEmpty();
     }
 
     private List<HookPoint> postHooks(RecoveryRecord.Result result) {
-        boolean isUnknownToHooks = request.isTakeover() && result.successor().isEmpty() && !hasRunPreFailoverHooks;
-        return request.skipsHooks() || isUnknownToHooks ? List.of() : PostHooks.points(kind(), result);
+        boolean endedBeforePreFailoverHooks =
+                request.isTakeover() && result.successor().isEmpty() && !hasRunPreFailoverHooks;
+        return request.skipsHooks() || endedBeforePreFailoverHooks ? List.of() : PostHooks.points(kind(), result);
     }
 
     /**
      * Records the recovery's result. The post-recovery hooks are marked as pending first, so that the next leader runs
      * them if this node dies.
      */
-    private void resolve(RecoveryRecord.Result result, List<HookPoint> postHooks) {
+    private void recordResult(RecoveryRecord.Result result, List<HookPoint> postHooks) {
         if (!postHooks.isEmpty()) {
             context.propose(List.of(new MarkHooksPending(request.uid())));
         }
@@ -232,7 +240,7 @@ final class RecoveryLifecycle {
     }
 
     private RecoveryRecord.Result runPostHooks(RecoveryRecord.Result result, List<HookPoint> points) {
-        HookContext values = HookContexts.after(hookContext, result);
+        HookContext values = HookContexts.afterRecovery(hookContext, result);
         List<String> failedHooks = new ArrayList<>();
         for (HookPoint point : points) {
             try {
@@ -240,29 +248,29 @@ final class RecoveryLifecycle {
                                 point,
                                 PostHooks.values(
                                         point, values, request.failure().key(), result))
-                        .onFailure(failed -> failedHooks.add(failed.reason()));
+                        .onFailure(hookFailure -> failedHooks.add(hookFailure.reason()));
             } catch (RuntimeException e) {
                 LOG.warn("Recovery {}: {} could not be run", request.uid(), point.key(), e);
             }
         }
-        List<String> failures = context.policy().failsWithHooks() ? List.copyOf(failedHooks) : List.of();
-        context.recordSinceBegun(lastStep(result, failures));
+        List<String> failures = context.policy().failsOnHookFailure() ? List.copyOf(failedHooks) : List.of();
+        context.recordWithElapsedTime(finalTimelineMessage(result, failures));
         if (!points.isEmpty()) {
             context.propose(List.of(new CompleteHooks(request.uid(), failures)));
         }
         return result.withFailure(failures);
     }
 
-    private String lastStep(RecoveryRecord.Result result, List<String> failedHooks) {
+    private String finalTimelineMessage(RecoveryRecord.Result result, List<String> failedHooks) {
         if (result.successor().isEmpty()) {
             return request.isTakeover()
                     ? "takeover finished without a new primary"
                     : "recovery finished without a successor";
         }
-        String finished = request.isTakeover() ? "takeover finished" : "recovery finished";
+        String finishedMessage = request.isTakeover() ? "takeover finished" : "recovery finished";
         return failedHooks.isEmpty()
-                ? finished
-                : finished + ", but is marked as failed because a post-failover hook failed"
+                ? finishedMessage
+                : finishedMessage + ", but is marked as failed because a post-failover hook failed"
                         + " (FailRecoveryOnFailedPostFailoverProcesses)";
     }
 

@@ -40,27 +40,27 @@ public final class RecoveryRunner {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryRunner.class);
 
     private final RecoveryServices services;
-    private final Function<RecoveryContext, Procedure> resumedTakeover;
-    private final Map<String, RecoveryLifecycle> running = new ConcurrentSkipListMap<>();
+    private final Function<RecoveryContext, Procedure> takeoverResumer;
+    private final Map<String, RecoveryLifecycle> runningByUid = new ConcurrentSkipListMap<>();
 
     /**
      * By recovery UID, a future that completes when this node's work on that recovery has ended. Also covers pending
      * hooks that this node runs for an earlier leader.
      */
-    private final Map<String, CompletableFuture<?>> unfinished = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<?>> completionsByUid = new ConcurrentHashMap<>();
 
     /**
      * The UIDs of recoveries that this leader abandons instead of resuming, if their task exits while the Raft log
      * still shows them as running.
      */
-    private final Set<String> notResumable = ConcurrentHashMap.newKeySet();
+    private final Set<String> notResumableUids = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<String> stopReason = Optional.empty();
 
-    /** @param resumedTakeover creates the procedure that finishes an interrupted takeover */
-    public RecoveryRunner(RecoveryServices services, Function<RecoveryContext, Procedure> resumedTakeover) {
+    /** @param takeoverResumer creates the procedure that finishes an interrupted takeover */
+    public RecoveryRunner(RecoveryServices services, Function<RecoveryContext, Procedure> takeoverResumer) {
         this.services = services;
-        this.resumedTakeover = resumedTakeover;
+        this.takeoverResumer = takeoverResumer;
     }
 
     /** A UID in orchestrator's form: nanoseconds, a colon and 64 hexadecimal digits. */
@@ -84,11 +84,11 @@ public final class RecoveryRunner {
         RecoveryLifecycle recovery = admit(request, procedureFor(request));
         // A request without a kind only runs the detection hooks. A large outage causes many such requests at once, so
         // they use the bounded hook pool.
-        Executor executor = request.kind().isPresent() ? services.tasks() : services.hookIo();
+        Executor executor = request.kind().isPresent() ? services.tasks() : services.hookExecutor();
         try {
             return CompletableFuture.supplyAsync(() -> runAdmitted(recovery), executor)
-                    .exceptionally(error -> exited(request, error));
-        } catch (RejectedExecutionException nodeStops) {
+                    .exceptionally(error -> onUnexpectedExit(request, error));
+        } catch (RejectedExecutionException nodeIsStopping) {
             release(request.uid());
             return CompletableFuture.completedStage(new NotAttempted(request.uid(), "this node is stopping"));
         }
@@ -105,15 +105,15 @@ public final class RecoveryRunner {
     }
 
     private Function<RecoveryContext, Procedure> procedureFor(RecoveryRequest request) {
-        return request.isTakeover() ? resumedTakeover : Procedures::of;
+        return request.isTakeover() ? takeoverResumer : Procedures::of;
     }
 
     private RecoveryLifecycle admit(RecoveryRequest request, Function<RecoveryContext, Procedure> procedure) {
         RecoveryLifecycle recovery = new RecoveryLifecycle(request, services, procedure, () -> stopReason);
-        unfinished.put(request.uid(), new CompletableFuture<>());
-        running.put(request.uid(), recovery);
+        completionsByUid.put(request.uid(), new CompletableFuture<>());
+        runningByUid.put(request.uid(), recovery);
         if (request.predecessor().isPresent()) {
-            notResumable.add(request.uid());
+            notResumableUids.add(request.uid());
         }
         return recovery;
     }
@@ -125,17 +125,17 @@ public final class RecoveryRunner {
             // The registration may have been committed although its reply was lost. The operator has been told that
             // nothing was attempted, so the recovery must not be resumed later.
             if (outcome instanceof NotAttempted && isOperatorCommand(request)) {
-                notResumable.add(request.uid());
+                notResumableUids.add(request.uid());
             }
             return outcome;
         } catch (RuntimeException e) {
-            return exited(request, e);
+            return onUnexpectedExit(request, e);
         } finally {
             release(request.uid());
         }
     }
 
-    private static RecoveryOutcome exited(RecoveryRequest request, Throwable error) {
+    private static RecoveryOutcome onUnexpectedExit(RecoveryRequest request, Throwable error) {
         LOG.error(
                 "Recovery {} of {} exited unexpectedly",
                 request.uid(),
@@ -145,17 +145,20 @@ public final class RecoveryRunner {
     }
 
     private void release(String uid) {
-        running.remove(uid);
-        notResumable.removeIf(other -> !other.equals(uid)
-                && !running.containsKey(other)
-                && history().recovery(other).filter(RecoveryRecord::isRunning).isEmpty());
-        Optional.ofNullable(unfinished.remove(uid)).ifPresent(end -> end.complete(null));
+        runningByUid.remove(uid);
+        notResumableUids.removeIf(otherUid -> !otherUid.equals(uid)
+                && !runningByUid.containsKey(otherUid)
+                && history()
+                        .recovery(otherUid)
+                        .filter(RecoveryRecord::isRunning)
+                        .isEmpty());
+        Optional.ofNullable(completionsByUid.remove(uid)).ifPresent(completion -> completion.complete(null));
     }
 
     /** Runs, in the background, the post-recovery hooks whose completion an earlier leader did not record. */
     void runPendingHooks(RecoveryRecord recovery) {
-        unfinished.put(recovery.uid(), new CompletableFuture<>());
-        services.hookIo().execute(() -> {
+        completionsByUid.put(recovery.uid(), new CompletableFuture<>());
+        services.hookExecutor().execute(() -> {
             try {
                 PostHooks.runPending(recovery, services);
             } finally {
@@ -166,7 +169,7 @@ public final class RecoveryRunner {
 
     /** Whether this node works on the recovery or on its hooks. */
     boolean isRunning(String uid) {
-        return unfinished.containsKey(uid);
+        return completionsByUid.containsKey(uid);
     }
 
     /**
@@ -174,26 +177,26 @@ public final class RecoveryRunner {
      * cause an endless series of attempts.
      */
     boolean mayResume(RecoveryRecord recovery) {
-        return recovery.epoch() != services.log().leadership().epoch() || !notResumable.contains(recovery.uid());
+        return recovery.epoch() != services.log().leadership().epoch() || !notResumableUids.contains(recovery.uid());
     }
 
     /**
      * Whether this node is running the detection hooks or a recovery for the server. If the wanted recovery is a
      * failover, a recovery that replaces no primary does not count.
      */
-    public boolean isBusy(InstanceKey failed, Optional<RecoveryKind> wanted) {
-        boolean isFailover = wanted.filter(RecoveryKind::replacesPrimary).isPresent();
-        return requestsFor(failed).anyMatch(other -> !(isFailover && isLesser(other)));
+    public boolean isBusy(InstanceKey failedServer, Optional<RecoveryKind> wantedKind) {
+        boolean isFailover = wantedKind.filter(RecoveryKind::replacesPrimary).isPresent();
+        return requestsFor(failedServer).anyMatch(other -> !(isFailover && isMinorRecovery(other)));
     }
 
     /**
      * The running requests for the server, without planned takeovers and forced failovers. The Raft log already blocks
      * other recoveries while those run, and their post-recovery hooks must not delay a new recovery.
      */
-    private Stream<RecoveryRequest> requestsFor(InstanceKey failed) {
-        return running.values().stream()
+    private Stream<RecoveryRequest> requestsFor(InstanceKey failedServer) {
+        return runningByUid.values().stream()
                 .map(RecoveryLifecycle::request)
-                .filter(request -> request.failure().key().equals(failed) && !isOperatorCommand(request));
+                .filter(request -> request.failure().key().equals(failedServer) && !isOperatorCommand(request));
     }
 
     /** A planned takeover or a forced failover. */
@@ -202,23 +205,23 @@ public final class RecoveryRunner {
                 && request.predecessor().isEmpty();
     }
 
-    private static boolean isLesser(RecoveryRequest request) {
+    private static boolean isMinorRecovery(RecoveryRequest request) {
         return request.kind().filter(kind -> !kind.replacesPrimary()).isPresent();
     }
 
     /**
-     * Like {@link #cancelLesser}, but also reports a request for the same server whose detection hooks are still
+     * Like {@link #cancelMinorRecoveries}, but also reports a request for the same server whose detection hooks are still
      * running.
      *
      * @return what still blocks the new recovery, which should end shortly; empty if nothing does
      */
-    public Optional<String> cancelAndFindObstacle(InstanceKey failed, String clusterName, RecoveryKind kind) {
-        Optional<String> lesser = cancelLesser(failed, clusterName, kind);
-        return requestsFor(failed)
+    public Optional<String> cancelAndFindObstacle(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
+        Optional<String> minorRecoveryObstacle = cancelMinorRecoveries(failedServer, clusterName, kind);
+        return requestsFor(failedServer)
                         .anyMatch(other -> history().recovery(other.uid()).isEmpty())
                 ? Optional.of(
                         "its failure detection hooks are still running (" + HookPoint.ON_FAILURE_DETECTION.key() + ")")
-                : lesser;
+                : minorRecoveryObstacle;
     }
 
     /**
@@ -227,40 +230,42 @@ public final class RecoveryRunner {
      *
      * @return a cancelled recovery that is still open in the log
      */
-    public Optional<String> cancelLesser(InstanceKey failed, String clusterName, RecoveryKind kind) {
-        List<RecoveryRecord> lesser = history().running().stream()
+    public Optional<String> cancelMinorRecoveries(InstanceKey failedServer, String clusterName, RecoveryKind kind) {
+        List<RecoveryRecord> minorRecoveries = history().running().stream()
                 .filter(other -> kind.replacesPrimary() && !other.kind().replacesPrimary())
-                .filter(other -> other.blocks(kind, failed, clusterName))
+                .filter(other -> other.blocks(kind, failedServer, clusterName))
                 .toList();
-        if (lesser.isEmpty()) {
+        if (minorRecoveries.isEmpty()) {
             return Optional.empty();
         }
-        Set<String> blocking = lesser.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
-        running.values().stream()
-                .filter(other -> isLesser(other.request()))
-                .filter(other -> blocking.contains(other.request().uid())
+        Set<String> blockingUids =
+                minorRecoveries.stream().map(RecoveryRecord::uid).collect(Collectors.toSet());
+        runningByUid.values().stream()
+                .filter(other -> isMinorRecovery(other.request()))
+                .filter(other -> blockingUids.contains(other.request().uid())
                         || other.request().failure().clusterName().equals(clusterName))
-                .forEach(other -> other.cancel("the failure of " + failed + " takes priority"));
+                .forEach(other -> other.cancel("the failure of " + failedServer + " takes priority"));
         // If the reply to a registration is lost, the Raft log shows a running recovery that no task works on. Abandon
         // such a recovery.
-        lesser.stream()
+        minorRecoveries.stream()
                 .filter(other -> other.epoch() == services.log().leadership().epoch())
                 .filter(other -> requestsFor(other.failure().key()).findAny().isEmpty())
                 .forEach(orphan -> services.log()
                         .propose(Abandonment.of(orphan, services.tasks().instant())));
-        RecoveryRecord first = lesser.get(0);
-        return Optional.of("recovery " + first.id() + " of " + first.failure().key() + " ("
-                + first.failure().analysis() + ") was cancelled but is still running");
+        RecoveryRecord firstCancelled = minorRecoveries.get(0);
+        return Optional.of("recovery " + firstCancelled.id() + " of "
+                + firstCancelled.failure().key() + " ("
+                + firstCancelled.failure().analysis() + ") was cancelled but is still running");
     }
 
     /** Cancels one recovery, if it is running on this node. */
     public void cancel(String uid, String reason) {
-        Optional.ofNullable(running.get(uid)).ifPresent(recovery -> recovery.cancel(reason));
+        Optional.ofNullable(runningByUid.get(uid)).ifPresent(recovery -> recovery.cancel(reason));
     }
 
     /** Completes when the recoveries that are running now have ended, with their hooks. */
-    public CompletionStage<Void> ended() {
-        return CompletableFuture.allOf(unfinished.values().toArray(CompletableFuture[]::new));
+    public CompletionStage<Void> allEnded() {
+        return CompletableFuture.allOf(completionsByUid.values().toArray(CompletableFuture[]::new));
     }
 
     /**

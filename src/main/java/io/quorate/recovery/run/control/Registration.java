@@ -46,13 +46,13 @@ final class Registration {
      * Records the detection of the failure. Returns whether the failure is new, in which case the detection hooks must
      * run.
      */
-    boolean announce() {
+    boolean recordDetection() {
         boolean isNew = commit(new RegisterDetection(
                         failure,
                         request.kind().isPresent(),
                         services.node(),
-                        context.begun(),
-                        context.policy().scope().detectionBlock()))
+                        context.startedAt(),
+                        context.policy().scope().detectionBlockPeriod()))
                 .isDone();
         if (isNew) {
             context.record("detected " + failure.analysis() + " of " + failure.key() + ": " + failure.description());
@@ -62,7 +62,7 @@ final class Registration {
     }
 
     boolean isAllowed(RecoveryKind kind) {
-        return RecoveryGate.Answer.of(checks(kind)).isAllowed();
+        return RecoveryGate.Decision.of(checks(kind)).isAllowed();
     }
 
     /**
@@ -71,16 +71,17 @@ final class Registration {
      */
     Optional<NotAttempted> register() {
         if (request.kind().isEmpty()) {
-            return Optional.of(new NotAttempted(request.uid(), "there is no recovery procedure for " + failure.analysis()));
+            return Optional.of(
+                    new NotAttempted(request.uid(), "there is no recovery procedure for " + failure.analysis()));
         }
         List<Check> checks =
                 request.isTakeover() ? List.of() : checks(request.kind().get());
-        Optional<String> objection = RecoveryGate.Answer.of(checks).objection();
+        Optional<String> objection = RecoveryGate.Decision.of(checks).rejectionReason();
         if (objection.isPresent()) {
             return Optional.of(new NotAttempted(request.uid(), objection.get()));
         }
         Instant now = services.tasks().instant();
-        RegisterRecovery start = new RegisterRecovery(
+        RegisterRecovery registration = new RegisterRecovery(
                 request.uid(),
                 request.kind().get(),
                 failure,
@@ -89,10 +90,10 @@ final class Registration {
                 request.isTakeover() ? 0 : detectionId(),
                 request.isForced() || request.isTakeover(),
                 now,
-                context.policy().scope().recoveryBlock());
+                context.policy().scope().recoveryBlockPeriod());
         Change change = request.predecessor()
-                .<Change>map(interrupted -> new ReplaceRecovery(Abandonment.of(interrupted, now), start))
-                .orElse(start);
+                .<Change>map(interrupted -> new ReplaceRecovery(Abandonment.of(interrupted, now), registration))
+                .orElse(registration);
         RefusalCode code = request.isTakeover() ? RefusalCode.RECOVERY_RUNNING : RefusalCode.WRONG_STATE;
         return commit(change)
                 .fold(
@@ -108,12 +109,13 @@ final class Registration {
         context.record(noun + " " + id + " started on " + services.node()
                 + (request.isTakeover() ? ": " + failure.description() : "")
                 + request.predecessor()
-                        .map(former -> ", resuming " + noun + " " + former.id() + ", interrupted on " + former.node())
+                        .map(previousRecovery -> ", resuming " + noun + " " + previousRecovery.id()
+                                + ", interrupted on " + previousRecovery.node())
                         .orElse(""));
         if (!request.isForced() && !request.isTakeover()) {
             context.record("checks passed: "
                     + checks.stream()
-                            .filter(check -> !check.setBy().isEmpty())
+                            .filter(check -> !check.controllingSetting().isEmpty())
                             .map(Check::message)
                             .collect(Collectors.joining("; ")));
         }
@@ -128,14 +130,14 @@ final class Registration {
         Instant now = services.tasks().instant();
         Optional<String> predecessor = request.predecessor().map(RecoveryRecord::uid);
         RecoveryGate.GateState state = new RecoveryGate.GateState(
-                history.areDisabled(),
+                history.areRecoveriesDisabled(),
                 history.recoveries().stream()
                         .filter(other -> !predecessor.equals(Optional.of(other.uid())))
                         .toList(),
-                predecessor.isPresent() ? Map.of() : history.servers().byKey());
+                predecessor.isPresent() ? Map.of() : history.serverStatuses().byKey());
         return RecoveryGate.checks(
                 failure,
-                Adjustment.rule(kind, failure, request.topology(), context.policy(), now),
+                Adjustment.startRule(kind, failure, request.topology(), context.policy(), now),
                 request.topology(),
                 state,
                 request.isForced(),

@@ -55,7 +55,7 @@ final class Aborted extends Exception {
         return new Aborted(Undo.NOTHING, List.of("interrupted: " + reason), Optional.of(reason));
     }
 
-    static void ifInterrupted(Optional<String> reason) throws Aborted {
+    static void throwIfInterrupted(Optional<String> reason) throws Aborted {
         if (reason.isPresent()) {
             throw interrupted(reason.get());
         }

@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 final class AppliedPosition {
 
-    record Corrected(RecoveryPlan plan, Measurement measurement) {}
+    record Correction(RecoveryPlan plan, Measurement measurement) {}
 
     private final RecoveryContext context;
     private final DeadPrimaryPlanner planner;
@@ -37,39 +37,45 @@ final class AppliedPosition {
      *
      * @param catchUp the report of the plan's completed catch-up
      */
-    Optional<Corrected> correct(PrimaryFailure failure, RecoveryPlan plan, Measurement before, PlanReport catchUp) {
+    Optional<Correction> correct(
+            PrimaryFailure failure, RecoveryPlan plan, Measurement initialMeasurement, PlanReport catchUp) {
         InstanceKey successor = plan.successor();
-        ReplicaPosition chosen = before.positions().get(successor);
-        if (chosen == null
-                || chosen.channels().stream().allMatch(ReplicationChannel::usesGtid)
-                || plan.lost().keySet().stream().noneMatch(before.positions()::containsKey)
+        ReplicaPosition successorPosition = initialMeasurement.positions().get(successor);
+        if (successorPosition == null
+                || successorPosition.channels().stream().allMatch(ReplicationChannel::usesGtid)
+                || plan.lostReplicas().keySet().stream().noneMatch(initialMeasurement.positions()::containsKey)
                 || plan.catchUp().isEmpty()
                 || !onlyAppliesRelayLogs(plan.catchUp())) {
             return Optional.empty();
         }
-        Plan read = Plan.of(Stage.of(
+        Plan readPlan = Plan.of(Stage.of(
                 "Read the applied position of " + successor,
                 ServerSteps.of(successor, ServerSteps.FailurePolicy.REPORT_ONLY, new Step.ReadPositions(successor))));
-        Measurement after = Measurements.of(catchUp.then(context.run(read)));
-        return Optional.ofNullable(after.positions().get(successor))
-                .flatMap(applied -> replan(failure, plan, before.with(applied)));
+        Measurement newMeasurement = Measurements.of(catchUp.then(context.run(readPlan)));
+        return Optional.ofNullable(newMeasurement.positions().get(successor))
+                .flatMap(appliedPosition -> replan(failure, plan, initialMeasurement.withPosition(appliedPosition)));
     }
 
-    private Optional<Corrected> replan(PrimaryFailure failure, RecoveryPlan first, Measurement measurement) {
-        Measurement onlySuccessor = measurement;
+    private Optional<Correction> replan(PrimaryFailure failure, RecoveryPlan originalPlan, Measurement measurement) {
+        Measurement successorOnlyMeasurement = measurement;
         for (InstanceKey key : measurement.positions().keySet()) {
-            if (!key.equals(first.successor())) {
-                onlySuccessor = onlySuccessor.withRuledOut(key, first.successor() + " is already chosen");
+            if (!key.equals(originalPlan.successor())) {
+                successorOnlyMeasurement = successorOnlyMeasurement.withExcludedCandidate(
+                        key, originalPlan.successor() + " is already chosen");
             }
         }
-        return planner.decide(failure, onlySuccessor)
+        return planner.decide(failure, successorOnlyMeasurement)
                 .fold(Optional::of, refusal -> Optional.<RecoveryPlan>empty())
-                .filter(plan -> plan.successor().equals(first.successor())
+                .filter(plan -> plan.successor().equals(originalPlan.successor())
                         && onlyAppliesRelayLogs(plan.catchUp())
-                        && first.holders().containsAll(plan.holders())
-                        && first.lost().keySet().containsAll(plan.lost().keySet())
-                        && plan.lost().size() < first.lost().size())
-                .map(plan -> new Corrected(plan, measurement));
+                        && originalPlan.replicasAhead().containsAll(plan.replicasAhead())
+                        && originalPlan
+                                .lostReplicas()
+                                .keySet()
+                                .containsAll(plan.lostReplicas().keySet())
+                        && plan.lostReplicas().size()
+                                < originalPlan.lostReplicas().size())
+                .map(plan -> new Correction(plan, measurement));
     }
 
     private static boolean onlyAppliesRelayLogs(Plan plan) {

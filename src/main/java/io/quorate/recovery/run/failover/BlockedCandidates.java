@@ -31,7 +31,7 @@ final class BlockedCandidates {
     BlockedCandidates(RecoveryContext context, DeadPrimaryPlanner planner) {
         this.context = context;
         this.planner = planner;
-        this.deadline = context.begun().plus(context.policy().catchUpTimeout());
+        this.deadline = context.startedAt().plus(context.policy().catchUpTimeout());
     }
 
     /**
@@ -42,13 +42,14 @@ final class BlockedCandidates {
         if (plan.leavesTransactionsBehind()) {
             return Optional.of("one replica has transactions that the others lack");
         }
-        List<RecoveryPlan> others = measurement.connecting().stream()
-                .flatMap(key -> planIfFree(failure, measurement, key).stream())
+        List<RecoveryPlan> alternativePlans = measurement.connectingReplicas().stream()
+                .flatMap(key -> planIfUnblocked(failure, measurement, key).stream())
                 .toList();
-        if (plan.promotesFiltered() && others.stream().anyMatch(other -> !other.promotesFiltered())) {
+        if (plan.promotesFilteredReplica()
+                && alternativePlans.stream().anyMatch(other -> !other.promotesFilteredReplica())) {
             return Optional.of("the other candidates have replication filters");
         }
-        return isSuccessorBlocked(plan, measurement) && !others.isEmpty()
+        return isSuccessorBlocked(plan, measurement) && !alternativePlans.isEmpty()
                 ? Optional.of("the other candidates are blocked")
                 : Optional.empty();
     }
@@ -58,15 +59,15 @@ final class BlockedCandidates {
      * became free. Empty if the successor is not blocked, there are no such other replicas, or the time for waiting is
      * over.
      */
-    List<ReplicaPosition> worthAwaiting(PrimaryFailure failure, RecoveryPlan plan, Measurement measurement) {
+    List<ReplicaPosition> replicasWorthAwaiting(PrimaryFailure failure, RecoveryPlan plan, Measurement measurement) {
         if (!isSuccessorBlocked(plan, measurement) || isOverdue()) {
             return List.of();
         }
         List<ReplicaPosition> candidates = measurement.positions().values().stream()
                 .filter(position -> position.blockage().isPresent())
-                .filter(position -> !measurement.connecting().contains(position.key()))
+                .filter(position -> !measurement.connectingReplicas().contains(position.key()))
                 .filter(position ->
-                        planIfFree(failure, measurement, position.key()).isPresent())
+                        planIfUnblocked(failure, measurement, position.key()).isPresent())
                 .toList();
         return candidates.stream().allMatch(position -> position.key().equals(plan.successor()))
                 ? List.of()
@@ -87,7 +88,8 @@ final class BlockedCandidates {
     /**
      * The plan that would apply if the replica were not blocked; empty if the replica would not be promoted even then.
      */
-    private Optional<RecoveryPlan> planIfFree(PrimaryFailure failure, Measurement measurement, InstanceKey replica) {
+    private Optional<RecoveryPlan> planIfUnblocked(
+            PrimaryFailure failure, Measurement measurement, InstanceKey replica) {
         return planner.decide(failure, measurement.withoutBlockage(replica))
                 .<Optional<RecoveryPlan>>fold(Optional::of, refusal -> Optional.empty())
                 .filter(plan -> plan.successor().equals(replica));
@@ -97,17 +99,17 @@ final class BlockedCandidates {
      * Waits until at least one candidate is no longer blocked or no longer answers, and returns those candidates.
      * Returns an empty list at the deadline, if the primary is back, or if the recovery must stop.
      */
-    List<InstanceKey> awaitAnyFree(List<ReplicaPosition> candidates, FailedPrimary.ReturnPoll primary) {
+    List<InstanceKey> awaitAnyUnblocked(List<ReplicaPosition> candidates, FailedPrimary.ReturnPoll returnPoll) {
         List<InstanceKey> keys =
                 candidates.stream().map(ReplicaPosition::key).sorted().toList();
         context.record("all candidates are blocked; writes are unavailable until one is unblocked: " + keys
                 + "; to continue, end the backup or kill the blocking session on one of them");
         while (true) {
-            Map<InstanceKey, Blockage> blocked = Blockages.find(candidates, context);
-            List<InstanceKey> free =
-                    keys.stream().filter(key -> !blocked.containsKey(key)).toList();
-            if (!free.isEmpty() || isOverdue() || primary.evidence().isPresent() || context.mustStop()) {
-                return free;
+            Map<InstanceKey, Blockage> blockages = Blockages.find(candidates, context);
+            List<InstanceKey> unblockedKeys =
+                    keys.stream().filter(key -> !blockages.containsKey(key)).toList();
+            if (!unblockedKeys.isEmpty() || isOverdue() || returnPoll.evidence().isPresent() || context.mustStop()) {
+                return unblockedKeys;
             }
             context.tasks().sleep(CHECK_INTERVAL);
         }

@@ -13,13 +13,13 @@ final class Candidate {
     RecoveryPlan plan;
 
     /** Describes transactions that this candidate can no longer get; see {@link WithdrawnTransactions}. */
-    Optional<String> loss = Optional.empty();
+    Optional<String> lossDescription = Optional.empty();
 
     /** The candidate's GTIDs after the catch-up; empty before that, and without GTIDs. */
-    Optional<GtidSet> executed = Optional.empty();
+    Optional<GtidSet> executedGtids = Optional.empty();
 
     /** Every step of this attempt so far. */
-    PlanReport steps = new PlanReport(List.of(), Map.of());
+    PlanReport stepsReport = new PlanReport(List.of(), Map.of());
 
     Candidate(RecoveryPlan plan) {
         this.plan = plan;

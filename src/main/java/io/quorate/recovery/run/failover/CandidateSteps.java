@@ -29,25 +29,27 @@ final class CandidateSteps {
     boolean check(Candidate candidate, PlanReport report) throws Aborted {
         state.progress.add(report);
         state.catchUpUndo.record(report);
-        candidate.steps = candidate.steps.then(report);
+        candidate.stepsReport = candidate.stepsReport.then(report);
         if (report.isDone()) {
             return true;
         }
-        ServerStepsReport failed = report.abortedAt().orElseThrow();
-        recordNotPromoted(failed.describeState());
-        Aborted.ifInterrupted(candidate.steps.interruption());
-        if (mayBeWritable(failed)) {
-            fenceHalfPromoted(failed.key());
+        ServerStepsReport failedSteps = report.abortingFailure().orElseThrow();
+        recordNotPromoted(failedSteps.describeState());
+        Aborted.throwIfInterrupted(candidate.stepsReport.interruption());
+        if (mayBeWritable(failedSteps)) {
+            fenceHalfPromoted(failedSteps.key());
         }
-        state.measurement = Measurements.withoutCandidate(state.measurement, failed, candidate.steps);
-        if (failed.key().equals(candidate.key()) && state.measurement.failures().containsKey(failed.key())) {
-            state.lostCandidates.add(failed.key());
+        state.measurement = Measurements.withoutCandidate(state.measurement, failedSteps, candidate.stepsReport);
+        if (failedSteps.key().equals(candidate.key())
+                && state.measurement.failures().containsKey(failedSteps.key())) {
+            state.lostCandidates.add(failedSteps.key());
         }
         return false;
     }
 
-    private static boolean mayBeWritable(ServerStepsReport failed) {
-        return failed.failure()
+    private static boolean mayBeWritable(ServerStepsReport failedSteps) {
+        return failedSteps
+                .failure()
                 .map(step -> step.step() instanceof Step.SetReadOnly
                         && step.outcome().isEffectUnknown())
                 .orElse(true);
@@ -67,7 +69,7 @@ final class CandidateSteps {
     }
 
     void recordNotPromoted(String reason) {
-        state.progress.error(reason);
+        state.progress.addError(reason);
         context.record("not promoted: " + reason);
     }
 }

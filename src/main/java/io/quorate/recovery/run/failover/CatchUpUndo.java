@@ -20,28 +20,28 @@ import java.util.TreeMap;
  */
 final class CatchUpUndo {
 
-    private final Topology before;
-    private final Map<InstanceKey, ServerSteps> returns = new TreeMap<>();
+    private final Topology originalTopology;
+    private final Map<InstanceKey, ServerSteps> undoStepsByServer = new TreeMap<>();
     private boolean isComplete = true;
 
-    CatchUpUndo(Topology before) {
-        this.before = before;
+    CatchUpUndo(Topology originalTopology) {
+        this.originalTopology = originalTopology;
     }
 
     /** Records steps that were run to promote a candidate. */
     void record(PlanReport report) {
-        planReturns(report);
+        planUndoSteps(report);
         boolean isReversible = report.servers().stream()
-                .allMatch(server -> returns.containsKey(server.key())
-                        && server.hasDone(Step.AwaitExecuted.class)
+                .allMatch(server -> undoStepsByServer.containsKey(server.key())
+                        && server.hasCompleted(Step.AwaitExecuted.class)
                         && server.failure().isEmpty());
-        isComplete &= isReversible || Progress.changed(report).isEmpty();
+        isComplete &= isReversible || Progress.changedServers(report).isEmpty();
     }
 
     /** Records a catch-up whose wait was ended early because the primary is back. */
     void recordAbandoned(PlanReport report) {
-        planReturns(report);
-        isComplete &= returns.keySet().containsAll(Progress.changed(report));
+        planUndoSteps(report);
+        isComplete &= undoStepsByServer.keySet().containsAll(Progress.changedServers(report));
     }
 
     /** Whether {@link #plan()} undoes all the recorded changes. */
@@ -54,22 +54,24 @@ final class CatchUpUndo {
      * with {@code Freeze.undo}.
      */
     Plan plan() {
-        return returns.isEmpty()
+        return undoStepsByServer.isEmpty()
                 ? Plan.EMPTY
-                : Plan.of(new Stage("Return the candidates to their former source", List.copyOf(returns.values())));
+                : Plan.of(new Stage(
+                        "Return the candidates to their former source", List.copyOf(undoStepsByServer.values())));
     }
 
-    private void planReturns(PlanReport report) {
+    private void planUndoSteps(PlanReport report) {
         for (ServerStepsReport server : report.servers()) {
-            if (server.hasDone(Step.ResetReplication.class)) {
-                returns.remove(server.key());
+            if (server.hasCompleted(Step.ResetReplication.class)) {
+                undoStepsByServer.remove(server.key());
             }
             for (StepReport step : server.steps()) {
                 if (step.outcome().isDone()
                         && step.step() instanceof Step.ChangeSource change
                         && change.position().isEmpty()) {
-                    before.sourceOf(change.key())
-                            .ifPresent(source -> returns.put(change.key(), reverse(change, source.key())));
+                    originalTopology
+                            .sourceOf(change.key())
+                            .ifPresent(source -> undoStepsByServer.put(change.key(), reverse(change, source.key())));
                 }
             }
         }

@@ -37,35 +37,35 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CatchUpWatch.class);
 
-    private static final Duration STALL_LIMIT = Duration.ofSeconds(10);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
     /** The time between checks, and before the first check. An ordinary catch-up is over before the first check. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration READ_LIMIT = Duration.ofSeconds(3);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
     private final RecoveryContext context;
-    private final StalledCatchUp decision;
-    private final Measurement frozen;
+    private final StalledCatchUp stallEvaluator;
+    private final Measurement frozenMeasurement;
     private final InstanceKey candidate;
     private final Map<InstanceKey, List<BinlogCoordinates>> lastCoordinates = new HashMap<>();
     private Instant lastProgress;
-    private boolean isReported;
-    private volatile Optional<Measurement> alternative = Optional.empty();
+    private boolean isStallReported;
+    private volatile Optional<Measurement> alternativeMeasurement = Optional.empty();
     private volatile boolean isClosed;
 
-    private CatchUpWatch(RecoveryContext context, StalledCatchUp decision, Measurement frozen) {
+    private CatchUpWatch(RecoveryContext context, StalledCatchUp stallEvaluator, Measurement frozenMeasurement) {
         this.context = context;
-        this.decision = decision;
-        this.frozen = frozen;
-        this.candidate = decision.plan().successor();
+        this.stallEvaluator = stallEvaluator;
+        this.frozenMeasurement = frozenMeasurement;
+        this.candidate = stallEvaluator.plan().successor();
         this.lastProgress = context.tasks().instant();
     }
 
-    static CatchUpWatch start(RecoveryContext context, StalledCatchUp decision, Measurement frozen) {
-        CatchUpWatch watch = new CatchUpWatch(context, decision, frozen);
-        if (!decision.plan().catchUp().isEmpty()) {
-            watch.hasMoved(frozen.positions());
+    static CatchUpWatch start(RecoveryContext context, StalledCatchUp stallEvaluator, Measurement frozenMeasurement) {
+        CatchUpWatch watch = new CatchUpWatch(context, stallEvaluator, frozenMeasurement);
+        if (!stallEvaluator.plan().catchUp().isEmpty()) {
+            watch.recordProgress(frozenMeasurement.positions());
             watch.schedule();
         }
         return watch;
@@ -75,12 +75,12 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
      * The replicas' positions from which the failover should choose another candidate; empty while there is no better
      * candidate. Once present, the value does not change.
      */
-    Optional<Measurement> alternative() {
-        return alternative;
+    Optional<Measurement> alternativeMeasurement() {
+        return alternativeMeasurement;
     }
 
     private void schedule() {
-        if (!isClosed && alternative.isEmpty()) {
+        if (!isClosed && alternativeMeasurement.isEmpty()) {
             context.tasks().schedule(INTERVAL, this::check);
         }
     }
@@ -90,8 +90,8 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
             return;
         }
         try {
-            if (isStalled(readAll(decision.plan().catchUp().servers(), false))) {
-                seekAlternative(readAll(frozen.positions().keySet(), true));
+            if (isStalled(readAll(stallEvaluator.plan().catchUp().servers(), false))) {
+                seekAlternative(readAll(frozenMeasurement.positions().keySet(), true));
             }
         } catch (RuntimeException e) {
             LOG.warn("Failed to check the catch-up of {}; retrying", candidate, e);
@@ -99,23 +99,23 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
         schedule();
     }
 
-    private boolean isStalled(Map<InstanceKey, ReplicaPosition> latest) {
+    private boolean isStalled(Map<InstanceKey, ReplicaPosition> latestPositions) {
         Instant now = context.tasks().instant();
-        if (hasMoved(latest)) {
+        if (recordProgress(latestPositions)) {
             lastProgress = now;
-            isReported = false;
+            isStallReported = false;
         }
-        return Duration.between(lastProgress, now).compareTo(STALL_LIMIT) >= 0;
+        return Duration.between(lastProgress, now).compareTo(STALL_TIMEOUT) >= 0;
     }
 
     /** Stores the given positions, and returns whether any of them has changed since the previous call. */
-    private boolean hasMoved(Map<InstanceKey, ReplicaPosition> latest) {
+    private boolean recordProgress(Map<InstanceKey, ReplicaPosition> latestPositions) {
         boolean hasMoved = false;
-        for (ReplicaPosition position : latest.values()) {
-            List<BinlogCoordinates> now = channels(position).stream()
+        for (ReplicaPosition position : latestPositions.values()) {
+            List<BinlogCoordinates> coordinates = channels(position).stream()
                     .flatMap(channel -> List.of(channel.readCoordinates(), channel.executedCoordinates()).stream())
                     .toList();
-            hasMoved |= !now.equals(lastCoordinates.put(position.key(), now));
+            hasMoved |= !coordinates.equals(lastCoordinates.put(position.key(), coordinates));
         }
         return hasMoved;
     }
@@ -126,43 +126,50 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
      */
     private List<ReplicationChannel> channels(ReplicaPosition position) {
         return position.channels().stream()
-                .filter(channel -> channel.source().equals(decision.failure().failed())
-                        || decision.failure()
-                                .topology()
-                                .isAncestor(decision.failure().failed(), channel.source()))
+                .filter(channel ->
+                        channel.source().equals(stallEvaluator.failure().failed())
+                                || stallEvaluator
+                                        .failure()
+                                        .topology()
+                                        .isAncestor(stallEvaluator.failure().failed(), channel.source()))
                 .toList();
     }
 
-    private void seekAlternative(Map<InstanceKey, ReplicaPosition> fresh) {
-        Map<InstanceKey, ReplicaPosition> watched = new HashMap<>(fresh);
-        watched.keySet().retainAll(decision.plan().catchUp().servers());
-        if (isClosed || !isStalled(watched)) {
+    private void seekAlternative(Map<InstanceKey, ReplicaPosition> freshPositions) {
+        Map<InstanceKey, ReplicaPosition> watchedPositions = new HashMap<>(freshPositions);
+        watchedPositions.keySet().retainAll(stallEvaluator.plan().catchUp().servers());
+        if (isClosed || !isStalled(watchedPositions)) {
             return;
         }
-        String state = "its catch-up made no progress for " + STALL_LIMIT.toSeconds() + " s: "
-                + Optional.ofNullable(fresh.get(candidate)).map(this::describe).orElse("it does not answer");
-        Measurement now = frozen;
-        for (InstanceKey key : frozen.positions().keySet()) {
-            ReplicaPosition position = fresh.get(key);
-            now = position == null ? now.withRuledOut(key, "it does not answer") : now.with(position);
+        String stallDescription = "its catch-up made no progress for " + STALL_TIMEOUT.toSeconds() + " s: "
+                + Optional.ofNullable(freshPositions.get(candidate))
+                        .map(this::describe)
+                        .orElse("it does not answer");
+        Measurement updatedMeasurement = frozenMeasurement;
+        for (InstanceKey key : frozenMeasurement.positions().keySet()) {
+            ReplicaPosition position = freshPositions.get(key);
+            updatedMeasurement = position == null
+                    ? updatedMeasurement.withExcludedCandidate(key, "it does not answer")
+                    : updatedMeasurement.withPosition(position);
         }
-        Measurement current = now;
+        Measurement currentMeasurement = updatedMeasurement;
         // Do not keep the exclusion of replicas that did not answer just now: they may answer when the failover stops
         // and reads the replicas again.
-        alternative = decision.alternative(current, state)
-                .map(found -> new Measurement(
-                        current.positions(),
-                        frozen.failures(),
-                        frozen.ruledOut(),
-                        frozen.connecting(),
-                        found.stalled()));
-        if (alternative.isPresent()) {
-            context.record(candidate + " is dropped in favor of another candidate; " + state);
-        } else if (!isReported) {
-            context.record("still waiting for " + candidate + ", because every other candidate is blocked or would lose more; "
-                    + state);
+        alternativeMeasurement = stallEvaluator
+                .measurementForAlternative(currentMeasurement, stallDescription)
+                .map(betterChoice -> new Measurement(
+                        currentMeasurement.positions(),
+                        frozenMeasurement.failures(),
+                        frozenMeasurement.excludedCandidates(),
+                        frozenMeasurement.connectingReplicas(),
+                        betterChoice.stalledCandidates()));
+        if (alternativeMeasurement.isPresent()) {
+            context.record(candidate + " is dropped in favor of another candidate; " + stallDescription);
+        } else if (!isStallReported) {
+            context.record("still waiting for " + candidate
+                    + ", because every other candidate is blocked or would lose more; " + stallDescription);
         }
-        isReported = true;
+        isStallReported = true;
     }
 
     private String describe(ReplicaPosition position) {
@@ -180,18 +187,18 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
 
     /** Reads in parallel, and leaves out the servers that do not answer. */
     private Map<InstanceKey, ReplicaPosition> readAll(Collection<InstanceKey> servers, boolean withBlockages) {
-        Map<InstanceKey, ReplicaPosition> found = new TreeMap<>();
+        Map<InstanceKey, ReplicaPosition> positions = new TreeMap<>();
         context.tasks()
                 .inParallel(new TreeSet<>(servers), key -> read(key, withBlockages))
-                .forEach(answer -> answer.ifPresent(position -> found.put(position.key(), position)));
-        return found;
+                .forEach(answer -> answer.ifPresent(position -> positions.put(position.key(), position)));
+        return positions;
     }
 
     private Optional<ReplicaPosition> read(InstanceKey key, boolean withBlockage) {
-        try (ServerGateway server = context.gateways().withTimeout(key, READ_LIMIT)) {
+        try (ServerGateway server = context.gateways().withTimeout(key, READ_TIMEOUT)) {
             ReplicationStatus status = server.readStatus();
             boolean hasBacklog = !status.channels().stream().allMatch(ReplicationChannel::isSqlThreadUpToDate);
-            Optional<Blockage> blockage = withBlockage ? server.clients().blockage(hasBacklog) : Optional.empty();
+            Optional<Blockage> blockage = withBlockage ? server.clients().findBlockage(hasBacklog) : Optional.empty();
             return Optional.of(new ReplicaPosition(key, status.channels(), status.executed(), blockage));
         } catch (ServerException unreachable) {
             return Optional.empty();
@@ -200,13 +207,14 @@ final class CatchUpWatch implements StepGuard, AutoCloseable {
 
     /** Keeps the later stages of an abandoned catch-up from repointing the candidate. */
     @Override
-    public Optional<String> objection() {
+    public Optional<String> rejectionReason() {
         return reasonToStopWaiting();
     }
 
     @Override
     public Optional<String> reasonToStopWaiting() {
-        return alternative.map(found -> "the catch-up makes no progress, and another candidate is tried");
+        return alternativeMeasurement.map(
+                measurement -> "the catch-up makes no progress, and another candidate is tried");
     }
 
     @Override

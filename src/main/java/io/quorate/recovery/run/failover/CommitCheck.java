@@ -28,10 +28,10 @@ final class CommitCheck {
      * How long to wait for the primary to count its new semi-sync replicas. A replica reports its I/O thread as running
      * shortly before the source counts it as a client.
      */
-    private static final Duration REGISTRATION_LIMIT = Duration.ofSeconds(3);
+    private static final Duration REGISTRATION_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(20);
-    private static final Duration PROBE_LIMIT = Duration.ofSeconds(3);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
     private final RecoveryContext context;
     private final Tasks tasks;
@@ -52,7 +52,7 @@ final class CommitCheck {
                 .filter(position -> position.blockage().isPresent())
                 .flatMap(position -> Blockages.find(position, context))
                 .filter(Blockage.GLOBAL_READ_LOCK::equals)
-                .map(lock -> cannotCommit(lock.describe() + ". End the backup or kill its session"));
+                .map(lock -> cannotCommitMessage(lock.describe() + ". End the backup or kill its session"));
     }
 
     /**
@@ -61,20 +61,20 @@ final class CommitCheck {
      * @param expectsReplicas whether a replica was just started below the primary, or may be at any moment
      */
     Optional<String> missingAcknowledgements(boolean expectsReplicas) {
-        Deadline deadline = tasks.deadline(expectsReplicas ? REGISTRATION_LIMIT : Duration.ZERO);
+        Deadline deadline = tasks.deadline(expectsReplicas ? REGISTRATION_TIMEOUT : Duration.ZERO);
         while (true) {
             Optional<Instance> server = probe();
             if (server.isEmpty()) {
-                return Optional.of(cannotCommit("it stopped answering"));
+                return Optional.of(cannotCommitMessage("it stopped answering"));
             }
             SemiSync semiSync = server.get().semiSync();
-            if (!semiSync.isShortOfReplicas()
-                    || !semiSync.waitsAlone()
+            if (!semiSync.hasTooFewReplicas()
+                    || !semiSync.waitsWithoutReplicas()
                     || semiSync.sourceTimeout().compareTo(TOLERATED_FALLBACK) <= 0) {
                 return Optional.empty();
             }
-            if (deadline.isOver()) {
-                return Optional.of(cannotCommit("semi-sync needs "
+            if (deadline.isExpired()) {
+                return Optional.of(cannotCommitMessage("semi-sync needs "
                         + Plurals.of(semiSync.waitForReplicas(), "acknowledging replica") + " and has "
                         + semiSync.sourceClients() + ". Commits resume when enough replicas connect;"
                         + " to commit without acknowledgements, run disable-semi-sync-master"));
@@ -89,7 +89,7 @@ final class CommitCheck {
      */
     private Optional<Instance> probe() {
         ServerGateway server = context.connections().to(primary);
-        return tasks.await(tasks.fork(() -> probe(server)), PROBE_LIMIT).orElse(Optional.empty());
+        return tasks.await(tasks.fork(() -> probe(server)), PROBE_TIMEOUT).orElse(Optional.empty());
     }
 
     private static Optional<Instance> probe(ServerGateway server) {
@@ -100,7 +100,7 @@ final class CommitCheck {
         }
     }
 
-    private String cannotCommit(String reason) {
+    private String cannotCommitMessage(String reason) {
         return primary + " is promoted but cannot commit: " + reason;
     }
 }

@@ -33,7 +33,7 @@ final class ConnectionRecheck {
      */
     private static final Duration PING_INTERVAL = Duration.ofMillis(100);
 
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(ServerGateway.RECONNECT_TIMEOUT_SECONDS);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(ServerGateway.RECONNECT_TIMEOUT_SECONDS);
 
     /** Linux's ECONNREFUSED and ECONNRESET, which a dead process causes and a network outage does not. */
     private static final Pattern REFUSED_OR_RESET = Pattern.compile("[( ](111|104)[ )]");
@@ -50,7 +50,7 @@ final class ConnectionRecheck {
      * Forces a reconnect if no replica's error is recent enough. Returns the replica if it could connect to the primary
      * after all.
      */
-    Optional<InstanceKey> run(Measurement seen, IntentWriter intent) {
+    Optional<InstanceKey> run(Measurement measurement, IntentWriter intent) {
         RecoveryRequest request = context.request();
         Optional<Instant> refusedAt = request.topology()
                 .member(request.failure().key())
@@ -59,26 +59,28 @@ final class ConnectionRecheck {
                         .filter(failure -> failure.kind() == ProbeFailure.Kind.REFUSED)
                         .isPresent())
                 .flatMap(Observation::failingSince);
-        if (refusedAt.isEmpty() || request.isForced() || request.inherited().isPresent()) {
+        if (refusedAt.isEmpty()
+                || request.isForced()
+                || request.inheritedIntent().isPresent()) {
             return Optional.empty();
         }
-        List<Replica> replicas = waitingReplicas(seen);
+        List<Replica> replicas = waitingReplicas(measurement);
         Instant lastHealthy = refusedAt.get().minus(PING_INTERVAL);
-        if (replicas.stream().anyMatch(replica -> failedSince(replica, lastHealthy))) {
+        if (replicas.stream().anyMatch(replica -> hasFailedSince(replica, lastHealthy))) {
             return Optional.empty();
         }
         // A reconnect stops the I/O thread, so commit the intent first. If this node then dies, the next leader
         // restarts the thread.
         Optional<String> objection = context.tasks().await(intent.committed());
-        return objection.isPresent() ? Optional.empty() : retry(replicas);
+        return objection.isPresent() ? Optional.empty() : forceReconnects(replicas);
     }
 
     /** The replicas that fail to connect to the primary, lowest latency first. */
-    private List<Replica> waitingReplicas(Measurement seen) {
+    private List<Replica> waitingReplicas(Measurement measurement) {
         InstanceKey primary = context.request().failure().key();
         return context.request().topology().replicasOf(primary).stream()
                 .sorted(Comparator.comparing(member -> member.observation().latency()))
-                .flatMap(member -> Stream.ofNullable(seen.positions().get(member.key())))
+                .flatMap(member -> Stream.ofNullable(measurement.positions().get(member.key())))
                 .flatMap(position -> position.channels().stream()
                         .filter(channel -> channel.source().equals(primary)
                                 && channel.ioThread() == ThreadState.CONNECTING
@@ -87,27 +89,28 @@ final class ConnectionRecheck {
                 .toList();
     }
 
-    private boolean failedSince(Replica replica, Instant lastHealthy) {
-        Check isErrorRecent = server -> server.ioErrorAge(replica.channel().name())
-                .map(age -> !context.tasks().instant().minus(age).isBefore(lastHealthy))
-                .orElseGet(() -> REFUSED_OR_RESET
-                        .matcher(replica.channel().ioError().message())
-                        .find());
-        return call(replica, isErrorRecent).orElse(false);
+    private boolean hasFailedSince(Replica replica, Instant lastHealthy) {
+        ServerCheck isErrorRecent =
+                server -> server.ioErrorAge(replica.channel().name())
+                        .map(age -> !context.tasks().instant().minus(age).isBefore(lastHealthy))
+                        .orElseGet(() -> REFUSED_OR_RESET
+                                .matcher(replica.channel().ioError().message())
+                                .find());
+        return runCheck(replica, isErrorRecent).orElse(false);
     }
 
     /**
      * Forces the replicas to reconnect, one after another, until an attempt gives a result. Returns that replica if it
      * connected.
      */
-    private Optional<InstanceKey> retry(List<Replica> replicas) {
+    private Optional<InstanceKey> forceReconnects(List<Replica> replicas) {
         for (Replica replica : replicas) {
-            if (context.lease().objection().isPresent()) {
+            if (context.lease().rejectionReason().isPresent()) {
                 break;
             }
             context.record(
                     "the connection error of " + replica.key() + " may predate the failure; forcing a reconnect");
-            Optional<Boolean> isConnected = call(replica, server -> reconnect(server, replica));
+            Optional<Boolean> isConnected = runCheck(replica, server -> reconnect(server, replica));
             if (isConnected.isPresent()) {
                 return isConnected.get() ? Optional.of(replica.key()) : Optional.empty();
             }
@@ -118,20 +121,20 @@ final class ConnectionRecheck {
     /** Returns false without a reconnect if the lease has ended meanwhile. The failover then stops at its next step. */
     private boolean reconnect(ServerGateway server, Replica replica) throws ServerException {
         return new LoweredTimeouts(context.services().log(), context.tasks())
-                .during(
+                .runWithSavedTimeout(
                         server,
-                        () -> context.lease().objection().isEmpty()
-                                && server.reconnectReplication(replica.channel().name(), CONNECT_LIMIT));
+                        () -> context.lease().rejectionReason().isEmpty()
+                                && server.reconnectReplication(replica.channel().name(), CONNECT_TIMEOUT));
     }
 
-    private interface Check {
-        boolean on(ServerGateway server) throws ServerException;
+    private interface ServerCheck {
+        boolean test(ServerGateway server) throws ServerException;
     }
 
-    private Optional<Boolean> call(Replica replica, Check check) {
+    private Optional<Boolean> runCheck(Replica replica, ServerCheck check) {
         ServerGateway server = context.connections().to(replica.key());
-        try (ReplyTimeout limit = ReplyTimeout.on(List.of(server), context.tasks())) {
-            return Optional.of(check.on(server));
+        try (ReplyTimeout replyTimeout = ReplyTimeout.watch(List.of(server), context.tasks())) {
+            return Optional.of(check.test(server));
         } catch (ServerException e) {
             context.record("failed to check the connection error of " + replica.key() + ": " + e.getMessage());
             return Optional.empty();

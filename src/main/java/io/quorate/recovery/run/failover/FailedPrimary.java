@@ -66,7 +66,7 @@ final class FailedPrimary {
      * it may be running, as in a forced failover.
      */
     boolean isReachable() {
-        return !request.primaryMayBeRunning() && context.failedServer().isReachable();
+        return !request.primaryMayBeRunning() && context.failedServerPing().isReachable();
     }
 
     /**
@@ -74,21 +74,21 @@ final class FailedPrimary {
      * restored server at the same address does not count.
      */
     Optional<String> evidenceOfReturn() {
-        Optional<String> votes = context.services().refutation().apply(request.failure());
+        Optional<String> votes = context.services().failureRefutation().apply(request.failure());
         if (votes.isPresent() && !request.isForced() && !request.primaryMayBeRunning()) {
-            return ifSameServer(votes.get());
+            return evidenceIfSameServer(votes.get());
         }
-        return isReachable() ? ifSameServer(key + " is reachable again") : Optional.empty();
+        return isReachable() ? evidenceIfSameServer(key + " is reachable again") : Optional.empty();
     }
 
     /**
      * Like {@code evidenceOfReturn()}, but also accepts a replica's new connection to the primary as evidence.
      *
-     * @param reconnected a replica that has connected to the primary's address since the diagnosis
+     * @param reconnectedReplica a replica that has connected to the primary's address since the diagnosis
      */
-    Optional<String> evidenceOfReturn(Optional<InstanceKey> reconnected) {
-        return reconnected.isPresent() && !request.primaryMayBeRunning()
-                ? ifSameServer(reconnected.get() + " is connected to " + key + " again")
+    Optional<String> evidenceOfReturn(Optional<InstanceKey> reconnectedReplica) {
+        return reconnectedReplica.isPresent() && !request.primaryMayBeRunning()
+                ? evidenceIfSameServer(reconnectedReplica.get() + " is connected to " + key + " again")
                 : evidenceOfReturn();
     }
 
@@ -96,22 +96,23 @@ final class FailedPrimary {
      * Forces a reconnect if the replicas' connection errors may be older than the failure. Returns the evidence if that
      * shows the primary to be up.
      */
-    Optional<String> recheckReplicas(Measurement seen, IntentWriter intent) {
-        Optional<InstanceKey> reconnected = new ConnectionRecheck(context).run(seen, intent);
-        return reconnected.isPresent() ? evidenceOfReturn(reconnected) : Optional.empty();
+    Optional<String> recheckReplicas(Measurement measurement, IntentWriter intent) {
+        Optional<InstanceKey> reconnectedReplica = new ConnectionRecheck(context).run(measurement, intent);
+        return reconnectedReplica.isPresent() ? evidenceOfReturn(reconnectedReplica) : Optional.empty();
     }
 
     /**
      * Returns the evidence unless the server at the primary's address was wiped, restored or replaced. A server that
      * cannot be probed is assumed to be the same primary.
      */
-    private Optional<String> ifSameServer(String evidence) {
-        Optional<ServerIdentity> before =
+    private Optional<String> evidenceIfSameServer(String evidence) {
+        Optional<ServerIdentity> previousIdentity =
                 request.topology().member(key).flatMap(Member::instance).map(ServerIdentity::of);
-        Optional<Instance> now = context.probe(key, IDENTITY_PROBE_LIMIT);
-        boolean hasSameIdentity =
-                before.flatMap(identity -> now.map(identity::isContinuedBy)).orElse(true);
-        if (hasSameIdentity && now.filter(this::hasLostTransactions).isEmpty()) {
+        Optional<Instance> currentInstance = context.probe(key, IDENTITY_PROBE_LIMIT);
+        boolean hasSameIdentity = previousIdentity
+                .flatMap(identity -> currentInstance.map(identity::hasSameDataIn))
+                .orElse(true);
+        if (hasSameIdentity && currentInstance.filter(this::hasLostTransactions).isEmpty()) {
             return Optional.of(evidence);
         }
         if (!isOtherServerReported.getAndSet(true)) {
@@ -128,11 +129,11 @@ final class FailedPrimary {
     private boolean hasLostTransactions(Instance primary) {
         Instant now = tasks.instant();
         return request.topology().replicasOf(key).stream()
-                .flatMap(replica -> LostTransactions.Received.of(replica.observation()).stream())
+                .flatMap(replica -> LostTransactions.ReceivedTransactions.of(replica.observation()).stream())
                 .flatMap(received -> received.lostBy(primary, now).stream())
-                .anyMatch(lost -> primary.gtid()
+                .anyMatch(lostGtids -> primary.gtid()
                         .executed()
-                        .filter(all -> all.contains(lost))
+                        .filter(executedGtids -> executedGtids.contains(lostGtids))
                         .isEmpty());
     }
 
@@ -176,7 +177,7 @@ final class FailedPrimary {
         }
 
         @Override
-        public Optional<String> objection() {
+        public Optional<String> rejectionReason() {
             return Optional.empty();
         }
 
@@ -200,20 +201,24 @@ final class FailedPrimary {
      *
      * @return whether this method waited; the replicas' positions must then be read again
      */
-    boolean waitIfOnlyStalled(Measurement frozen) {
+    boolean waitIfOnlyStalled(Measurement frozenMeasurement) {
         if (request.isForced() || request.primaryMayBeRunning()) {
             return false;
         }
-        Set<InstanceKey> stopped = new HashSet<>(frozen.positions().keySet());
-        stopped.removeAll(frozen.connecting());
+        Set<InstanceKey> stoppedReplicas =
+                new HashSet<>(frozenMeasurement.positions().keySet());
+        stoppedReplicas.removeAll(frozenMeasurement.connectingReplicas());
         Instant now = tasks.instant();
-        Optional<Instant> until = StallPolicy.promoteNotBefore(
-                        request.topology(), key, stopped, currentPolicy().analysis())
+        Optional<Instant> earliestPromotion = StallPolicy.earliestPromotionTime(
+                        request.topology(),
+                        key,
+                        stoppedReplicas,
+                        currentPolicy().analysis())
                 .filter(now::isBefore);
-        if (until.isEmpty()) {
+        if (earliestPromotion.isEmpty()) {
             return false;
         }
-        long millis = Duration.between(now, until.get()).toMillis();
+        long millis = Duration.between(now, earliestPromotion.get()).toMillis();
         context.record(key + " may only be stalled and could still acknowledge commits; waiting " + millis
                 + " ms (PrimaryStallSeconds)");
         tasks.sleep(Duration.ofMillis(millis + 1));
@@ -221,12 +226,12 @@ final class FailedPrimary {
     }
 
     /** Waits until a node in the primary's data center, which may be isolated, has had time to fence the primary. */
-    void awaitIsolationFence(Measurement frozen) {
+    void awaitIsolationFence(Measurement frozenMeasurement) {
         long millis = IsolationWait.of(
                         currentPolicy().values(),
                         request.topology(),
                         key,
-                        frozen.positions().keySet())
+                        frozenMeasurement.positions().keySet())
                 .minusNanos(tasks.nanoTime() - startedNanos)
                 .toMillis();
         if (millis > 0) {
@@ -245,13 +250,13 @@ final class FailedPrimary {
             return Optional.empty();
         }
         haveHooksRun = true;
-        HookContext values = HookContexts.before(
-                        request, context.policy(), context.services().node(), context.begun())
+        HookContext values = HookContexts.beforeRecovery(
+                        request, context.policy(), context.services().node(), context.startedAt())
                 .withSuccessor(new HookContext.Successor(
                         successor, HookContexts.aliasOf(request.topology().member(successor)), Optional.empty()));
         return context.hooks()
                 .run(HookPoint.FENCING, values, event -> event.timelineStep().ifPresent(context::record))
-                .veto();
+                .vetoReason();
     }
 
     private ClusterPolicy currentPolicy() {

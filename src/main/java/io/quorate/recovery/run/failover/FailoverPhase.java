@@ -25,7 +25,7 @@ enum FailoverPhase {
      * The transition table. Going back to {@link #FREEZE} selects a candidate again; a resumed failover that has skipped
      * {@link #INSPECT} goes back there.
      */
-    boolean leadsTo(FailoverPhase next) {
+    boolean canTransitionTo(FailoverPhase next) {
         return switch (this) {
             case RESUME -> next == INSPECT || next == MAKE_WRITABLE;
             case INSPECT -> next == FREEZE;

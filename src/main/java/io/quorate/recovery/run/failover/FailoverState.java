@@ -39,13 +39,13 @@ final class FailoverState {
     Measurement measurement = Measurement.of(Map.of());
 
     /** The replicas that cannot apply or stop at the moment, for example during a backup. */
-    final Map<InstanceKey, Blockage> blocked = new TreeMap<>();
+    final Map<InstanceKey, Blockage> blockedReplicas = new TreeMap<>();
 
     /**
      * Whether an interrupted recovery may have promoted a candidate that this recovery has abandoned.
      * Such a promotion cannot be undone.
      */
-    boolean hasGivenUpPromotion;
+    boolean hasAbandonedPromotion;
 
     /** The candidates that were abandoned and may have had their replication reset. */
     final Set<InstanceKey> lostCandidates = new TreeSet<>();
@@ -62,7 +62,7 @@ final class FailoverState {
                         request.topology(), request.failure().key(), request.designated())
                 .withStoppedByRecovery(stoppedByQuorate(context));
         return request.kind().equals(Optional.of(RecoveryKind.CO_PRIMARY))
-                ? failure.ofCoPrimary(
+                ? failure.asCoPrimaryFailure(
                         context.policy(),
                         context.services().log().state().recoveries().recoveries())
                 : failure;
@@ -71,32 +71,34 @@ final class FailoverState {
     /** The replicas that an interrupted recovery or an unfinished reconnect has stopped, as opposed to an operator. */
     private static List<InstanceKey> stoppedByQuorate(RecoveryContext context) {
         RecoveryRequest request = context.request();
-        List<InstanceKey> stopped =
-                new ArrayList<>(request.inherited().map(RecoveryIntent::cutOff).orElse(List.of()));
-        var tags = context.services().log().state().notes().tags();
+        List<InstanceKey> stoppedReplicas = new ArrayList<>(
+                request.inheritedIntent().map(RecoveryIntent::stoppedReplicas).orElse(List.of()));
+        var tags = context.services().log().state().metadata().tags();
         for (Member replica : request.topology().replicasOf(request.failure().key())) {
-            Map<String, String> own = tags.get(replica.key());
+            Map<String, String> replicaTags = tags.get(replica.key());
             boolean isApplying = replica.instance()
                     .flatMap(Instance::channel)
                     .filter(channel -> channel.sqlThread().isRunning())
                     .isPresent();
-            if (isApplying && own != null && own.containsKey(ForcedReconnect.TAG)) {
-                stopped.add(replica.key());
+            if (isApplying && replicaTags != null && replicaTags.containsKey(ForcedReconnect.TAG)) {
+                stoppedReplicas.add(replica.key());
             }
         }
-        return stopped;
+        return stoppedReplicas;
     }
 
     /** Adopts the positions and blockages that were read while a catch-up was stalled. */
-    void continueFrom(Measurement latest) {
-        measurement = latest;
-        blocked.clear();
-        latest.positions().forEach((key, position) -> position.blockage().ifPresent(cause -> blocked.put(key, cause)));
+    void continueFrom(Measurement latestMeasurement) {
+        measurement = latestMeasurement;
+        blockedReplicas.clear();
+        latestMeasurement
+                .positions()
+                .forEach((key, position) -> position.blockage().ifPresent(cause -> blockedReplicas.put(key, cause)));
     }
 
     /** Adds the reason to the recovery's errors and to its timeline. */
     void recordError(String reason) {
-        progress.error(reason);
+        progress.addError(reason);
         context.record(reason);
     }
 }

@@ -20,35 +20,35 @@ final class FailoverUndo {
     private final RecoveryRequest request;
     private final FailoverState state;
     private final LivePrimary livePrimary;
-    private final PhaseTimer phases;
+    private final PhaseTimer phaseTimer;
 
-    FailoverUndo(RecoveryContext context, FailoverState state, LivePrimary livePrimary, PhaseTimer phases) {
+    FailoverUndo(RecoveryContext context, FailoverState state, LivePrimary livePrimary, PhaseTimer phaseTimer) {
         this.context = context;
         this.request = context.request();
         this.state = state;
         this.livePrimary = livePrimary;
-        this.phases = phases;
+        this.phaseTimer = phaseTimer;
     }
 
     /**
      * Ends a failover that has no new primary: records why, and undoes what the abort names as safe to undo. If this node
      * may no longer change servers, the failover counts as interrupted, so that the next leader resumes it.
      */
-    Procedure.Finished run(Aborted aborted) {
+    Procedure.ProcedureResult run(Aborted aborted) {
         aborted.reasons().forEach(state::recordError);
         state.lostCandidates.forEach(this::reportReplicasOf);
         Optional<String> interruption = aborted.interruption();
         if (aborted.undo().restartsReplicas()) {
-            PlanReport report = context.run(state.catchUpUndo.plan().then(state.freeze.undo()));
+            PlanReport report = context.run(state.catchUpUndo.plan().then(state.freeze.undoPlan()));
             interruption = report.interruption();
             // During INSPECT, the replicas were stopped by the interrupted recovery that is being resumed. They are
             // restarted here, but that recovery's other changes are not undone.
-            boolean isAsBefore = report.failures().isEmpty()
+            boolean isFullyUndone = report.failures().isEmpty()
                     && state.catchUpUndo.isComplete()
-                    && !state.hasGivenUpPromotion
+                    && !state.hasAbandonedPromotion
                     && !request.primaryMayBeRunning()
-                    && phases.current() != FailoverPhase.INSPECT;
-            if (isAsBefore) {
+                    && phaseTimer.current() != FailoverPhase.INSPECT;
+            if (isFullyUndone) {
                 // Report no changed servers, so that this recovery blocks the next recovery only briefly.
                 state.progress.clearParticipants();
             }
@@ -56,7 +56,7 @@ final class FailoverUndo {
         if (aborted.undo().restoresWrites() && interruption.isEmpty()) {
             interruption = livePrimary.restoreWrites(state.failure);
         }
-        return new Procedure.Finished(state.progress.failed(), interruption);
+        return new Procedure.ProcedureResult(state.progress.failureResult(), interruption);
     }
 
     private void reportReplicasOf(InstanceKey candidate) {
@@ -79,12 +79,12 @@ final class FailoverUndo {
             return Aborted.interrupted(reason);
         }
         LOG.error("Recovery {} failed unexpectedly", request.uid(), error);
-        return switch (phases.current()) {
+        return switch (phaseTimer.current()) {
             case INSPECT ->
-                new Aborted(request.inherited().isEmpty() ? Undo.READ_ONLY : Undo.FREEZE_AND_READ_ONLY, reason);
+                new Aborted(request.inheritedIntent().isEmpty() ? Undo.READ_ONLY : Undo.FREEZE_AND_READ_ONLY, reason);
             case FREEZE, SELECT, CATCH_UP, FENCE -> new Aborted(Undo.FREEZE_AND_READ_ONLY, reason);
             case RESUME, PROMOTE, MAKE_WRITABLE, REPOINT ->
-                request.inherited().isEmpty() ? Aborted.interrupted(reason) : new Aborted(Undo.NOTHING, reason);
+                request.inheritedIntent().isEmpty() ? Aborted.interrupted(reason) : new Aborted(Undo.NOTHING, reason);
         };
     }
 }

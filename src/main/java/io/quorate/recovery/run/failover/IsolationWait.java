@@ -25,14 +25,14 @@ final class IsolationWait {
      * The wait, counted from the start of the recovery, by which time the primary had lost its replicas. Zero if the
      * setting is off or the data center is not isolated.
      *
-     * @param answering replicas that answered during the recovery; an answer from the primary's data center shows that
+     * @param respondingReplicas replicas that answered during the recovery; an answer from the primary's data center shows that
      *     the data center is not isolated
      */
-    static Duration of(Values settings, Topology topology, InstanceKey primary, Set<InstanceKey> answering) {
+    static Duration of(Values settings, Topology topology, InstanceKey primary, Set<InstanceKey> respondingReplicas) {
         String dataCenter = dataCenter(topology, primary);
         if (!settings.get(RecoveryKeys.FENCE_ISOLATED_PRIMARY)
                 || (!dataCenter.isEmpty()
-                        && answering.stream()
+                        && respondingReplicas.stream()
                                 .anyMatch(
                                         replica -> dataCenter(topology, replica).equals(dataCenter)))) {
             return Duration.ZERO;
@@ -45,7 +45,7 @@ final class IsolationWait {
 
     private static String dataCenter(Topology topology, InstanceKey server) {
         return topology.member(server)
-                .map(member -> member.place().dataCenter())
+                .map(member -> member.location().dataCenter())
                 .orElse("");
     }
 }

@@ -29,27 +29,27 @@ final class LastCommitWait {
      * The longest wait. Events in transit need only a moment, and waiting for a replica that is further behind would
      * prolong the outage.
      */
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
     /** The timeout for reading the primary's position: two short queries to a server that has just answered. */
-    private static final Duration QUERY_LIMIT = Duration.ofSeconds(1);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final RecoveryContext context;
     private final Tasks tasks;
     private final DeadPrimaryPlanner planner;
-    private final Duration limit;
+    private final Duration timeout;
 
     LastCommitWait(RecoveryContext context, DeadPrimaryPlanner planner) {
-        this(context, planner, LIMIT);
+        this(context, planner, DEFAULT_TIMEOUT);
     }
 
-    LastCommitWait(RecoveryContext context, DeadPrimaryPlanner planner, Duration limit) {
+    LastCommitWait(RecoveryContext context, DeadPrimaryPlanner planner, Duration timeout) {
         this.context = context;
         this.tasks = context.tasks();
         this.planner = planner;
-        this.limit = limit;
+        this.timeout = timeout;
     }
 
     /**
@@ -59,7 +59,7 @@ final class LastCommitWait {
      * @param hasAnswered whether the primary has just answered; otherwise it is pinged
      */
     PrimaryFailure await(PrimaryFailure failure, boolean hasAnswered) {
-        if (!hasAnswered && !context.failedServer().isReachable()) {
+        if (!hasAnswered && !context.failedServerPing().isReachable()) {
             return failure;
         }
         Optional<LastWrites> lastWrites = readLastWrites(failure.failed());
@@ -68,17 +68,17 @@ final class LastCommitWait {
                     "the last commit of " + failure.failed() + " is unknown; not waiting for replicas to receive it");
             return failure;
         }
-        PrimaryFailure updated = failure.withLastWrites(lastWrites.get());
-        String hasAll = " has received all that " + failure.failed() + " committed";
-        context.recordSinceBegun(awaitFirstReceiver(updated)
-                .map(replica -> replica + hasAll)
-                .orElse("no replica that may be promoted" + hasAll + "; no longer waiting"));
-        return updated;
+        PrimaryFailure updatedFailure = failure.withLastWrites(lastWrites.get());
+        String receivedAllText = " has received all that " + failure.failed() + " committed";
+        context.recordWithElapsedTime(awaitFirstReceiver(updatedFailure)
+                .map(replica -> replica + receivedAllText)
+                .orElse("no replica that may be promoted" + receivedAllText + "; no longer waiting"));
+        return updatedFailure;
     }
 
     private Optional<LastWrites> readLastWrites(InstanceKey primary) {
         ServerGateway server = context.connections().to(primary);
-        return tasks.await(tasks.fork(() -> readLastWrites(server)), QUERY_LIMIT)
+        return tasks.await(tasks.fork(() -> readLastWrites(server)), QUERY_TIMEOUT)
                 .orElseGet(() -> {
                     server.close();
                     return Optional.empty();
@@ -99,31 +99,31 @@ final class LastCommitWait {
      * them on to the new primary. Empty after the time limit, or as soon as no replica is still receiving.
      */
     private Optional<InstanceKey> awaitFirstReceiver(PrimaryFailure failure) {
-        List<InstanceKey> replicas = planner.promotable(failure);
+        List<InstanceKey> replicas = planner.promotableReplicas(failure);
         if (replicas.isEmpty()) {
             return Optional.empty();
         }
-        CompletableFuture<Optional<InstanceKey>> first = new CompletableFuture<>();
-        AtomicInteger polling = new AtomicInteger(replicas.size());
+        CompletableFuture<Optional<InstanceKey>> firstReceiver = new CompletableFuture<>();
+        AtomicInteger activePollCount = new AtomicInteger(replicas.size());
         for (InstanceKey replica : replicas) {
             tasks.execute(() -> {
-                if (receivesAll(replica, failure, first::isDone)) {
-                    first.complete(Optional.of(replica));
+                if (pollUntilAllReceived(replica, failure, firstReceiver::isDone)) {
+                    firstReceiver.complete(Optional.of(replica));
                 }
-                if (polling.decrementAndGet() == 0) {
-                    first.complete(Optional.empty());
+                if (activePollCount.decrementAndGet() == 0) {
+                    firstReceiver.complete(Optional.empty());
                 }
             });
         }
         try {
-            return tasks.await(first, limit).orElse(Optional.empty());
+            return tasks.await(firstReceiver, timeout).orElse(Optional.empty());
         } finally {
             // Ends the remaining polls.
-            first.complete(Optional.empty());
+            firstReceiver.complete(Optional.empty());
         }
     }
 
-    private boolean receivesAll(InstanceKey replica, PrimaryFailure failure, BooleanSupplier isWaitOver) {
+    private boolean pollUntilAllReceived(InstanceKey replica, PrimaryFailure failure, BooleanSupplier isWaitOver) {
         while (!isWaitOver.getAsBoolean()) {
             ReplicationStatus status;
             try {
@@ -132,7 +132,7 @@ final class LastCommitWait {
                 return false;
             }
             ReplicaPosition position = new ReplicaPosition(replica, status.channels(), status.executed());
-            if (failure.isReceivedBy(position)) {
+            if (failure.areAllWritesReceivedBy(position)) {
                 return planner.canSupplySuccessor(failure, position);
             }
             if (status.channels().stream().allMatch(channel -> channel.ioThread() == ThreadState.STOPPED)) {

@@ -18,24 +18,24 @@ final class LateReturnWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LateReturnWatch.class);
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryContext context;
     private final FailedPrimary oldPrimary;
     private final InstanceKey key;
-    private final Plan setReadOnly;
+    private final Plan setReadOnlyPlan;
     private volatile boolean isClosed;
     private volatile boolean hasIntervened;
 
-    private LateReturnWatch(RecoveryContext context, FailedPrimary oldPrimary, Plan setReadOnly) {
+    private LateReturnWatch(RecoveryContext context, FailedPrimary oldPrimary, Plan setReadOnlyPlan) {
         this.context = context;
         this.oldPrimary = oldPrimary;
         this.key = context.request().failure().key();
-        this.setReadOnly = setReadOnly;
+        this.setReadOnlyPlan = setReadOnlyPlan;
     }
 
-    static LateReturnWatch start(RecoveryContext context, FailedPrimary oldPrimary, Plan setReadOnly) {
-        LateReturnWatch watch = new LateReturnWatch(context, oldPrimary, setReadOnly);
+    static LateReturnWatch start(RecoveryContext context, FailedPrimary oldPrimary, Plan setReadOnlyPlan) {
+        LateReturnWatch watch = new LateReturnWatch(context, oldPrimary, setReadOnlyPlan);
         context.tasks().schedule(INTERVAL, watch::check);
         return watch;
     }
@@ -45,10 +45,11 @@ final class LateReturnWatch implements AutoCloseable {
             return;
         }
         try {
-            if (isWritable() && intervene()) {
+            if (isWritable() && tryBeginIntervention()) {
                 context.record("the primary came back too late: " + key + " is reachable again");
                 // A failed attempt is repeated by the next check.
-                var unused = new FenceAttempt(context.services(), setReadOnly, context.lease(), context::record).run();
+                var unused =
+                        new FenceAttempt(context.services(), setReadOnlyPlan, context.lease(), context::record).run();
             }
         } catch (RuntimeException e) {
             LOG.warn("Failed to check whether {} is back; retrying", key, e);
@@ -58,12 +59,12 @@ final class LateReturnWatch implements AutoCloseable {
 
     private boolean isWritable() {
         return oldPrimary.isReachable()
-                && context.probe(key, PROBE_LIMIT)
+                && context.probe(key, PROBE_TIMEOUT)
                         .filter(server -> !server.isReadOnly())
                         .isPresent();
     }
 
-    private synchronized boolean intervene() {
+    private synchronized boolean tryBeginIntervention() {
         if (!isClosed) {
             hasIntervened = true;
         }

@@ -31,7 +31,7 @@ final class LivePrimary {
     /** Whether this recovery, or the interrupted one that it resumes, may have enabled {@code offline_mode}. */
     private boolean mayBeOffline;
 
-    private boolean isReadOnlyByForce;
+    private boolean wasSetReadOnlyByForcedFailover;
     private boolean hasStoppedWrites;
 
     LivePrimary(RecoveryContext context, DeadPrimaryPlanner planner, Progress progress) {
@@ -39,7 +39,7 @@ final class LivePrimary {
         this.request = context.request();
         this.planner = planner;
         this.progress = progress;
-        this.mayBeReadOnly = request.inherited().isPresent();
+        this.mayBeReadOnly = request.inheritedIntent().isPresent();
         this.mayBeOffline = mayBeReadOnly;
     }
 
@@ -65,7 +65,7 @@ final class LivePrimary {
         }
         if (report.failures().isEmpty()) {
             hasStoppedWrites = true;
-            isReadOnlyByForce = !cannotCommit && !refusesClients;
+            wasSetReadOnlyByForcedFailover = !cannotCommit && !refusesClients;
         } else if (cannotCommit) {
             enableOfflineMode(failure);
         } else if (refusesClients) {
@@ -75,8 +75,8 @@ final class LivePrimary {
                             + " read-only; no replica is promoted");
         } else {
             String warning = failure.failed() + " could not be set read-only and may still accept writes";
-            for (ServerStepsReport failed : report.failures()) {
-                progress.error(warning + ": " + failed.describeState());
+            for (ServerStepsReport failedSteps : report.failures()) {
+                progress.addError(warning + ": " + failedSteps.describeState());
                 context.record(warning);
             }
         }
@@ -120,13 +120,13 @@ final class LivePrimary {
      * @return why this node may no longer change the primary
      */
     Optional<String> restoreWrites(PrimaryFailure failure) {
-        if (isReadOnlyByForce) {
+        if (wasSetReadOnlyByForcedFailover) {
             String warning =
                     failure.failed() + " was set read-only and stays read-only: the cluster has no writable server; run"
                             + " set-writeable on it, or promote a replica";
             warn(warning);
         } else if (mayBeReadOnly && (request.primaryCannotWrite() || request.primaryRefusesClients())) {
-            if (context.services().log().state().recoveries().servers().isFenced(failure.failed())) {
+            if (context.services().log().state().recoveries().serverStatuses().isFenced(failure.failed())) {
                 warn(failure.failed() + " is fenced and is not made writable again; bring its successor back, or run"
                         + " release-fence and set-writeable on it");
                 return Optional.empty();
@@ -137,7 +137,7 @@ final class LivePrimary {
     }
 
     private void warn(String message) {
-        progress.error(message);
+        progress.addError(message);
         context.record(message);
     }
 }

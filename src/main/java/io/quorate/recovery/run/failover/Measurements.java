@@ -24,23 +24,26 @@ final class Measurements {
     /** The positions that a plan read, and why the other replicas could not be read. */
     static Measurement of(PlanReport report) {
         Map<InstanceKey, ReplicaPosition> positions = new TreeMap<>();
-        report.readings()
+        report.statuses()
                 .forEach((key, status) ->
                         positions.put(key, new ReplicaPosition(key, channels(key, status, report), status.executed())));
         Map<InstanceKey, String> failures = new TreeMap<>();
-        Set<InstanceKey> connecting = new TreeSet<>();
-        for (ServerStepsReport failed : report.failures()) {
-            if (isConnecting(failed)) {
-                connecting.add(failed.key());
-            } else if (!isApplying(failed)) {
+        Set<InstanceKey> connectingReplicas = new TreeSet<>();
+        for (ServerStepsReport failedSteps : report.failures()) {
+            if (isConnecting(failedSteps)) {
+                connectingReplicas.add(failedSteps.key());
+            } else if (!isApplying(failedSteps)) {
                 failures.put(
-                        failed.key(),
-                        failed.failure().map(step -> step.outcome().reason()).orElse("its position was not read"));
+                        failedSteps.key(),
+                        failedSteps
+                                .failure()
+                                .map(step -> step.outcome().reason())
+                                .orElse("its position was not read"));
             }
         }
         // A replica that was read but not stopped may still receive events, so its position is not final.
         positions.keySet().removeAll(failures.keySet());
-        return new Measurement(positions, failures, Map.of(), connecting);
+        return new Measurement(positions, failures, Map.of(), connectingReplicas);
     }
 
     /**
@@ -48,7 +51,7 @@ final class Measurements {
      * if its coordinates differ, as they do when the relay log ends in an incomplete transaction.
      */
     private static List<ReplicationChannel> channels(InstanceKey key, ReplicationStatus status, PlanReport report) {
-        Set<String> applied = report.servers().stream()
+        Set<String> appliedChannels = report.servers().stream()
                 .filter(server -> server.key().equals(key))
                 .flatMap(server -> server.steps().stream())
                 .filter(step -> step.outcome().isDone())
@@ -57,40 +60,49 @@ final class Measurements {
                         : Stream.empty())
                 .collect(Collectors.toSet());
         return status.channels().stream()
-                .map(channel -> applied.contains(channel.name()) ? channel.withAllExecuted() : channel)
+                .map(channel -> appliedChannels.contains(channel.name()) ? channel.withAllExecuted() : channel)
                 .toList();
     }
 
     /** Whether the replica was read, and only failed to apply its relay logs in time. */
-    private static boolean isApplying(ServerStepsReport failed) {
-        return failed.isRolledBack()
-                && failed.failure()
+    private static boolean isApplying(ServerStepsReport failedSteps) {
+        return failedSteps.isRolledBack()
+                && failedSteps
+                        .failure()
                         .filter(step -> step.step() instanceof Step.AwaitRelayLogsApplied)
                         .isPresent();
     }
 
     /** Whether the replica was read, although its I/O thread could not be stopped. */
-    private static boolean isConnecting(ServerStepsReport failed) {
-        return failed.isRolledBack()
-                && failed.failure().filter(step -> step.step().changesServer()).isPresent();
+    private static boolean isConnecting(ServerStepsReport failedSteps) {
+        return failedSteps.isRolledBack()
+                && failedSteps
+                        .failure()
+                        .filter(step -> step.step().changesServer())
+                        .isPresent();
     }
 
     /**
      * The measurement without a candidate whose promotion failed.
      *
-     * @param attempt every step that was run to promote it
+     * @param promotionReport every step that was run to promote it
      */
-    static Measurement withoutCandidate(Measurement measurement, ServerStepsReport failed, PlanReport attempt) {
-        String reason = failed.describeState();
-        boolean isReset = attempt.servers().stream()
-                .anyMatch(server -> server.key().equals(failed.key()) && server.hasDone(Step.ResetReplication.class));
+    static Measurement withoutCandidate(
+            Measurement measurement, ServerStepsReport failedSteps, PlanReport promotionReport) {
+        String reason = failedSteps.describeState();
+        boolean isReset = promotionReport.servers().stream()
+                .anyMatch(server ->
+                        server.key().equals(failedSteps.key()) && server.hasCompleted(Step.ResetReplication.class));
         // A candidate that only hung in STOP REPLICA still has its transactions, so it is excluded from promotion but
         // not counted as unreachable. The failover finds out whether it answers when it reads the replicas again.
-        boolean isGone = isReset
-                || failed.failure()
+        boolean isLost = isReset
+                || failedSteps
+                        .failure()
                         .filter(step ->
                                 step.outcome().isEffectUnknown() && !(step.step() instanceof Step.StopReplication))
                         .isPresent();
-        return isGone ? measurement.withFailure(failed.key(), reason) : measurement.withRuledOut(failed.key(), reason);
+        return isLost
+                ? measurement.withFailure(failedSteps.key(), reason)
+                : measurement.withExcludedCandidate(failedSteps.key(), reason);
     }
 }

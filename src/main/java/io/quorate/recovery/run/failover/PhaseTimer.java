@@ -27,7 +27,7 @@ final class PhaseTimer {
     }
 
     void enter(FailoverPhase next) {
-        if (!current.leadsTo(next)) {
+        if (!current.canTransitionTo(next)) {
             throw new IllegalStateException("Internal error: phase " + next + " cannot follow " + current);
         }
         stop();

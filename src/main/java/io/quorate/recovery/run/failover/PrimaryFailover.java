@@ -58,8 +58,8 @@ public final class PrimaryFailover implements Procedure {
     private final FailedPrimary oldPrimary;
     private final LivePrimary livePrimary;
     private final BlockedCandidates blockedCandidates;
-    private final WithdrawnTransactions withdrawn;
-    private final PhaseTimer phases;
+    private final WithdrawnTransactions withdrawnTransactions;
+    private final PhaseTimer phaseTimer;
     private final FailoverState state;
     private final CandidateSteps steps;
     private final Resumption resumption;
@@ -75,11 +75,11 @@ public final class PrimaryFailover implements Procedure {
         this.oldPrimary = new FailedPrimary(context);
         this.livePrimary = new LivePrimary(context, planner, state.progress);
         this.blockedCandidates = new BlockedCandidates(context, planner);
-        this.withdrawn = new WithdrawnTransactions(planner);
-        this.phases = new PhaseTimer(context);
+        this.withdrawnTransactions = new WithdrawnTransactions(planner);
+        this.phaseTimer = new PhaseTimer(context);
         this.steps = new CandidateSteps(context, planner, state);
         this.resumption = new Resumption(context, planner, intent, state, steps);
-        this.undo = new FailoverUndo(context, state, livePrimary, phases);
+        this.undo = new FailoverUndo(context, state, livePrimary, phaseTimer);
     }
 
     @Override
@@ -87,7 +87,7 @@ public final class PrimaryFailover implements Procedure {
         if (!QueryRetry.isNeeded(state.failure.topology(), state.failure.failed(), context.policy())
                 && planner.prepare(state.failure) instanceof Refusal refusal) {
             Aborted.reasonsFor(refusal).forEach(state::recordError);
-            return Optional.of(state.progress.failed());
+            return Optional.of(state.progress.failureResult());
         }
         return Optional.empty();
     }
@@ -95,12 +95,12 @@ public final class PrimaryFailover implements Procedure {
     @Override
     public RecoveryRecord.Result failed(String reason) {
         state.recordError(reason);
-        return state.progress.failed();
+        return state.progress.failureResult();
     }
 
     @Override
-    public Finished run() {
-        phases.start();
+    public ProcedureResult run() {
+        phaseTimer.start();
         try {
             return failOver();
         } catch (Aborted aborted) {
@@ -108,17 +108,17 @@ public final class PrimaryFailover implements Procedure {
         } catch (RuntimeException e) {
             return undo.run(undo.afterInternalError(e));
         } finally {
-            phases.stop();
+            phaseTimer.stop();
         }
     }
 
-    private Finished failOver() throws Aborted {
-        Optional<Candidate> alreadyPromoted = resumption.findPromoted();
+    private ProcedureResult failOver() throws Aborted {
+        Optional<Candidate> alreadyPromoted = resumption.findPromotedCandidate();
         if (alreadyPromoted.isPresent()) {
             if (makeWritable(alreadyPromoted.get())) {
                 return repoint(alreadyPromoted.get());
             }
-            resumption.giveUpPromotion(alreadyPromoted.get().key());
+            resumption.abandonPromotion(alreadyPromoted.get().key());
         }
         inspect();
         awaitIntent();
@@ -137,40 +137,44 @@ public final class PrimaryFailover implements Procedure {
 
     /** Reads the replicas, checks that the primary is still down, and plans the freeze. */
     private void inspect() throws Aborted {
-        phases.enter(FailoverPhase.INSPECT);
+        phaseTimer.enter(FailoverPhase.INSPECT);
         state.failure =
                 state.failure.withTopology(QueryRetry.run(context, state.failure.topology(), state.failure.failed()));
-        if (planner.prepare(state.failure) instanceof Freeze expected) {
+        if (planner.prepare(state.failure) instanceof Freeze expectedFreeze) {
             // Propose the intent now, so that its commit overlaps the reads below.
-            intent.stop(expected.stoppedReplicas());
+            intent.proposeStop(expectedFreeze.stoppedReplicas());
         }
 
-        Measurement seen = new ReplicaReader(context, planner).read(state.failure);
-        state.failure = state.failure.withReprobed(seen.positions());
-        Optional<InstanceKey> reconnected = state.failure.reconnected();
-        CompletionStage<Optional<String>> returnCheck = tasks.fork(() -> oldPrimary.evidenceOfReturn(reconnected));
-        state.blocked.putAll(Blockages.findAndRecord(seen.positions().values(), context));
-        state.failure =
-                state.failure.withReprobed(seen.withBlockages(state.blocked).positions());
-        Optional<String> evidence = tasks.await(returnCheck).or(() -> oldPrimary.recheckReplicas(seen, intent));
+        Measurement measurement = new ReplicaReader(context, planner).read(state.failure);
+        state.failure = state.failure.withReprobed(measurement.positions());
+        Optional<InstanceKey> reconnectedReplica = state.failure.reconnectedReplica();
+        CompletionStage<Optional<String>> returnCheck =
+                tasks.fork(() -> oldPrimary.evidenceOfReturn(reconnectedReplica));
+        state.blockedReplicas.putAll(
+                Blockages.findAndRecord(measurement.positions().values(), context));
+        state.failure = state.failure.withReprobed(
+                measurement.withBlockages(state.blockedReplicas).positions());
+        Optional<String> evidence = tasks.await(returnCheck).or(() -> oldPrimary.recheckReplicas(measurement, intent));
 
         Preparation preparation = planner.prepare(state.failure);
-        state.freeze = preparation instanceof Freeze planned ? planned : planner.inheritedFreeze(state.failure);
+        state.freeze = preparation instanceof Freeze plannedFreeze
+                ? plannedFreeze
+                : planner.freezeOfInterruptedRecovery(state.failure);
         if (evidence.isPresent()) {
             throw primaryBackBeforeFreeze(evidence.get());
         }
         if (preparation instanceof Refusal refusal) {
-            throw new Aborted(request.inherited().isEmpty() ? Undo.NOTHING : Undo.FREEZE_AND_READ_ONLY, refusal);
+            throw new Aborted(request.inheritedIntent().isEmpty() ? Undo.NOTHING : Undo.FREEZE_AND_READ_ONLY, refusal);
         }
         // Only the failures are kept: a position is not final until the freeze.
         Map<InstanceKey, String> failures = new TreeMap<>(state.measurement.failures());
-        failures.putAll(seen.failures());
+        failures.putAll(measurement.failures());
         state.measurement = new Measurement(Map.of(), failures, Map.of(), Set.of());
     }
 
     /** Waits until the latest intent is in the Raft log: the next leader must know of a change before it is made. */
     private void awaitIntent() throws Aborted {
-        Aborted.ifInterrupted(tasks.await(intent.committed()));
+        Aborted.throwIfInterrupted(tasks.await(intent.committed()));
     }
 
     /** A primary that is replaced while it may be running is set read-only, and its last commits get time to arrive. */
@@ -186,9 +190,10 @@ public final class PrimaryFailover implements Procedure {
      * because their backlog may be long.
      */
     private void releaseSemiSyncWaits() {
-        Plan release = SemiSyncRelease.plan(state.failure.topology(), state.blocked);
-        if (!release.isEmpty()) {
-            state.failure = SemiSyncRelease.after(state.failure, Progress.changed(context.run(release)));
+        Plan releasePlan = SemiSyncRelease.plan(state.failure.topology(), state.blockedReplicas);
+        if (!releasePlan.isEmpty()) {
+            state.failure = SemiSyncRelease.withSourceSideDisabled(
+                    state.failure, Progress.changedServers(context.run(releasePlan)));
         }
     }
 
@@ -197,16 +202,16 @@ public final class PrimaryFailover implements Procedure {
     /** Stops the replicas' I/O threads and reads their positions, which are then final. */
     private void freeze() throws Aborted {
         do {
-            phases.enter(FailoverPhase.FREEZE);
-            Set<InstanceKey> notApplying = new HashSet<>(state.blocked.keySet());
-            notApplying.addAll(state.measurement.stalled().keySet());
+            phaseTimer.enter(FailoverPhase.FREEZE);
+            Set<InstanceKey> notApplyingReplicas = new HashSet<>(state.blockedReplicas.keySet());
+            notApplyingReplicas.addAll(state.measurement.stalledCandidates().keySet());
             PlanReport report = context.run(state.freeze
-                    .withoutDraining(notApplying)
+                    .withoutRelayLogWait(notApplyingReplicas)
                     .planWithout(state.measurement.failures().keySet()));
             state.progress.add(report);
-            Aborted.ifInterrupted(report.interruption());
+            Aborted.throwIfInterrupted(report.interruption());
             state.measurement =
-                    state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blocked);
+                    state.measurement.refreshedWith(Measurements.of(report)).withBlockages(state.blockedReplicas);
         } while (oldPrimary.waitIfOnlyStalled(state.measurement));
     }
 
@@ -218,7 +223,7 @@ public final class PrimaryFailover implements Procedure {
      */
     private Candidate select() throws Aborted {
         while (true) {
-            phases.enter(FailoverPhase.SELECT);
+            phaseTimer.enter(FailoverPhase.SELECT);
             PlanResult decision = planner.decide(state.failure, state.measurement);
             if (decision instanceof Refusal refusal) {
                 if (!canAwaitIoThreads()) {
@@ -239,12 +244,13 @@ public final class PrimaryFailover implements Procedure {
             awaitIoThreadsInNextFreeze(reason.get());
             return true;
         }
-        List<ReplicaPosition> awaited = blockedCandidates.worthAwaiting(state.failure, plan, state.measurement);
-        if (awaited.isEmpty()) {
+        List<ReplicaPosition> awaitedReplicas =
+                blockedCandidates.replicasWorthAwaiting(state.failure, plan, state.measurement);
+        if (awaitedReplicas.isEmpty()) {
             return false;
         }
         try (FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn()) {
-            blockedCandidates.awaitAnyFree(awaited, poll).forEach(state.blocked::remove);
+            blockedCandidates.awaitAnyUnblocked(awaitedReplicas, poll).forEach(state.blockedReplicas::remove);
             abortIfPrimaryIsBack(poll.evidence());
         }
         return true;
@@ -255,25 +261,25 @@ public final class PrimaryFailover implements Procedure {
      * not wait for a thread that is connecting to a hung primary.
      */
     private boolean canAwaitIoThreads() {
-        return !state.measurement.connecting().isEmpty() && state.freeze.hasBlockingAlternative();
+        return !state.measurement.connectingReplicas().isEmpty() && state.freeze.hasBlockingAlternative();
     }
 
     private void awaitIoThreadsInNextFreeze(String reason) {
-        for (InstanceKey replica : state.measurement.connecting()) {
+        for (InstanceKey replica : state.measurement.connectingReplicas()) {
             context.record(replica + " is waiting for a response from " + state.failure.failed()
                     + ", which blocks STOP REPLICA for up to a minute; " + reason);
         }
-        state.freeze = state.freeze.blocking();
+        state.freeze = state.freeze.asBlocking();
     }
 
     // Catch up
 
     /** The candidate applies its relay logs and fetches the transactions that only other replicas have. */
     private boolean catchUp(Candidate candidate) throws Aborted {
-        phases.enter(FailoverPhase.CATCH_UP);
-        withdrawn.remember(state.measurement);
+        phaseTimer.enter(FailoverPhase.CATCH_UP);
+        withdrawnTransactions.remember(state.measurement);
         // Propose the intent now; its commit is awaited just before the promotion.
-        intent.promote(state.freeze.stoppedReplicas(), candidate.key());
+        intent.proposePromotion(state.freeze.stoppedReplicas(), candidate.key());
         context.recordAll(describeChoice(candidate.plan));
 
         FailedPrimary.ReturnPoll poll = oldPrimary.pollForReturn();
@@ -291,7 +297,7 @@ public final class PrimaryFailover implements Procedure {
             state.catchUpUndo.recordAbandoned(report);
             throw primaryBackAfterFreeze(evidence.get());
         }
-        Optional<Measurement> afterStall = watch.alternative();
+        Optional<Measurement> afterStall = watch.alternativeMeasurement();
         if (!report.isDone() && afterStall.isPresent()) {
             state.progress.add(report);
             state.catchUpUndo.record(report);
@@ -303,9 +309,9 @@ public final class PrimaryFailover implements Procedure {
         }
         new AppliedPosition(context, planner)
                 .correct(state.failure, candidate.plan, state.measurement, report)
-                .ifPresent(corrected -> {
-                    candidate.plan = corrected.plan();
-                    state.measurement = corrected.measurement();
+                .ifPresent(correction -> {
+                    candidate.plan = correction.plan();
+                    state.measurement = correction.measurement();
                 });
         return true;
     }
@@ -313,10 +319,10 @@ public final class PrimaryFailover implements Procedure {
     private static List<String> describeChoice(RecoveryPlan plan) {
         List<String> messages = new ArrayList<>();
         plan.verdicts().forEach(verdict -> messages.add(verdict.describe()));
-        messages.addAll(plan.lossNotes());
+        messages.addAll(plan.lossDescriptions());
         // Announce the wait in advance: a step appears in the timeline only when it ends, and this step may take
         // minutes.
-        plan.firstWait()
+        plan.firstWaitStep()
                 .ifPresent(step -> messages.add(
                         "writes are unavailable until this step finishes: " + step.key() + ": " + step.describe()));
         return messages;
@@ -329,7 +335,7 @@ public final class PrimaryFailover implements Procedure {
      * is down. Always returns true or throws.
      */
     private boolean fence(Candidate candidate) throws Aborted {
-        phases.enter(FailoverPhase.FENCE);
+        phaseTimer.enter(FailoverPhase.FENCE);
         if (!livePrimary.hasStoppedWrites()) {
             oldPrimary.awaitIsolationFence(state.measurement);
         }
@@ -348,29 +354,30 @@ public final class PrimaryFailover implements Procedure {
 
     /** Checks that the candidate has executed all that the replicas received, then resets its replication. */
     private boolean promote(Candidate candidate) throws Aborted {
-        phases.enter(FailoverPhase.PROMOTE);
+        phaseTimer.enter(FailoverPhase.PROMOTE);
         InstanceKey key = candidate.key();
-        Plan read = Plan.of(Stage.of(
+        Plan readPlan = Plan.of(Stage.of(
                 "Check that " + key + " has all transactions",
                 ServerSteps.of(key, ServerSteps.FailurePolicy.ABORT, new Step.ReadPositions(key))));
-        if (!steps.run(candidate, read)) {
+        if (!steps.run(candidate, readPlan)) {
             return false;
         }
         ReplicationStatus status =
-                Objects.requireNonNull(candidate.steps.readings().get(key));
+                Objects.requireNonNull(candidate.stepsReport.statuses().get(key));
         ReplicaPosition position = new ReplicaPosition(key, status.channels(), status.executed());
-        Optional<String> shortfall = planner.shortfall(state.failure, state.measurement, position);
+        Optional<String> shortfall = planner.describeShortfall(state.failure, state.measurement, position);
         if (shortfall.isPresent()) {
             steps.recordNotPromoted(key + ": " + shortfall.get());
-            state.measurement = state.measurement.withRuledOut(key, shortfall.get());
+            state.measurement = state.measurement.withExcludedCandidate(key, shortfall.get());
             return false;
         }
-        candidate.executed = status.executed();
-        candidate.loss = withdrawn.describe(state.failure, state.measurement, position);
-        if (candidate.loss.isPresent() && context.policy().constraints().refusesKnownLoss()) {
+        candidate.executedGtids = status.executed();
+        candidate.lossDescription = withdrawnTransactions.describe(state.failure, state.measurement, position);
+        if (candidate.lossDescription.isPresent()
+                && context.policy().constraints().refusesKnownLoss()) {
             throw new Aborted(
                     Undo.FREEZE_AND_READ_ONLY,
-                    candidate.loss.get() + " (FailMasterPromotionOnKnownLoss); no replica is promoted");
+                    candidate.lossDescription.get() + " (FailMasterPromotionOnKnownLoss); no replica is promoted");
         }
         awaitIntent();
         return steps.run(candidate, candidate.plan.promotion());
@@ -383,14 +390,14 @@ public final class PrimaryFailover implements Procedure {
      * read-only first.
      */
     private boolean makeWritable(Candidate candidate) throws Aborted {
-        phases.enter(FailoverPhase.MAKE_WRITABLE);
+        phaseTimer.enter(FailoverPhase.MAKE_WRITABLE);
         if (candidate.plan.makeWritable().isEmpty()) {
             return true;
         }
         if (oldPrimary.isReachable()) {
             context.record("the primary came back too late: " + state.failure.failed() + " is reachable again");
             PlanReport report = context.run(planner.setReturnedPrimaryReadOnly(state.failure));
-            Aborted.ifInterrupted(report.interruption());
+            Aborted.throwIfInterrupted(report.interruption());
             if (!report.failures().isEmpty()) {
                 state.recordError("replication stays stopped on "
                         + state.measurement.positions().keySet());
@@ -417,18 +424,19 @@ public final class PrimaryFailover implements Procedure {
 
     // Repoint
 
-    private Finished repoint(Candidate promoted) {
-        phases.enter(FailoverPhase.REPOINT);
-        promoted.loss.ifPresent(state::recordError);
-        CompletionStage<List<String>> holders =
-                new UnmeasuredServers(context, state.failure, state.measurement, promoted).startCheck();
-        Finished finished =
-                new Repointing(context, planner, state.progress, state.failure, promoted.plan, state.measurement).run();
-        List<String> missing = new ArrayList<>(tasks.await(holders));
-        if (promoted.loss.isPresent()) {
-            missing.addAll(withdrawn.possibleHolders(state.failure, state.measurement));
+    private ProcedureResult repoint(Candidate candidate) {
+        phaseTimer.enter(FailoverPhase.REPOINT);
+        candidate.lossDescription.ifPresent(state::recordError);
+        CompletionStage<List<String>> unmeasuredServerCheck =
+                new UnmeasuredServers(context, state.failure, state.measurement, candidate).startCheck();
+        ProcedureResult repointResult = new Repointing(
+                        context, planner, state.progress, state.failure, candidate.plan, state.measurement)
+                .run();
+        List<String> lossMessages = new ArrayList<>(tasks.await(unmeasuredServerCheck));
+        if (candidate.lossDescription.isPresent()) {
+            lossMessages.addAll(withdrawnTransactions.possibleHolders(state.failure, state.measurement));
         }
-        return new Finished(finished.result().withFailure(missing), finished.interruption());
+        return new ProcedureResult(repointResult.result().withFailure(lossMessages), repointResult.interruption());
     }
 
     // Early exits
@@ -452,7 +460,7 @@ public final class PrimaryFailover implements Procedure {
      * restarted all the same, because that recovery may have stopped them.
      */
     private Aborted primaryBackBeforeFreeze(String evidence) {
-        return request.inherited().isEmpty()
+        return request.inheritedIntent().isEmpty()
                 ? new Aborted(
                         Undo.NOTHING,
                         "the primary came back before anything was done: " + evidence + "; nothing was changed")

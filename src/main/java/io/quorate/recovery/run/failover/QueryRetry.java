@@ -18,7 +18,7 @@ import java.util.Optional;
 /** Repeats the configured queries that decide a promotion, on the replicas where they failed in the last probe. */
 final class QueryRetry {
 
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private QueryRetry() {}
 
@@ -26,27 +26,30 @@ final class QueryRetry {
      * Whether such a query has failed. The failover must then not be refused before {@link #run} has repeated the
      * query.
      */
-    static boolean isNeeded(Topology topology, InstanceKey failed, RecoveryPolicy policy) {
-        return !unanswered(topology, failed, policy).isEmpty();
+    static boolean isNeeded(Topology topology, InstanceKey failedPrimary, RecoveryPolicy policy) {
+        return !replicasWithFailedQueries(topology, failedPrimary, policy).isEmpty();
     }
 
     /** Returns the topology with the new answers, at once if no such query failed. */
-    static Topology run(RecoveryContext context, Topology topology, InstanceKey failed) {
-        List<InstanceKey> replicas = unanswered(topology, failed, context.policy());
+    static Topology run(RecoveryContext context, Topology topology, InstanceKey failedPrimary) {
+        List<InstanceKey> replicas = replicasWithFailedQueries(topology, failedPrimary, context.policy());
         if (replicas.isEmpty()) {
             return topology;
         }
         replicas.forEach(replica -> context.record("repeating the configured queries that failed on " + replica));
-        return withQueryResults(topology, context.probeAll(replicas, LIMIT));
+        return withQueryResults(topology, context.probeAll(replicas, PROBE_TIMEOUT));
     }
 
     private static Topology withQueryResults(Topology topology, Map<InstanceKey, Instance> probes) {
         List<Observation> observations = new ArrayList<>();
         for (Member member : topology.members()) {
-            Observation old = member.observation();
+            Observation oldObservation = member.observation();
             observations.add(Optional.ofNullable(probes.get(member.key()))
-                    .flatMap(fresh -> old.instance().map(before -> old.withInstance(before.withQueryResultsOf(fresh))))
-                    .orElse(old));
+                    .flatMap(probedInstance -> oldObservation
+                            .instance()
+                            .map(oldInstance ->
+                                    oldObservation.withInstance(oldInstance.withQueryResultsOf(probedInstance))))
+                    .orElse(oldObservation));
         }
         return Topology.of(
                 topology.name(),
@@ -54,19 +57,20 @@ final class QueryRetry {
                 key -> topology.member(key).map(Member::annotations).orElse(Annotations.NONE));
     }
 
-    private static List<InstanceKey> unanswered(Topology topology, InstanceKey failed, RecoveryPolicy policy) {
-        List<String> deciding = new ArrayList<>(List.of(
+    private static List<InstanceKey> replicasWithFailedQueries(
+            Topology topology, InstanceKey failedPrimary, RecoveryPolicy policy) {
+        List<String> promotionQueryKeys = new ArrayList<>(List.of(
                 ClassificationKeys.DETECT_PROMOTION_RULE_QUERY.name(),
                 ClassificationKeys.DETECT_DATA_CENTER_QUERY.name(),
                 ClassificationKeys.DETECT_REGION_QUERY.name()));
         if (policy.constraints().lagLimit().isPresent()) {
-            deciding.add(ClassificationKeys.REPLICATION_LAG_QUERY.name());
+            promotionQueryKeys.add(ClassificationKeys.REPLICATION_LAG_QUERY.name());
         }
         return topology.members().stream()
-                .filter(member -> member.isLastCheckValid() && !member.key().equals(failed))
+                .filter(member -> member.isLastCheckValid() && !member.key().equals(failedPrimary))
                 .filter(member -> member.instance()
-                        .filter(replica ->
-                                deciding.stream().anyMatch(replica.hindrances().unanswered()::containsKey))
+                        .filter(replica -> promotionQueryKeys.stream()
+                                .anyMatch(replica.impairments().queryErrors()::containsKey))
                         .isPresent())
                 .map(Member::key)
                 .toList();

@@ -28,16 +28,16 @@ final class ReplicaReader {
      * semi-sync replica gets the whole statement timeout, because it may hold the only copy of an acknowledged commit.
      */
     Measurement read(PrimaryFailure failure) {
-        Plan reads = planner.probeReplicas(failure);
+        Plan readPlan = planner.probeReplicas(failure);
         boolean usesSemiSync = semiSyncOf(failure, failure.failed()).sourceEnabled();
-        List<ServerGateway> asynchronous = reads.servers().stream()
+        List<ServerGateway> asyncReplicas = readPlan.servers().stream()
                 .filter(replica ->
                         !usesSemiSync || !semiSyncOf(failure, replica).replicaEnabled())
                 .sorted()
                 .map(context.connections()::to)
                 .toList();
-        try (ReplyTimeout limit = ReplyTimeout.on(asynchronous, context.tasks())) {
-            return Measurements.of(context.run(reads));
+        try (ReplyTimeout replyTimeout = ReplyTimeout.watch(asyncReplicas, context.tasks())) {
+            return Measurements.of(context.run(readPlan));
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.Collection;
  * call to a distant server is not interrupted.
  */
 final class ReplyTimeout implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
 
     private final Collection<ServerGateway> servers;
@@ -24,17 +24,17 @@ final class ReplyTimeout implements AutoCloseable {
     }
 
     /** Watches the servers' connections until the result is closed. */
-    static ReplyTimeout on(Collection<ServerGateway> servers, Tasks tasks) {
-        ReplyTimeout limit = new ReplyTimeout(servers, tasks);
-        tasks.schedule(CHECK_INTERVAL, limit::check);
-        return limit;
+    static ReplyTimeout watch(Collection<ServerGateway> servers, Tasks tasks) {
+        ReplyTimeout replyTimeout = new ReplyTimeout(servers, tasks);
+        tasks.schedule(CHECK_INTERVAL, replyTimeout::check);
+        return replyTimeout;
     }
 
     private void check() {
         if (!isClosed) {
             servers.stream()
                     .filter(server -> server.replyWaitTime()
-                            .filter(wait -> wait.compareTo(LIMIT) > 0)
+                            .filter(wait -> wait.compareTo(TIMEOUT) > 0)
                             .isPresent())
                     .forEach(ServerGateway::close);
             tasks.schedule(CHECK_INTERVAL, this::check);

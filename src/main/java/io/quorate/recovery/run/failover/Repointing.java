@@ -25,7 +25,7 @@ import io.quorate.recovery.plan.failover.PrimaryFailure;
 import io.quorate.recovery.plan.failover.RestartedReplicas;
 import io.quorate.recovery.plan.retry.PromotionPoint;
 import io.quorate.recovery.run.HookContexts;
-import io.quorate.recovery.run.Procedure.Finished;
+import io.quorate.recovery.run.Procedure.ProcedureResult;
 import io.quorate.recovery.run.Progress;
 import io.quorate.recovery.run.PromotionChanges;
 import io.quorate.recovery.run.RecoveryContext;
@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  */
 final class Repointing {
 
-    private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryContext context;
     private final Tasks tasks;
@@ -65,9 +65,9 @@ final class Repointing {
     private final ReplicaMoves moves;
 
     /** The replicas to retry in the background, each with the reason. */
-    private final Map<InstanceKey, String> pending = new TreeMap<>();
+    private final Map<InstanceKey, String> pendingRetries = new TreeMap<>();
 
-    private final List<InstanceKey> toDetach = new ArrayList<>();
+    private final List<InstanceKey> replicasToDetach = new ArrayList<>();
 
     Repointing(
             RecoveryContext context,
@@ -85,44 +85,45 @@ final class Repointing {
         this.measurement = measurement;
         this.successor = plan.successor();
         this.changes = new PromotionChanges(context.request(), context.policy());
-        this.moves = new ReplicaMoves(context, ReplicaMoves.Limit.ALL_STEPS);
+        this.moves = new ReplicaMoves(context, ReplicaMoves.GraceScope.ALL_STEPS);
     }
 
-    Finished run() {
-        context.recordSinceBegun(successor + " is promoted");
+    ProcedureResult run() {
+        context.recordWithElapsedTime(successor + " is promoted");
         // Runs in the background, so that a hung server cannot delay the recovery. The reconciler retries.
         context.services().activity().fences().fence(context, plan.fencing());
-        notePlannedLosses();
+        recordPlannedLosses();
         deferSemiSync();
         context.propose(changes.ofPromotion(successor, context.services()));
         CompletionStage<BinlogCoordinates> binlogEnd = context.readBinlogEnd(successor);
 
-        ReplicaMoves.Moved moved = moves.run(plan.repointing(), measurement.positions());
-        progress.add(moved.report());
-        Optional<String> interruption = moved.report().interruption();
+        ReplicaMoves.MoveOutcome moveOutcome = moves.run(plan.repointing(), measurement.positions());
+        progress.add(moveOutcome.report());
+        Optional<String> interruption = moveOutcome.report().interruption();
         if (interruption.isPresent()) {
-            progress.error("not all replicas were repointed: " + interruption.get());
-            return new Finished(result(tasks.await(binlogEnd)), interruption);
+            progress.addError("not all replicas were repointed: " + interruption.get());
+            return new ProcedureResult(result(tasks.await(binlogEnd)), interruption);
         }
 
-        CompletionStage<List<String>> commitProblems = startCommitCheck(moved);
-        classifyLeftBehind(moved);
-        context.request().inherited().ifPresent(this::loseEarlierCandidates);
+        CompletionStage<List<String>> commitProblems = startCommitCheck(moveOutcome);
+        classifyUnmovedReplicas(moveOutcome);
+        context.request().inheritedIntent().ifPresent(this::markEarlierCandidatesLost);
         recordOutcome();
         rememberPromotionPoint();
-        context.propose(changes.downtimes(progress.lost().keySet(), tasks.instant()));
-        CompletionStage<Void> retriesStored = moves.retryLater(pending);
+        context.propose(changes.downtimes(progress.lostReplicas().keySet(), tasks.instant()));
+        CompletionStage<Void> retriesStored = moves.retryLater(pendingRetries);
         interruption = detachLostReplicas();
         tasks.await(retriesStored);
         enableEvents();
-        return new Finished(result(tasks.await(binlogEnd)).withFailure(tasks.await(commitProblems)), interruption);
+        return new ProcedureResult(
+                result(tasks.await(binlogEnd)).withFailure(tasks.await(commitProblems)), interruption);
     }
 
-    private void notePlannedLosses() {
-        plan.lossNotes().forEach(progress::error);
-        RestartedReplicas.of(failure).warnings().forEach(progress::error);
+    private void recordPlannedLosses() {
+        plan.lossDescriptions().forEach(progress::addError);
+        RestartedReplicas.of(failure).warnings().forEach(progress::addError);
         progress.setLoss(plan.loss());
-        plan.lost().forEach(progress::addLostReplica);
+        plan.lostReplicas().forEach(progress::addLostReplica);
     }
 
     /**
@@ -130,24 +131,24 @@ final class Repointing {
      * The leader applies them once enough semi-sync replicas are connected.
      */
     private void deferSemiSync() {
-        Optional<SemiSync> old = failure.topology()
+        Optional<SemiSync> oldSemiSync = failure.topology()
                 .member(failure.failed())
                 .flatMap(PrimaryRole::withIntendedSemiSync)
                 .map(Instance::semiSync)
                 .filter(SemiSync::sourceEnabled);
         // In a resumed recovery, neither the plan nor the topology shows whether the promotion has enabled semi-sync,
         // so the tag is always set.
-        if (old.isEmpty() || !context.policy().promotion().isApplied() || !(isResumed() || isSemiSyncOff())) {
+        if (oldSemiSync.isEmpty() || !context.policy().promotion().isApplied() || !(isResumed() || isSemiSyncOff())) {
             return;
         }
         context.propose(List.of(new MetadataChange.PutTag(
                 successor,
                 SemiSyncSettings.PENDING_TAG,
-                SemiSyncSettings.of(old.get()).toTag())));
+                SemiSyncSettings.of(oldSemiSync.get()).toTag())));
         if (!isResumed()) {
             String warning = successor + " commits without semi-sync until it has the plugins and enough acknowledging"
                     + " replicas; semi-sync is then enabled, unless you remove its tag " + SemiSyncSettings.PENDING_TAG;
-            progress.error(warning);
+            progress.addError(warning);
             context.record(warning);
         }
     }
@@ -156,15 +157,15 @@ final class Repointing {
      * Checks in the background that the successor can commit, and returns the problems found. Sends no query if the
      * successor was not blocked and has no semi-sync.
      */
-    private CompletionStage<List<String>> startCommitCheck(ReplicaMoves.Moved moved) {
+    private CompletionStage<List<String>> startCommitCheck(ReplicaMoves.MoveOutcome moveOutcome) {
         if (!context.policy().promotion().isApplied()) {
             return CompletableFuture.completedFuture(List.of());
         }
         boolean mayUseSemiSync = isResumed() || !isSemiSyncOff();
-        boolean expectsReplicas =
-                moved.report().servers().stream().anyMatch(steps -> steps.hasDone(Step.StartReplication.class))
-                        || moved.deferred().keySet().stream()
-                                .anyMatch(context.services().activity()::isMoving);
+        boolean expectsReplicas = moveOutcome.report().servers().stream()
+                        .anyMatch(steps -> steps.hasCompleted(Step.StartReplication.class))
+                || moveOutcome.deferred().keySet().stream()
+                        .anyMatch(context.services().activity()::isMoving);
         CommitCheck check = new CommitCheck(context, successor);
         return tasks.fork(() -> {
             Optional<String> problem = check.blockingLock(measurement);
@@ -176,35 +177,37 @@ final class Repointing {
         });
     }
 
-    /** Sorts the replicas that do not follow the successor into {@link #pending} and {@link #toDetach}. */
-    private void classifyLeftBehind(ReplicaMoves.Moved moved) {
-        pending.putAll(moved.deferred());
-        pending.forEach((key, reason) -> progress.error(key + " does not follow " + successor + " yet: " + reason));
+    /** Sorts the replicas that do not follow the successor into {@link #pendingRetries} and {@link #replicasToDetach}. */
+    private void classifyUnmovedReplicas(ReplicaMoves.MoveOutcome moveOutcome) {
+        pendingRetries.putAll(moveOutcome.deferred());
+        pendingRetries.forEach(
+                (key, reason) -> progress.addError(key + " does not follow " + successor + " yet: " + reason));
 
-        plan.lost().forEach((key, reason) -> {
+        plan.lostReplicas().forEach((key, reason) -> {
             boolean isHung =
                     failure.topology().member(key).filter(ReplicaMoves::isHung).isPresent();
             if (isHung || measurement.failures().containsKey(key)) {
-                pending.put(key, reason);
-            } else if (!plan.holders().contains(key)) {
+                pendingRetries.put(key, reason);
+            } else if (!plan.replicasAhead().contains(key)) {
                 // Do not detach a replica with transactions that the successor lacks. Detaching deletes the relay logs,
                 // which may hold the only copy.
-                toDetach.add(key);
+                replicasToDetach.add(key);
             }
         });
 
-        for (ServerStepsReport failed : moved.report().failures()) {
-            progress.error(failed.describeState());
-            if (ReplicaMoves.isStuck(failed)) {
-                pending.put(failed.key(), failed.describeState());
-            } else if (!Progress.isRepointedAndStarted(failed)) {
-                progress.addLostReplica(failed.key(), failed.describeState());
-                if (failed.failure()
+        for (ServerStepsReport failedSteps : moveOutcome.report().failures()) {
+            progress.addError(failedSteps.describeState());
+            if (ReplicaMoves.isStuck(failedSteps)) {
+                pendingRetries.put(failedSteps.key(), failedSteps.describeState());
+            } else if (!Progress.isRepointedAndStarted(failedSteps)) {
+                progress.addLostReplica(failedSteps.key(), failedSteps.describeState());
+                if (failedSteps
+                        .failure()
                         .filter(step -> step.outcome().isEffectUnknown())
                         .isPresent()) {
-                    pending.put(failed.key(), failed.describeState());
+                    pendingRetries.put(failedSteps.key(), failedSteps.describeState());
                 } else {
-                    toDetach.add(failed.key());
+                    replicasToDetach.add(failedSteps.key());
                 }
             }
         }
@@ -214,25 +217,25 @@ final class Repointing {
      * A candidate that the interrupted recovery reset and then abandoned looks like the read-only primary of another
      * cluster. Marking it as lost gives it a downtime, which keeps other recoveries from making it writable.
      */
-    private void loseEarlierCandidates(RecoveryRecord.RecoveryIntent inherited) {
-        List<InstanceKey> unaccounted = inherited.cutOff().stream()
+    private void markEarlierCandidatesLost(RecoveryRecord.RecoveryIntent inheritedIntent) {
+        List<InstanceKey> replicasOutsideTopology = inheritedIntent.stoppedReplicas().stream()
                 .filter(key ->
                         !key.equals(successor) && failure.topology().member(key).isEmpty())
                 .toList();
-        context.probeAll(unaccounted, PROBE_LIMIT).forEach((key, server) -> {
+        context.probeAll(replicasOutsideTopology, PROBE_TIMEOUT).forEach((key, server) -> {
             if (server.channels().isEmpty()) {
                 progress.addLostReplica(key, "the interrupted recovery reset its replication and did not promote it");
-                server.replicas().forEach(replica -> reportBelowLost(replica, key));
+                server.replicas().forEach(replica -> reportReplicaOfLostServer(replica, key));
             }
         });
     }
 
     private void recordOutcome() {
-        progress.lost().forEach((key, reason) -> context.record("lost: " + key + ": " + reason));
-        progress.lost().keySet().forEach(this::reportReplicasOf);
-        context.recordSinceBegun("finished repointing the other replicas");
+        progress.lostReplicas().forEach((key, reason) -> context.record("lost: " + key + ": " + reason));
+        progress.lostReplicas().keySet().forEach(this::reportReplicasOf);
+        context.recordWithElapsedTime("finished repointing the other replicas");
         stepsPerServer(plan.repointing())
-                .filter(replica -> !progress.lost().containsKey(replica.key()))
+                .filter(replica -> !progress.lostReplicas().containsKey(replica.key()))
                 .filter(replica -> replica.steps().stream().noneMatch(Step.StartReplication.class::isInstance))
                 .forEach(replica -> context.record(replica.key()
                         + " was stopped before the recovery and stays stopped; run start-replica to replicate from "
@@ -243,21 +246,24 @@ final class Repointing {
      * Reports the replicas that stay below a lost server. If that server was already unreachable at the diagnosis,
      * its replicas are repointed, so there is nothing to report.
      */
-    private void reportReplicasOf(InstanceKey lost) {
-        if (failure.topology().member(lost).filter(Member::isLastCheckValid).isEmpty()) {
+    private void reportReplicasOf(InstanceKey lostServer) {
+        if (failure.topology()
+                .member(lostServer)
+                .filter(Member::isLastCheckValid)
+                .isEmpty()) {
             return;
         }
-        failure.topology().replicasOf(lost).stream()
+        failure.topology().replicasOf(lostServer).stream()
                 .map(Member::key)
                 .filter(replica -> !replica.equals(failure.failed())
                         && !measurement.positions().containsKey(replica))
-                .forEach(replica -> reportBelowLost(replica, lost));
+                .forEach(replica -> reportReplicaOfLostServer(replica, lostServer));
     }
 
-    private void reportBelowLost(InstanceKey replica, InstanceKey lost) {
-        String warning = replica + " replicates from the lost server " + lost + ", and does not follow " + successor
-                + " until that server does";
-        progress.error(warning);
+    private void reportReplicaOfLostServer(InstanceKey replica, InstanceKey lostServer) {
+        String warning = replica + " replicates from the lost server " + lostServer + ", and does not follow "
+                + successor + " until that server does";
+        progress.addError(warning);
         context.record(warning);
     }
 
@@ -268,14 +274,14 @@ final class Repointing {
      */
     private void rememberPromotionPoint() {
         Optional<Position> binlogEnd = Optional.of(new Position.EndOfLog(successor));
-        stepsPerServer(plan.repointing().restrictTo(pending::containsKey))
+        stepsPerServer(plan.repointing().restrictTo(pendingRetries::containsKey))
                 .flatMap(replica -> replica.steps().stream())
                 .flatMap(step -> step instanceof Step.ChangeSource change
                                 && change.position().equals(binlogEnd)
                         ? frozenChannel(change)
                         : Stream.empty())
                 .findFirst()
-                .flatMap(channel -> context.logEndRead(successor)
+                .flatMap(channel -> context.lastReadBinlogEnd(successor)
                         .map(end -> new PromotionPoint(channel.readCoordinates(), successor, end)))
                 .ifPresent(point -> context.services()
                         .activity()
@@ -291,15 +297,16 @@ final class Repointing {
 
     /** Returns why the detaching was interrupted, if it was. */
     private Optional<String> detachLostReplicas() {
-        ReplicaMoves.Moved detached = moves.run(planner.detach(failure, toDetach), measurement.positions());
-        detached.deferred().forEach((key, reason) -> context.record(key + " is not detached: " + reason));
-        return detached.report().interruption();
+        ReplicaMoves.MoveOutcome detachOutcome =
+                moves.run(planner.detach(failure, replicasToDetach), measurement.positions());
+        detachOutcome.deferred().forEach((key, reason) -> context.record(key + " is not detached: " + reason));
+        return detachOutcome.report().interruption();
     }
 
     /** Enables on the successor the scheduled events that ran on the old primary. */
     private void enableEvents() {
         RecoveryPolicy.Promotion promotion = context.policy().promotion();
-        if (!promotion.isApplied() || !promotion.movesEvents()) {
+        if (!promotion.isApplied() || !promotion.movesScheduledEvents()) {
             return;
         }
         failure.topology()
@@ -308,13 +315,13 @@ final class Repointing {
                 .filter(events -> !events.isEmpty())
                 .ifPresent(events -> context.run(EventHandover.switchPlan(successor, events, true))
                         .failures()
-                        .forEach(failed -> progress.error(failed.describeState())));
+                        .forEach(failedSteps -> progress.addError(failedSteps.describeState())));
     }
 
     /** A promotion that may have lost acknowledged commits is reported as a failure. */
     private RecoveryRecord.Result result(BinlogCoordinates binlogEnd) {
         String alias = HookContexts.aliasOf(failure.topology().member(successor));
-        return progress.succeeded(successor, alias, plan.method(), binlogEnd)
+        return progress.successResult(successor, alias, plan.method(), binlogEnd)
                 .withFailure(missingCommits())
                 .withFailure(RestartedReplicas.of(failure).failures());
     }
@@ -324,15 +331,15 @@ final class Repointing {
      * semi-sync guarantees that no client saw them commit.
      */
     private List<String> missingCommits() {
-        List<InstanceKey> restarted = RestartedReplicas.of(failure).keys();
+        List<InstanceKey> restartedReplicas = RestartedReplicas.of(failure).replicaKeys();
         Predicate<Member> isAccountedFor = replica -> replica.isLastCheckValid()
-                && !plan.lost().containsKey(replica.key())
-                && !restarted.contains(replica.key());
+                && !plan.lostReplicas().containsKey(replica.key())
+                && !restartedReplicas.contains(replica.key());
         if (StallPolicy.needsAcknowledgementFrom(failure.topology(), failure.failed(), isAccountedFor)) {
             return List.of();
         }
         if (plan.leavesTransactionsBehind()) {
-            return List.of(successor + " is promoted but lacks transactions that only " + plan.holders()
+            return List.of(successor + " is promoted but lacks transactions that only " + plan.replicasAhead()
                     + " received. Save them from the relay logs or tables there before repointing or restarting"
                     + " those replicas");
         }
@@ -347,7 +354,7 @@ final class Repointing {
     }
 
     private boolean isResumed() {
-        return context.request().inherited().isPresent();
+        return context.request().inheritedIntent().isPresent();
     }
 
     /** Whether the successor is known to have had semi-sync off, and the promotion did not enable it. */

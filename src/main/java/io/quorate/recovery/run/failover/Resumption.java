@@ -25,10 +25,10 @@ import java.util.concurrent.CompletionStage;
 final class Resumption {
 
     /** Generous, because a timeout here discards the candidate's catch-up. */
-    private static final Duration CANDIDATE_PROBE_LIMIT = Duration.ofSeconds(5);
+    private static final Duration CANDIDATE_PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     /** Short, because the cluster has no writable server meanwhile. */
-    private static final Duration REPLICA_PROBE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration REPLICA_PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
@@ -56,31 +56,31 @@ final class Resumption {
     }
 
     /** Returns the candidate whose replication an interrupted recovery has already reset, if there is one. */
-    Optional<Candidate> findPromoted() throws Aborted {
-        Optional<RecoveryIntent> inherited = request.inherited();
-        Optional<InstanceKey> chosen = inherited.flatMap(RecoveryIntent::successor);
-        if (chosen.isEmpty()) {
+    Optional<Candidate> findPromotedCandidate() throws Aborted {
+        Optional<RecoveryIntent> inheritedIntent = request.inheritedIntent();
+        Optional<InstanceKey> chosenSuccessor = inheritedIntent.flatMap(RecoveryIntent::successor);
+        if (chosenSuccessor.isEmpty()) {
             return Optional.empty();
         }
-        Optional<Instance> server = probeCandidate(chosen.get());
+        Optional<Instance> server = probeCandidate(chosenSuccessor.get());
         if (server.isEmpty()) {
-            dropUnreachableCandidate(chosen.get(), inherited.get());
+            dropUnreachableCandidate(chosenSuccessor.get(), inheritedIntent.get());
             return Optional.empty();
         }
         if (!CompletionPlanner.isPromoted(server.get(), state.failure)) {
             return Optional.empty();
         }
 
-        context.record("replication is already reset on " + chosen.get() + "; resuming the remaining steps");
-        intent.resume(inherited.get());
-        CompletionStage<List<Instance>> replicas = tasks.fork(() -> probeStoppedReplicas(inherited.get()));
-        Measurement seen = new ReplicaReader(context, planner).read(state.failure);
-        state.measurement =
-                seen.withBlockages(Blockages.findAndRecord(seen.positions().values(), context));
-        Candidate promoted = new Candidate(new CompletionPlanner(context.policy())
+        context.record("replication is already reset on " + chosenSuccessor.get() + "; resuming the remaining steps");
+        intent.proposeInherited(inheritedIntent.get());
+        CompletionStage<List<Instance>> replicas = tasks.fork(() -> probeStoppedReplicas(inheritedIntent.get()));
+        Measurement measurement = new ReplicaReader(context, planner).read(state.failure);
+        state.measurement = measurement.withBlockages(
+                Blockages.findAndRecord(measurement.positions().values(), context));
+        Candidate promotedCandidate = new Candidate(new CompletionPlanner(context.policy())
                 .plan(state.failure, server.get(), state.measurement, tasks.await(replicas)));
-        promoted.executed = server.get().gtid().executed();
-        return Optional.of(promoted);
+        promotedCandidate.executedGtids = server.get().gtid().executed();
+        return Optional.of(promotedCandidate);
     }
 
     /**
@@ -88,8 +88,9 @@ final class Resumption {
      * semi-sync, and these can block the query for its binary log position. The second probe leaves that query out.
      */
     private Optional<Instance> probeCandidate(InstanceKey candidate) {
-        return context.probe(candidate, CANDIDATE_PROBE_LIMIT)
-                .or(() -> answersPing(candidate) ? context.probe(candidate, CANDIDATE_PROBE_LIMIT) : Optional.empty());
+        return context.probe(candidate, CANDIDATE_PROBE_TIMEOUT)
+                .or(() ->
+                        answersPing(candidate) ? context.probe(candidate, CANDIDATE_PROBE_TIMEOUT) : Optional.empty());
     }
 
     private boolean answersPing(InstanceKey candidate) {
@@ -101,11 +102,11 @@ final class Resumption {
         }
     }
 
-    private void dropUnreachableCandidate(InstanceKey candidate, RecoveryIntent inherited) throws Aborted {
+    private void dropUnreachableCandidate(InstanceKey candidate, RecoveryIntent inheritedIntent) throws Aborted {
         state.progress.addParticipant(candidate);
-        state.hasGivenUpPromotion = true;
-        abortIfItHasReplicas(candidate, inherited);
-        state.progress.error(FenceAttempts.candidateStep(candidate));
+        state.hasAbandonedPromotion = true;
+        abortIfCandidateHasReplicas(candidate, inheritedIntent);
+        state.progress.addError(FenceAttempts.candidateFenceMessage(candidate));
         steps.fenceHalfPromoted(candidate);
     }
 
@@ -113,26 +114,26 @@ final class Resumption {
      * Handles a candidate that could not be made writable. Another replica is promoted only if the candidate was
      * unreachable and is therefore being fenced; otherwise the failover is aborted.
      */
-    void giveUpPromotion(InstanceKey candidate) throws Aborted {
+    void abandonPromotion(InstanceKey candidate) throws Aborted {
         state.progress.addParticipant(candidate);
-        state.hasGivenUpPromotion = true;
-        if (!state.progress.lost().containsKey(candidate)) {
-            state.freeze = planner.inheritedFreeze(state.failure);
+        state.hasAbandonedPromotion = true;
+        if (!state.progress.lostReplicas().containsKey(candidate)) {
+            state.freeze = planner.freezeOfInterruptedRecovery(state.failure);
             throw new Aborted(
                     Undo.FREEZE,
                     candidate
                             + " stays read-only with replication reset, and may have transactions that the other replicas"
                             + " lack; no replica is promoted. Run set-writeable on it, and relocate the other replicas below it");
         }
-        abortIfItHasReplicas(candidate, request.inherited().orElseThrow());
+        abortIfCandidateHasReplicas(candidate, request.inheritedIntent().orElseThrow());
     }
 
     /**
      * Aborts this recovery if replicas already point at the unreachable candidate that the interrupted recovery had
      * chosen. That candidate had become the primary, so replacing it requires a new failover.
      */
-    private void abortIfItHasReplicas(InstanceKey candidate, RecoveryIntent inherited) throws Aborted {
-        List<Instance> replicas = probeStoppedReplicas(inherited);
+    private void abortIfCandidateHasReplicas(InstanceKey candidate, RecoveryIntent inheritedIntent) throws Aborted {
+        List<Instance> replicas = probeStoppedReplicas(inheritedIntent);
         boolean hasReplicas = replicas.stream()
                 .flatMap(replica -> replica.channels().stream())
                 .anyMatch(channel -> channel.source().equals(candidate));
@@ -151,8 +152,8 @@ final class Resumption {
         }
     }
 
-    private List<Instance> probeStoppedReplicas(RecoveryIntent inherited) {
-        return List.copyOf(
-                context.probeAll(inherited.cutOff(), REPLICA_PROBE_LIMIT).values());
+    private List<Instance> probeStoppedReplicas(RecoveryIntent inheritedIntent) {
+        return List.copyOf(context.probeAll(inheritedIntent.stoppedReplicas(), REPLICA_PROBE_TIMEOUT)
+                .values());
     }
 }

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 final class UnmeasuredServers {
 
-    private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryContext context;
     private final PrimaryFailure failure;
@@ -47,17 +47,17 @@ final class UnmeasuredServers {
 
     /** Probes in the background, and completes with one sentence for each server that has such transactions. */
     CompletionStage<List<String>> startCheck() {
-        List<InstanceKey> keys = successor.executed.isPresent() ? servers() : List.of();
+        List<InstanceKey> keys = successor.executedGtids.isPresent() ? serversToProbe() : List.of();
         return keys.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
                 : context.tasks().fork(() -> check(keys));
     }
 
-    private List<InstanceKey> servers() {
+    private List<InstanceKey> serversToProbe() {
         // A candidate whose replication was reset has left the topology, together with its replicas.
         ReplicatedState state = context.services().log().state();
         Set<InstanceKey> keys = new TreeSet<>();
-        state.clusters().byMember(failure.failed()).ifPresent(cluster -> keys.addAll(cluster.members()));
+        state.clusters().findByMember(failure.failed()).ifPresent(cluster -> keys.addAll(cluster.members()));
         keys.removeIf(key -> !state.fleet().known().contains(key));
         for (Member member : failure.topology().members()) {
             if (isWorthProbing(member)) {
@@ -76,53 +76,54 @@ final class UnmeasuredServers {
     private boolean isWorthProbing(Member member) {
         return member.isLastCheckValid()
                 && (!measurement.failures().containsKey(member.key())
-                        || successor.loss.isPresent()
+                        || successor.lossDescription.isPresent()
                         || member.instance()
                                 .flatMap(server -> missingFromSuccessor(server, List.of()))
                                 .isPresent());
     }
 
     private List<String> check(List<InstanceKey> keys) {
-        Map<InstanceKey, Instance> servers = context.probeAll(keys, PROBE_LIMIT);
+        Map<InstanceKey, Instance> servers = context.probeAll(keys, PROBE_TIMEOUT);
         List<Instance> writers = new ArrayList<>(servers.values());
         if (oldPrimary().isEmpty()) {
             failure.topology().members().forEach(member -> member.instance().ifPresent(writers::add));
-            context.probe(successor.key(), PROBE_LIMIT).ifPresent(writers::add);
+            context.probe(successor.key(), PROBE_TIMEOUT).ifPresent(writers::add);
         }
-        List<String> found = new ArrayList<>();
+        List<String> messages = new ArrayList<>();
         servers.forEach((key, server) -> missingFromSuccessor(server, writers)
-                .ifPresent(missing -> found.add(successor.key() + " is promoted but lacks transactions that " + key
-                        + " holds: " + missing.toLine() + ". Save them from there before repointing or rebuilding"
+                .ifPresent(missingGtids -> messages.add(successor.key() + " is promoted but lacks transactions that "
+                        + key
+                        + " holds: " + missingGtids.toLine() + ". Save them from there before repointing or rebuilding"
                         + " that server")));
-        found.forEach(context::record);
-        return found;
+        messages.forEach(context::record);
+        return messages;
     }
 
     /**
      * The old primary's transactions that the server has and the successor lacks.
      *
-     * @param others used only if this node has never probed the old primary; every transaction that none of these
+     * @param otherServers used only if this node has never probed the old primary; every transaction that none of these
      *     servers wrote is then attributed to the old primary
      */
-    private Optional<GtidSet> missingFromSuccessor(Instance server, Collection<Instance> others) {
-        return successor.executed.flatMap(promoted -> Stream.concat(
+    private Optional<GtidSet> missingFromSuccessor(Instance server, Collection<Instance> otherServers) {
+        return successor.executedGtids.flatMap(successorGtids -> Stream.concat(
                         server.gtid().executed().stream(),
                         server.channel().flatMap(channel -> channel.retrievedGtids()).stream())
-                .filter(promoted.getClass()::isInstance)
+                .filter(successorGtids.getClass()::isInstance)
                 .reduce(GtidSet::union)
-                .map(received -> received.subtract(promoted))
-                .map(extra -> oldPrimary()
-                        .map(primary -> writtenBy(List.of(primary), extra))
-                        .orElseGet(() -> notWrittenBy(others, extra)))
-                .filter(missing -> !missing.isEmpty()));
+                .map(received -> received.subtract(successorGtids))
+                .map(extraGtids -> oldPrimary()
+                        .map(primary -> writtenBy(List.of(primary), extraGtids))
+                        .orElseGet(() -> notWrittenBy(otherServers, extraGtids)))
+                .filter(missingGtids -> !missingGtids.isEmpty()));
     }
 
     private Optional<Instance> oldPrimary() {
         return failure.topology().member(failure.failed()).flatMap(Member::instance);
     }
 
-    private static GtidSet writtenBy(Collection<Instance> servers, GtidSet all) {
-        return all.<GtidSet>fold(
+    private static GtidSet writtenBy(Collection<Instance> servers, GtidSet gtids) {
+        return gtids.<GtidSet>fold(
                 mySql -> mySql.onlyUuids(servers.stream()
                         .flatMap(server -> GtidSource.parseUuid(server.serverUuid()).stream())
                         .collect(Collectors.toSet())),
@@ -131,8 +132,8 @@ final class UnmeasuredServers {
                         .toList()));
     }
 
-    private static GtidSet notWrittenBy(Collection<Instance> servers, GtidSet all) {
-        return all.<GtidSet>fold(
+    private static GtidSet notWrittenBy(Collection<Instance> servers, GtidSet gtids) {
+        return gtids.<GtidSet>fold(
                 mySql -> mySql.subtract(writtenBy(servers, mySql)),
                 mariaDb -> mariaDb.withoutServers(serverIds(servers)));
     }

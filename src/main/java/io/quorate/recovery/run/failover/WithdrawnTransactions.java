@@ -16,7 +16,7 @@ import java.util.Optional;
 final class WithdrawnTransactions {
 
     private final DeadPrimaryPlanner planner;
-    private Optional<Measurement> first = Optional.empty();
+    private Optional<Measurement> firstMeasurement = Optional.empty();
 
     WithdrawnTransactions(DeadPrimaryPlanner planner) {
         this.planner = planner;
@@ -24,14 +24,16 @@ final class WithdrawnTransactions {
 
     /** Call with the measurement from which each candidate is chosen. */
     void remember(Measurement measurement) {
-        first = first.or(() -> Optional.of(measurement));
+        firstMeasurement = firstMeasurement.or(() -> Optional.of(measurement));
     }
 
     /** Describes the withdrawn transactions that the candidate lacks after its catch-up; empty if it has them all. */
-    Optional<String> describe(PrimaryFailure failure, Measurement latest, ReplicaPosition candidate) {
-        return first.filter(before -> before.positions().containsKey(candidate.key()))
-                .filter(before -> !droppedOut(latest).isEmpty())
-                .flatMap(before -> planner.shortfall(failure, before, candidate))
+    Optional<String> describe(PrimaryFailure failure, Measurement latestMeasurement, ReplicaPosition candidate) {
+        return firstMeasurement
+                .filter(earlierMeasurement -> earlierMeasurement.positions().containsKey(candidate.key()))
+                .filter(earlierMeasurement ->
+                        !droppedReplicas(latestMeasurement).isEmpty())
+                .flatMap(earlierMeasurement -> planner.describeShortfall(failure, earlierMeasurement, candidate))
                 .map(shortfall -> candidate.key() + " cannot get the transactions of a replica that failed during the"
                         + " failover: " + shortfall);
     }
@@ -40,8 +42,8 @@ final class WithdrawnTransactions {
      * A message naming the servers that may still hold these transactions: the replicas of the failed replicas.
      * Empty if there are no such servers.
      */
-    List<String> possibleHolders(PrimaryFailure failure, Measurement latest) {
-        List<InstanceKey> holders = droppedOut(latest).stream()
+    List<String> possibleHolders(PrimaryFailure failure, Measurement latestMeasurement) {
+        List<InstanceKey> holders = droppedReplicas(latestMeasurement).stream()
                 .flatMap(replica -> failure.topology().replicasOf(replica).stream())
                 .map(Member::key)
                 .toList();
@@ -51,11 +53,11 @@ final class WithdrawnTransactions {
                         + failure.failed() + " before rebuilding those servers");
     }
 
-    private List<InstanceKey> droppedOut(Measurement latest) {
-        return first.stream()
-                .flatMap(before -> before.positions().keySet().stream())
-                .filter(key ->
-                        latest.failures().containsKey(key) || latest.ruledOut().containsKey(key))
+    private List<InstanceKey> droppedReplicas(Measurement latestMeasurement) {
+        return firstMeasurement.stream()
+                .flatMap(earlierMeasurement -> earlierMeasurement.positions().keySet().stream())
+                .filter(key -> latestMeasurement.failures().containsKey(key)
+                        || latestMeasurement.excludedCandidates().containsKey(key))
                 .toList();
     }
 }

@@ -16,30 +16,30 @@ import java.util.List;
 import java.util.Optional;
 
 /** The replicas that an interrupted recovery has repointed, and may or may not have started. */
-record InheritedMoves(Topology topology, InstanceKey failed) {
+record InheritedMoves(Topology topology, InstanceKey failedSource) {
 
     Plan restartPlan(Collection<InstanceKey> replicas, Duration timeout) {
-        List<ServerSteps> starts = new ArrayList<>();
+        List<ServerSteps> startSteps = new ArrayList<>();
         for (InstanceKey key : replicas) {
             channelOf(key)
-                    .filter(channel -> !channel.source().equals(failed)
+                    .filter(channel -> !channel.source().equals(failedSource)
                             && !channel.ioThread().isRunning())
-                    .ifPresent(channel -> starts.add(ServerSteps.of(
+                    .ifPresent(channel -> startSteps.add(ServerSteps.of(
                             key,
                             ServerSteps.FailurePolicy.REPORT_ONLY,
                             new Step.StartReplication(key, channel.name(), Step.Threads.BOTH),
                             new Step.AwaitReplicating(key, channel.name(), timeout))));
         }
-        return starts.isEmpty()
+        return startSteps.isEmpty()
                 ? Plan.EMPTY
-                : Plan.of(new Stage("Start the replicas that were repointed and are still stopped", starts));
+                : Plan.of(new Stage("Start the replicas that were repointed and are still stopped", startSteps));
     }
 
     /** The replicas that already replicate from a new source. */
-    List<InstanceKey> replicating(Collection<InstanceKey> replicas) {
+    List<InstanceKey> alreadyReplicating(Collection<InstanceKey> replicas) {
         return replicas.stream()
                 .filter(key -> channelOf(key)
-                        .filter(channel -> !channel.source().equals(failed)
+                        .filter(channel -> !channel.source().equals(failedSource)
                                 && channel.ioThread().isRunning())
                         .isPresent())
                 .toList();

@@ -18,31 +18,31 @@ final class MoveHistory {
 
     private final List<Round> rounds = new ArrayList<>();
     private final List<InstanceKey> replacements = new ArrayList<>();
-    private final Map<InstanceKey, InstanceKey> sources = new TreeMap<>();
+    private final Map<InstanceKey, InstanceKey> newSourceByReplica = new TreeMap<>();
 
     List<Round> rounds() {
         return rounds;
     }
 
-    int count() {
-        return sources.size();
+    int movedCount() {
+        return newSourceByReplica.size();
     }
 
     void add(Round round, PlanReport report) {
         rounds.add(round);
-        moved(report).forEach(key -> sources.put(key, round.target()));
+        movedReplicas(report).forEach(key -> newSourceByReplica.put(key, round.target()));
         if (round.movesReplacement()) {
-            replacements.addAll(moved(report));
+            replacements.addAll(movedReplicas(report));
         }
     }
 
     /** Adds a replica that an interrupted recovery has moved. */
     void addInherited(InstanceKey replica, Topology topology) {
-        topology.sourceOf(replica).ifPresent(source -> sources.put(replica, source.key()));
+        topology.sourceOf(replica).ifPresent(source -> newSourceByReplica.put(replica, source.key()));
     }
 
     /** The replicas whose steps all succeeded. They have the new source, even if they do not replicate yet. */
-    static List<InstanceKey> moved(PlanReport report) {
+    static List<InstanceKey> movedReplicas(PlanReport report) {
         return report.servers().stream()
                 .filter(ServerStepsReport::isDone)
                 .map(ServerStepsReport::key)
@@ -50,7 +50,7 @@ final class MoveHistory {
     }
 
     /** The replicas whose move failed and was not rolled back. */
-    static List<InstanceKey> withUnknownSource(PlanReport report) {
+    static List<InstanceKey> replicasWithUnknownSource(PlanReport report) {
         return report.failures().stream()
                 .filter(replica -> !replica.isRolledBack())
                 .map(ServerStepsReport::key)
@@ -59,7 +59,7 @@ final class MoveHistory {
 
     /** The replica that replaced the failed server, or else the source that gained the most replicas. */
     Optional<InstanceKey> successor() {
-        Map<InstanceKey, Long> counts = sources.values().stream()
+        Map<InstanceKey, Long> counts = newSourceByReplica.values().stream()
                 .collect(Collectors.groupingBy(key -> key, TreeMap::new, Collectors.counting()));
         return replacements.stream()
                 .filter(counts::containsKey)

@@ -40,79 +40,83 @@ import java.util.concurrent.CompletionStage;
  */
 public final class Relocation implements Procedure {
 
-    private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecoveryContext context;
     private final Tasks tasks;
     private final RelocationPlanner planner;
-    private final RelocationState diagnosed;
+    private final RelocationState diagnosedState;
     private final IntentWriter intent;
     private final ReplicaMoves moves;
     private final Progress progress = new Progress();
     private final MoveHistory history = new MoveHistory();
-    private final Map<InstanceKey, ReplicaPosition> blocked = new TreeMap<>();
+    private final Map<InstanceKey, ReplicaPosition> blockedReplicas = new TreeMap<>();
 
     /** The replicas to retry in the background, each with the reason. */
-    private final Map<InstanceKey, String> pending = new TreeMap<>();
+    private final Map<InstanceKey, String> pendingRetries = new TreeMap<>();
 
     public Relocation(RecoveryContext context, RelocationPlanner planner) {
         RecoveryRequest request = context.request();
         this.context = context;
         this.tasks = context.tasks();
         this.planner = planner;
-        this.diagnosed = new RelocationState(
+        this.diagnosedState = new RelocationState(
                 request.topology(),
                 request.failure().key(),
                 Set.of(),
-                context.policy().otherFailures().moves(),
+                context.policy().otherFailures().operationPolicy(),
                 context.policy().lostServers(),
                 context.policy().constraints().lastResort(),
-                context.begun());
+                context.startedAt());
         this.intent = new IntentWriter(context);
-        this.moves = new ReplicaMoves(context, ReplicaMoves.Limit.UNTIL_STOPPED);
+        this.moves = new ReplicaMoves(context, ReplicaMoves.GraceScope.UNTIL_STOPPED);
     }
 
     @Override
     public Optional<RecoveryRecord.Result> refusal() {
-        if (planner.next(diagnosed, List.of()).isPresent()) {
+        if (planner.next(diagnosedState, List.of()).isPresent()) {
             return Optional.empty();
         }
-        recordUnmoved(diagnosed);
-        return Optional.of(failed("no replica of " + diagnosed.failed() + " can be moved"));
+        recordUnmoved(diagnosedState);
+        return Optional.of(failed("no replica of " + diagnosedState.failed() + " can be moved"));
     }
 
     @Override
     public RecoveryRecord.Result failed(String reason) {
-        progress.error(reason);
+        progress.addError(reason);
         context.record(reason);
-        return progress.failed();
+        return progress.failureResult();
     }
 
     @Override
-    public Finished run() {
-        Optional<List<InstanceKey>> inherited = context.request().inherited().map(RecoveryIntent::cutOff);
+    public ProcedureResult run() {
+        Optional<List<InstanceKey>> inheritedReplicas =
+                context.request().inheritedIntent().map(RecoveryIntent::stoppedReplicas);
         // Propose the intent now, so that its commit overlaps the probes.
-        intent.stop(inherited.orElseGet(
-                () -> diagnosed.withRestartable(diagnosed, List.of()).running()));
+        intent.proposeStop(inheritedReplicas.orElseGet(() -> diagnosedState
+                .withRestartableReplicas(diagnosedState, List.of())
+                .runningReplicas()));
 
         CompletionStage<Boolean> isBack =
-                tasks.fork(() -> !wasReachable() && context.failedServer().isReachable());
-        RelocationState seen = probe();
+                tasks.fork(() -> !wasReachable() && context.failedServerPing().isReachable());
+        RelocationState probedState = probe();
         Optional<String> evidence = tasks.await(isBack)
-                ? Optional.of(diagnosed.failed() + " is reachable again")
-                : seen.reconnectedSince(diagnosed)
-                        .map(replica -> replica + " is connected to " + diagnosed.failed() + " again");
+                ? Optional.of(diagnosedState.failed() + " is reachable again")
+                : probedState
+                        .replicaReconnectedSince(diagnosedState)
+                        .map(replica -> replica + " is connected to " + diagnosedState.failed() + " again");
         if (evidence.isPresent()) {
             return unsuccessful(
                     "the server came back before anything was done: " + evidence.get() + "; nothing was changed");
         }
-        RelocationState state = seen.withRestartable(diagnosed, inherited.orElse(List.of()));
-        findBlocked(seen);
+        RelocationState state =
+                probedState.withRestartableReplicas(diagnosedState, inheritedReplicas.orElse(List.of()));
+        findBlocked(probedState);
         Optional<String> objection = tasks.await(intent.committed());
         if (objection.isPresent()) {
             return interrupted(objection.get());
         }
-        finishInheritedMoves(state, inherited.orElse(List.of()));
+        finishInheritedMoves(state, inheritedReplicas.orElse(List.of()));
 
         for (Optional<Round> round = nextRound(state); round.isPresent(); round = nextRound(state)) {
             PlanReport report = move(round.get());
@@ -133,55 +137,56 @@ public final class Relocation implements Procedure {
      * reply then does not mean that the failure is over.
      */
     private boolean wasReachable() {
-        return diagnosed
+        return diagnosedState
                 .topology()
-                .member(diagnosed.failed())
+                .member(diagnosedState.failed())
                 .map(Member::isLastCheckValid)
                 .orElse(false);
     }
 
     private RelocationState probe() {
-        Topology topology = context.refresh(diagnosed.topology(), planner.serversToProbe(diagnosed), PROBE_LIMIT);
-        return diagnosed.withTopology(topology, tasks.instant());
+        Topology topology =
+                context.refresh(diagnosedState.topology(), planner.serversToProbe(diagnosedState), PROBE_TIMEOUT);
+        return diagnosedState.withTopology(topology, tasks.instant());
     }
 
-    private void findBlocked(RelocationState seen) {
-        List<ReplicaPosition> positions = seen.pending().stream()
-                .flatMap(key -> seen.topology().member(key).flatMap(Member::instance).stream())
+    private void findBlocked(RelocationState probedState) {
+        List<ReplicaPosition> positions = probedState.pendingReplicas().stream()
+                .flatMap(key -> probedState.topology().member(key).flatMap(Member::instance).stream())
                 .map(ReplicaPosition::of)
                 .toList();
-        Map<InstanceKey, Blockage> found = Blockages.findAndRecord(positions, context);
+        Map<InstanceKey, Blockage> blockages = Blockages.findAndRecord(positions, context);
         for (ReplicaPosition position : positions) {
-            Blockage cause = found.get(position.key());
+            Blockage cause = blockages.get(position.key());
             if (cause != null) {
-                blocked.put(position.key(), position.blockedBy(cause));
+                blockedReplicas.put(position.key(), position.withBlockage(cause));
             }
         }
     }
 
     /** Counts the replicas that an interrupted recovery has moved, and starts those that it left stopped. */
     private void finishInheritedMoves(RelocationState state, List<InstanceKey> replicas) {
-        InheritedMoves inherited = new InheritedMoves(state.topology(), state.failed());
-        inherited.replicating(replicas).forEach(key -> history.addInherited(key, state.topology()));
+        InheritedMoves inheritedMoves = new InheritedMoves(state.topology(), state.failed());
+        inheritedMoves.alreadyReplicating(replicas).forEach(key -> history.addInherited(key, state.topology()));
         PlanReport report =
-                context.run(inherited.restartPlan(replicas, state.policy().replicaTimeout()));
+                context.run(inheritedMoves.restartPlan(replicas, state.policy().replicaTimeout()));
         progress.add(report);
-        MoveHistory.moved(report).forEach(key -> history.addInherited(key, state.topology()));
+        MoveHistory.movedReplicas(report).forEach(key -> history.addInherited(key, state.topology()));
     }
 
     private Optional<Round> nextRound(RelocationState state) {
-        return planner.next(state.withGivenUp(blocked.keySet()), history.rounds())
+        return planner.next(state.withSkippedReplicas(blockedReplicas.keySet()), history.rounds())
                 .or(() -> planner.next(state, history.rounds()));
     }
 
     private PlanReport move(Round round) {
         context.record(round.describe());
-        ReplicaMoves.Moved moved = moves.run(round.plan(), blocked);
-        pending.putAll(moved.deferred());
-        moved.deferred().forEach((key, reason) -> progress.error(key + " is not moved yet: " + reason));
-        progress.add(moved.report());
-        history.add(round, moved.report());
-        return moved.report();
+        ReplicaMoves.MoveOutcome moveOutcome = moves.run(round.plan(), blockedReplicas);
+        pendingRetries.putAll(moveOutcome.deferred());
+        moveOutcome.deferred().forEach((key, reason) -> progress.addError(key + " is not moved yet: " + reason));
+        progress.add(moveOutcome.report());
+        history.add(round, moveOutcome.report());
+        return moveOutcome.report();
     }
 
     /**
@@ -189,62 +194,65 @@ public final class Relocation implements Procedure {
      * moved, will be retried in the background, or have an unknown source.
      */
     private RelocationState afterRound(Round round, PlanReport report, RelocationState state) {
-        for (ServerStepsReport failed : report.failures()) {
-            context.record("not moved: " + failed.describeState());
-            progress.error(failed.describeState());
-            if (ReplicaMoves.isStuck(failed) && !failed.isRolledBack()) {
-                pending.put(failed.key(), failed.describeState());
+        for (ServerStepsReport failedSteps : report.failures()) {
+            context.record("not moved: " + failedSteps.describeState());
+            progress.addError(failedSteps.describeState());
+            if (ReplicaMoves.isStuck(failedSteps) && !failedSteps.isRolledBack()) {
+                pendingRetries.put(failedSteps.key(), failedSteps.describeState());
             }
         }
-        return state.moved(MoveHistory.moved(report), round.target())
-                .withGivenUp(MoveHistory.withUnknownSource(report))
-                .withGivenUp(pending.keySet());
+        return state.withMovedReplicas(MoveHistory.movedReplicas(report), round.target())
+                .withSkippedReplicas(MoveHistory.replicasWithUnknownSource(report))
+                .withSkippedReplicas(pendingRetries.keySet());
     }
 
     private void retryLater(RelocationState state) {
-        Map<InstanceKey, String> retries = new TreeMap<>(pending);
+        Map<InstanceKey, String> retries = new TreeMap<>(pendingRetries);
         if (history.successor().isPresent()) {
             state.topology().replicasOf(state.failed()).stream()
-                    .filter(replica -> state.unreachable().contains(replica.key()) && ReplicaMoves.isHung(replica))
+                    .filter(replica ->
+                            state.unreachableReplicas().contains(replica.key()) && ReplicaMoves.isHung(replica))
                     .forEach(replica -> retries.put(replica.key(), "it is unreachable"));
         }
         tasks.await(moves.retryLater(retries));
     }
 
-    private Finished result(RelocationState state) {
+    private ProcedureResult result(RelocationState state) {
         recordUnmoved(state);
         Optional<InstanceKey> successor = history.successor();
         if (successor.isEmpty()) {
-            return unsuccessful("no replica of " + diagnosed.failed() + " was moved");
+            return unsuccessful("no replica of " + diagnosedState.failed() + " was moved");
         }
-        int all = diagnosed.pending().size() + diagnosed.unreachable().size();
-        context.recordSinceBegun((all == 1 ? "the replica of " : history.count() + " of " + all + " replicas of ")
-                + diagnosed.failed() + (history.count() == 1 ? " has" : " have") + " a new source");
+        int replicaCount = diagnosedState.pendingReplicas().size()
+                + diagnosedState.unreachableReplicas().size();
+        context.recordWithElapsedTime(
+                (replicaCount == 1 ? "the replica of " : history.movedCount() + " of " + replicaCount + " replicas of ")
+                        + diagnosedState.failed() + (history.movedCount() == 1 ? " has" : " have") + " a new source");
         BinlogCoordinates binlogEnd = tasks.await(context.readBinlogEnd(successor.get()));
-        String alias = HookContexts.aliasOf(diagnosed.topology().member(successor.get()));
-        return new Finished(
-                progress.succeeded(successor.get(), alias, "NotMasterRecovery", binlogEnd), Optional.empty());
+        String alias = HookContexts.aliasOf(diagnosedState.topology().member(successor.get()));
+        return new ProcedureResult(
+                progress.successResult(successor.get(), alias, "NotMasterRecovery", binlogEnd), Optional.empty());
     }
 
     private void recordUnmoved(RelocationState state) {
-        planner.reasons(state, history.rounds()).forEach((key, planned) -> {
-            String reason = planned.isEmpty() ? "every attempt failed" : planned;
+        planner.reasonsNotMoved(state, history.rounds()).forEach((key, plannerReason) -> {
+            String reason = plannerReason.isEmpty() ? "every attempt failed" : plannerReason;
             progress.addLostReplica(key, reason);
             context.record("source unchanged: " + key + ": " + reason);
-            if (!state.unreachable().contains(key)) {
-                progress.error(key + " was not moved: " + reason);
+            if (!state.unreachableReplicas().contains(key)) {
+                progress.addError(key + " was not moved: " + reason);
             }
         });
-        state.givenUp().stream()
-                .filter(key -> !pending.containsKey(key))
+        state.skippedReplicas().stream()
+                .filter(key -> !pendingRetries.containsKey(key))
                 .forEach(key -> progress.addLostReplica(key, "its move was interrupted"));
     }
 
-    private Finished unsuccessful(String reason) {
-        return new Finished(failed(reason), Optional.empty());
+    private ProcedureResult unsuccessful(String reason) {
+        return new ProcedureResult(failed(reason), Optional.empty());
     }
 
-    private Finished interrupted(String reason) {
-        return new Finished(failed("interrupted: " + reason), Optional.of(reason));
+    private ProcedureResult interrupted(String reason) {
+        return new ProcedureResult(failed("interrupted: " + reason), Optional.of(reason));
     }
 }

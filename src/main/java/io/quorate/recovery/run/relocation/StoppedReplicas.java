@@ -18,18 +18,18 @@ final class StoppedReplicas {
 
     /** Starts the replicas that the round would have started, whichever source they have by now. */
     static Plan restartPlan(PlanReport report) {
-        List<ServerSteps> starts = report.servers().stream()
-                .flatMap(replica -> start(replica).stream())
-                .map(start -> ServerSteps.of(start.key(), FailurePolicy.REPORT_ONLY, start))
+        List<ServerSteps> startSteps = report.servers().stream()
+                .flatMap(replica -> startStep(replica).stream())
+                .map(startStep -> ServerSteps.of(startStep.key(), FailurePolicy.REPORT_ONLY, startStep))
                 .toList();
-        return starts.isEmpty()
+        return startSteps.isEmpty()
                 ? Plan.EMPTY
-                : Plan.of(new Stage("Start replicas that were stopped to be moved", starts));
+                : Plan.of(new Stage("Start replicas that were stopped to be moved", startSteps));
     }
 
-    private static Optional<Step> start(ServerStepsReport replica) {
+    private static Optional<Step> startStep(ServerStepsReport replica) {
         boolean isStopped =
-                replica.hasDone(Step.StopReplication.class) && !replica.hasDone(Step.StartReplication.class);
+                replica.hasCompleted(Step.StopReplication.class) && !replica.hasCompleted(Step.StartReplication.class);
         return isStopped
                 ? Stream.concat(replica.serverSteps().steps().stream(), replica.serverSteps().rollback().stream())
                         .filter(Step.StartReplication.class::isInstance)

@@ -34,40 +34,41 @@ final class CatchUpTrial {
     Optional<String> run() throws ServerException {
         Deadline deadline =
                 context.tasks().deadline(policy.operations().thresholds().maintenanceLag());
-        Duration took;
+        Duration catchUpTime;
         do {
-            if (deadline.isOver()) {
+            if (deadline.isExpired()) {
                 return Optional.of(plan.target() + " cannot keep up: for "
                         + deadline.limit().toSeconds() + " s it has failed to catch up with " + plan.primary()
                         + " within " + policy.window().toMillis() + " ms");
             }
-            took = measure(deadline.left());
-        } while (took.compareTo(policy.window().dividedBy(2)) > 0);
-        context.record(plan.target() + " caught up with " + plan.primary() + " within " + took.toMillis() + " ms");
+            catchUpTime = measureCatchUpTime(deadline.remaining());
+        } while (catchUpTime.compareTo(policy.window().dividedBy(2)) > 0);
+        context.record(
+                plan.target() + " caught up with " + plan.primary() + " within " + catchUpTime.toMillis() + " ms");
         return Optional.empty();
     }
 
     /** How long the target takes to reach the primary's current position; the allowed write outage if it times out. */
-    private Duration measure(Duration limit) throws ServerException {
+    private Duration measureCatchUpTime(Duration limit) throws ServerException {
         ServerGateway primary = context.connections().to(plan.primary());
         ServerGateway target = context.connections().to(plan.target());
-        Deadline round = context.tasks().deadline(limit);
+        Deadline deadline = context.tasks().deadline(limit);
         Optional<GtidSet> executed = primary.readStatus().executed();
         if (plan.isByGtid() && executed.isPresent()) {
-            return target.awaitExecuted(executed.get(), limit) ? round.elapsed() : policy.window();
+            return target.awaitExecuted(executed.get(), limit) ? deadline.elapsed() : policy.window();
         }
-        Optional<BinlogCoordinates> end = primary.readBinlogEnd();
-        while (end.isPresent() && !round.isOver() && !hasReached(target, end.get())) {
+        Optional<BinlogCoordinates> binlogEnd = primary.readBinlogEnd();
+        while (binlogEnd.isPresent() && !deadline.isExpired() && !hasReached(target, binlogEnd.get())) {
             context.tasks().sleep(POLL_INTERVAL);
         }
-        return round.isOver() ? policy.window() : round.elapsed();
+        return deadline.isExpired() ? policy.window() : deadline.elapsed();
     }
 
-    private boolean hasReached(ServerGateway target, BinlogCoordinates end) throws ServerException {
+    private boolean hasReached(ServerGateway target, BinlogCoordinates binlogEnd) throws ServerException {
         return target.readStatus()
                 .channel(plan.pair().targetChannel().name())
                 .map(ReplicationChannel::executedCoordinates)
-                .filter(at -> at.compareTo(end) >= 0)
+                .filter(coordinates -> coordinates.compareTo(binlogEnd) >= 0)
                 .isPresent();
     }
 }

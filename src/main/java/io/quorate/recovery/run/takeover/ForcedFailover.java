@@ -31,8 +31,8 @@ import java.util.Optional;
  */
 final class ForcedFailover {
 
-    private static final String RECOVER = "recover";
-    private static final String TAKEOVER = "force-master-takeover";
+    private static final String RECOVER_COMMAND = "recover";
+    private static final String TAKEOVER_COMMAND = "force-master-takeover";
 
     private final TakeoverCommand.Forced command;
     private final Topology topology;
@@ -51,7 +51,7 @@ final class ForcedFailover {
 
     private Optional<Refusal> refuseIfReadOnly(Member member) {
         boolean isReadOnly = member.instance().map(Instance::isReadOnly).orElse(false);
-        return command.command().equals(TAKEOVER) && isReadOnly
+        return command.command().equals(TAKEOVER_COMMAND) && isReadOnly
                 ? Optional.of(new Refusal(
                                 RefusalCode.WRONG_STATE,
                                 "Cannot deduce cluster master: " + member.key() + " is read-only",
@@ -62,14 +62,14 @@ final class ForcedFailover {
 
     private Optional<Refusal> refuseIfTargetIsIndirect(Member member) {
         return command.designated()
-                .filter(wanted -> topology.replicasOf(member.key()).stream()
-                        .noneMatch(m -> m.key().equals(wanted)))
-                .map(wanted -> new Refusal(
+                .filter(target -> topology.replicasOf(member.key()).stream()
+                        .noneMatch(replica -> replica.key().equals(target)))
+                .map(target -> new Refusal(
                                 RefusalCode.BAD_ARGUMENT,
-                                "Invalid designated instance: " + wanted + " must be directly replicating from "
+                                "Invalid designated instance: " + target + " must be directly replicating from "
                                         + member.key(),
                                 "name one of its replicas")
-                        .because(Cause.FORCED_TARGET_NOT_DIRECT.of(member.key())));
+                        .because(Cause.FORCED_TARGET_NOT_DIRECT_REPLICA.of(member.key())));
     }
 
     /** Why the failover is refused. The other methods may be called only if this is empty. */
@@ -89,14 +89,14 @@ final class ForcedFailover {
                 .fold(
                         plan -> new RecoveryOutcome.Previewed(preview(plan, failure)),
                         refusal -> new RecoveryOutcome.Refused(refusal.reasons().stream()
-                                .map(reason -> Refusal.of(RefusalCode.NOBODY, reason))
+                                .map(reason -> Refusal.of(RefusalCode.NO_SUITABLE_SERVER, reason))
                                 .toList()));
     }
 
     private Preview preview(RecoveryPlan plan, PrimaryFailure failure) {
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(policy);
-        Plan first = command.command().equals(RECOVER) ? Plan.EMPTY : planner.setReadOnly(failure);
-        RecoveryPreview recoveryPreview = RecoveryPreview.of(failure, plan, planner, first);
+        Plan preparation = command.command().equals(RECOVER_COMMAND) ? Plan.EMPTY : planner.setReadOnly(failure);
+        RecoveryPreview recoveryPreview = RecoveryPreview.of(failure, plan, planner, preparation);
         List<String> verdicts =
                 plan.verdicts().stream().map(CandidateVerdict::describe).toList();
         return PlanPreview.of(

@@ -105,28 +105,29 @@ final class PlannedTakeover implements Procedure {
     }
 
     @Override
-    public Finished run() {
+    public ProcedureResult run() {
         plan.notes().forEach(context::record);
-        Finished outcome;
+        ProcedureResult outcome;
         try {
             outcome = takeOver();
         } catch (RuntimeException e) {
-            // The primary may be read-only by now, so plan the remaining steps from the servers' state, as after a crash.
+            // The primary may be read-only by now, so plan the remaining steps from the servers' state, as after a
+            // crash.
             String reason = "internal error: " + e;
-            outcome = new Finished(failed(reason), Optional.of(reason));
+            outcome = new ProcedureResult(failed(reason), Optional.of(reason));
         }
-        return ResumedTakeover.finishIfLeaseReturns(
-                context, outcome, own -> new ResumedTakeover(context, own, policy, preflight));
+        return ResumedTakeover.resumeIfStillLeader(
+                context, outcome, ownRecord -> new ResumedTakeover(context, ownRecord, policy, preflight));
     }
 
     @Override
     public RecoveryRecord.Result failed(String reason) {
-        progress.error(reason);
+        progress.addError(reason);
         context.record(reason);
-        return progress.failed();
+        return progress.failureResult();
     }
 
-    private Finished takeOver() {
+    private ProcedureResult takeOver() {
         Cutover cutover;
         try {
             storeIntent();
@@ -208,24 +209,24 @@ final class PlannedTakeover implements Procedure {
         // If the step was interrupted, the statement was never sent, so there are no writes to restore.
         abortIfInterrupted(report.interruption());
         abortIfFailed(report);
-        return Optional.ofNullable(report.readings().get(plan.primary())).flatMap(ReplicationStatus::executed);
+        return Optional.ofNullable(report.statuses().get(plan.primary())).flatMap(ReplicationStatus::executed);
     }
 
     /** Waits until the target has applied all the primary's transactions, and verifies that it has. */
     private Cutover catchUp(Optional<GtidSet> executed, Deadline outage) throws Aborted {
         try {
             if (plan.isByGtid() && executed.isPresent()) {
-                abortIfFailed(run(plan.catchUp(executed.get(), outage.left())));
+                abortIfFailed(run(plan.catchUp(executed.get(), outage.remaining())));
             } else {
-                BinlogCoordinates end = binlogEnd(plan.primary())
+                BinlogCoordinates primaryBinlogEnd = binlogEnd(plan.primary())
                         .orElseThrow(() -> new Aborted("the binlog coordinates of " + plan.primary() + " are unknown"));
-                abortIfFailed(run(plan.catchUp(end, outage.left())));
+                abortIfFailed(run(plan.catchUp(primaryBinlogEnd, outage.remaining())));
             }
             if (executed.isPresent()) {
-                Optional<String> gap =
+                Optional<String> missingTransactions =
                         new TargetChecks(context, plan).missingTransactions(executed.get(), QUERY_TIMEOUT);
-                if (gap.isPresent()) {
-                    throw new Aborted(gap.get());
+                if (missingTransactions.isPresent()) {
+                    throw new Aborted(missingTransactions.get());
                 }
             }
             if (new TargetChecks(context, plan).hasPrimaryBecomeWritable(outage)) {
@@ -243,22 +244,23 @@ final class PlannedTakeover implements Procedure {
     }
 
     private void makeTargetWritable(Deadline outage) throws Aborted {
-        if (outage.isOver()) {
+        if (outage.isExpired()) {
             throw new Aborted(plan.target() + " applied all transactions, but exceeded the write outage limit of "
                     + outage.limit().toMillis() + " ms");
         }
-        StepGuard inTime = () ->
-                outage.isOver() ? Optional.of("the time limit for stopping writes has expired") : Optional.empty();
+        StepGuard deadlineGuard = () ->
+                outage.isExpired() ? Optional.of("the time limit for stopping writes has expired") : Optional.empty();
         PlanReport report =
-                context.run(plan.makeTargetWritable(), context.lease().and(inTime));
+                context.run(plan.makeTargetWritable(), context.lease().and(deadlineGuard));
         progress.addWithFinalSteps(report);
-        Optional<ServerStepsReport> failed = report.abortedAt().filter(PlannedTakeover::mayHaveChangedReadOnly);
-        if (failed.isPresent()) {
+        Optional<ServerStepsReport> failedSteps =
+                report.abortingFailure().filter(PlannedTakeover::mayHaveChangedReadOnly);
+        if (failedSteps.isPresent()) {
             boolean isWritable = new TargetChecks(context, plan)
                     .isWritable()
                     .orElseThrow(() -> new Aborted(
                             Aborted.Kind.TARGET_MAY_BE_WRITABLE,
-                            failed.get().describeState() + "; cannot determine whether " + plan.target()
+                            failedSteps.get().describeState() + "; cannot determine whether " + plan.target()
                                     + " is writable, so " + plan.primary()
                                     + " stays read-only: check both, and run set-writeable on one of them"));
             if (isWritable) {
@@ -270,13 +272,14 @@ final class PlannedTakeover implements Procedure {
 
     private static boolean mayHaveChangedReadOnly(ServerStepsReport steps) {
         return steps.failure()
-                .filter(f -> f.step() instanceof Step.SetReadOnly && f.outcome().isEffectUnknown())
+                .filter(failure -> failure.step() instanceof Step.SetReadOnly
+                        && failure.outcome().isEffectUnknown())
                 .isPresent();
     }
 
     // After the point of no return: the target is the primary.
 
-    private Finished finish(Cutover cutover) {
+    private ProcedureResult finish(Cutover cutover) {
         context.propose(new PromotionChanges(context.request(), context.policy())
                 .ofRoleSwap(plan.target(), context.services()));
         CompletionStage<BinlogCoordinates> coordinates = context.readBinlogEnd(plan.target());
@@ -285,10 +288,12 @@ final class PlannedTakeover implements Procedure {
         tasks.inParallel(
                         List.of(plan.attachOldPrimary(cutover.targetBinlogEnd()), plan.movesAfterSwitch()),
                         context::run)
-                .forEach(this::report);
+                .forEach(this::addToProgress);
         runAndReport(plan.events().enablePlan());
-        return new Finished(
-                progress.promoted(plan.target(), targetAlias(), plan.method(), tasks.await(coordinates)), interruption);
+        return new ProcedureResult(
+                progress.takeoverResult(
+                        plan.target(), targetAlias(), plan.recoveryMethodName(), tasks.await(coordinates)),
+                interruption);
     }
 
     /**
@@ -296,31 +301,33 @@ final class PlannedTakeover implements Procedure {
      * because the target still replicates from the old primary.
      */
     private void applyLateTransactions(Cutover cutover) {
-        Optional<GtidSet> now;
+        Optional<GtidSet> currentGtids;
         try {
-            now = TimedQuery.run(context, plan.primary(), LATE_TRANSACTIONS_TIMEOUT, ServerGateway::readStatus)
+            currentGtids = TimedQuery.run(context, plan.primary(), LATE_TRANSACTIONS_TIMEOUT, ServerGateway::readStatus)
                     .executed();
         } catch (ServerException | TimeoutException e) {
             // An old primary that fails now must not keep the takeover from finishing.
             return;
         }
         if (plan.isByGtid()
-                && now.isPresent()
-                && cutover.executed().filter(then -> then.contains(now.get())).isEmpty()) {
-            runAndReport(plan.catchUp(now.get(), LATE_TRANSACTIONS_TIMEOUT));
+                && currentGtids.isPresent()
+                && cutover.executed()
+                        .filter(cutoverGtids -> cutoverGtids.contains(currentGtids.get()))
+                        .isEmpty()) {
+            runAndReport(plan.catchUp(currentGtids.get(), LATE_TRANSACTIONS_TIMEOUT));
         }
     }
 
     // The undo path.
 
     /** Reverts what was done so far, in reverse order. */
-    private Finished undo(Aborted aborted) {
+    private ProcedureResult undo(Aborted aborted) {
         String reason = aborted.reason;
         if (aborted.kind == Aborted.Kind.INTERRUPTED) {
             return interrupted(reason);
         }
         if (aborted.kind == Aborted.Kind.TARGET_MAY_BE_WRITABLE) {
-            return new Finished(failed(reason), Optional.empty());
+            return new ProcedureResult(failed(reason), Optional.empty());
         }
         if (writeOutage != null) {
             reason = new WriteRestore(context, plan, progress, writeOutage)
@@ -333,10 +340,10 @@ final class PlannedTakeover implements Procedure {
         if (hasDisabledEvents) {
             runAndReport(plan.events().restorePlan());
         }
-        progress.error(reason);
+        progress.addError(reason);
         context.record(reason);
         moveReplicasBack();
-        return new Finished(progress.failed(), interruption);
+        return new ProcedureResult(progress.failureResult(), interruption);
     }
 
     /** Moves back the replicas that this takeover has moved below the target. */
@@ -344,26 +351,27 @@ final class PlannedTakeover implements Procedure {
         if (plan.movedBeforeSwitch().isEmpty()) {
             return;
         }
-        Topology fresh = preflight.probe(context.request().topology());
-        PlanContext planContext = new PlanContext(fresh, policy.operations(), tasks.instant());
+        Topology currentTopology = preflight.probe(context.request().topology());
+        PlanContext planContext = new PlanContext(currentTopology, policy.operations(), tasks.instant());
         List<Plan> moves = plan.movedBeforeSwitch().stream()
-                .filter(replica -> fresh.sourceOf(replica).map(Member::key).equals(Optional.of(plan.target())))
+                .filter(replica ->
+                        currentTopology.sourceOf(replica).map(Member::key).equals(Optional.of(plan.target())))
                 .flatMap(replica -> planMoveBack(replica, planContext).stream())
                 .toList();
-        tasks.inParallel(moves, context::run).forEach(this::report);
+        tasks.inParallel(moves, context::run).forEach(this::addToProgress);
     }
 
     private Optional<Plan> planMoveBack(InstanceKey replica, PlanContext planContext) {
         return new Relocate(replica, plan.primary())
                 .plan(planContext)
                 .fold(ready -> Optional.of(ready.plan()), refusal -> {
-                    progress.error(replica + " cannot be moved back below the primary: " + refusal.message());
+                    progress.addError(replica + " cannot be moved back below the primary: " + refusal.message());
                     return Optional.empty();
                 });
     }
 
-    private Finished interrupted(String reason) {
-        return new Finished(failed("interrupted: " + reason), Optional.of(reason));
+    private ProcedureResult interrupted(String reason) {
+        return new ProcedureResult(failed("interrupted: " + reason), Optional.of(reason));
     }
 
     // Running steps.
@@ -378,13 +386,13 @@ final class PlannedTakeover implements Procedure {
     /** Runs the steps and adds their failures to the takeover's errors. */
     private PlanReport runAndReport(Plan steps) {
         PlanReport report = context.run(steps);
-        report(report);
+        addToProgress(report);
         return report;
     }
 
-    private void report(PlanReport report) {
+    private void addToProgress(PlanReport report) {
         progress.addWithFinalSteps(report);
-        failures(report).forEach(progress::error);
+        failures(report).forEach(progress::addError);
         if (report.interruption().isPresent()) {
             interruption = report.interruption();
         }
@@ -405,15 +413,15 @@ final class PlannedTakeover implements Procedure {
      * must be restored even without the lease.
      */
     private void abortIfFailed(PlanReport report) throws Aborted {
-        Optional<ServerStepsReport> failed = report.abortedAt();
-        if (failed.isPresent()) {
+        Optional<ServerStepsReport> failedSteps = report.abortingFailure();
+        if (failedSteps.isPresent()) {
             boolean isPending = report.servers().stream()
                     .filter(steps -> steps.key().equals(plan.primary()))
                     .flatMap(steps -> steps.failure().stream())
                     .anyMatch(step -> step.outcome().isEffectUnknown());
             throw new Aborted(
                     isPending ? Aborted.Kind.PRIMARY_STATEMENT_PENDING : Aborted.Kind.FAILED,
-                    failed.get().describeState());
+                    failedSteps.get().describeState());
         }
     }
 

@@ -40,15 +40,18 @@ public final class ResumedTakeover implements Procedure {
     private static final Duration LEASE_RECHECK_DELAY = Duration.ofSeconds(3);
 
     private final RecoveryContext context;
-    private final RecoveryRecord interrupted;
+    private final RecoveryRecord interruptedRecord;
     private final TakeoverPolicy policy;
     private final TakeoverPreflight preflight;
     private final Progress progress = new Progress();
 
     ResumedTakeover(
-            RecoveryContext context, RecoveryRecord interrupted, TakeoverPolicy policy, TakeoverPreflight preflight) {
+            RecoveryContext context,
+            RecoveryRecord interruptedRecord,
+            TakeoverPolicy policy,
+            TakeoverPreflight preflight) {
         this.context = context;
-        this.interrupted = interrupted;
+        this.interruptedRecord = interruptedRecord;
         this.policy = policy;
         this.preflight = preflight;
     }
@@ -60,12 +63,12 @@ public final class ResumedTakeover implements Procedure {
      */
     public static Function<RecoveryContext, Procedure> factory(Supplier<TakeoverPolicy> policy) {
         return context -> {
-            TakeoverPolicy forCluster = policy.get().with(context.policy());
+            TakeoverPolicy clusterPolicy = policy.get().withRecoveryPolicy(context.policy());
             return new ResumedTakeover(
                     context,
                     context.request().predecessor().orElseThrow(),
-                    forCluster,
-                    new TakeoverPreflight(context.services(), forCluster, context.connections()));
+                    clusterPolicy,
+                    new TakeoverPreflight(context.services(), clusterPolicy, context.connections()));
         };
     }
 
@@ -76,57 +79,59 @@ public final class ResumedTakeover implements Procedure {
     }
 
     @Override
-    public Finished run() {
-        return finishIfLeaseReturns(
-                context, attempt(), own -> new ResumedTakeover(context, interrupted, policy, preflight));
+    public ProcedureResult run() {
+        return resumeIfStillLeader(
+                context, attempt(), ownRecord -> new ResumedTakeover(context, interruptedRecord, policy, preflight));
     }
 
     @Override
     public RecoveryRecord.Result failed(String reason) {
-        progress.error(reason);
+        progress.addError(reason);
         context.record(reason);
-        return progress.failed();
+        return progress.failureResult();
     }
 
     /**
      * Finishes an interrupted takeover under the same UID if this node turns out to be still the leader in the same epoch.
      * Otherwise returns the outcome unchanged, and the takeover stays open in the Raft log for the next leader.
      *
-     * @param remainder creates the procedure for the remaining steps from the takeover's own record
+     * @param resumptionFactory creates the procedure for the remaining steps from the takeover's own record
      */
-    static Finished finishIfLeaseReturns(
-            RecoveryContext context, Finished first, Function<RecoveryRecord, ResumedTakeover> remainder) {
-        Finished outcome = first;
+    static ProcedureResult resumeIfStillLeader(
+            RecoveryContext context,
+            ProcedureResult firstOutcome,
+            Function<RecoveryRecord, ResumedTakeover> resumptionFactory) {
+        ProcedureResult outcome = firstOutcome;
         while (outcome.interruption().isPresent()) {
             context.tasks().await(context.allCommitted());
             context.tasks().sleep(LEASE_RECHECK_DELAY);
-            Optional<RecoveryRecord> own = context.services()
+            Optional<RecoveryRecord> ownRecord = context.services()
                     .log()
                     .state()
                     .recoveries()
                     .recovery(context.request().uid())
                     .filter(RecoveryRecord::isRunning);
-            if (!mayContinue(context) || own.isEmpty()) {
+            if (!mayContinue(context) || ownRecord.isEmpty()) {
                 break;
             }
             context.record("this node is the leader again; resuming the remaining steps");
-            outcome = remainder.apply(own.get()).attempt();
+            outcome = resumptionFactory.apply(ownRecord.get()).attempt();
         }
         return outcome;
     }
 
     /** Whether this node holds its lease and is not shutting down. */
     static boolean mayContinue(RecoveryContext context) {
-        return context.lease().objection().isEmpty() && !context.mustStop();
+        return context.lease().rejectionReason().isEmpty() && !context.mustStop();
     }
 
     /**
      * Commits the takeover's intent (its target and the replicas that it moves) to the Raft log. Returns the reason if
      * that fails.
      *
-     * @param what describes the intent, for use in the error message
+     * @param intentDescription describes the intent, for use in the error message
      */
-    static Optional<String> storeIntent(RecoveryContext context, RecoveryIntent intent, String what) {
+    static Optional<String> storeIntent(RecoveryContext context, RecoveryIntent intent, String intentDescription) {
         RecordIntent change =
                 new RecordIntent(context.request().uid(), context.lease().epoch(), intent);
         return context.tasks()
@@ -135,35 +140,38 @@ public final class ResumedTakeover implements Procedure {
                         .propose(change)
                         .handle((outcome, error) -> error == null
                                 ? outcome.fold(id -> Optional.<String>empty(), Optional::of)
-                                : Optional.of("failed to store " + what + ": " + error.getMessage())));
+                                : Optional.of("failed to store " + intentDescription + ": " + error.getMessage())));
     }
 
-    private Finished attempt() {
+    private ProcedureResult attempt() {
         try {
             return resume();
         } catch (RuntimeException e) {
             // A shutdown makes waits and forks throw. The half-done takeover must then stay open for the next leader.
             String reason = "internal error: " + e;
-            return new Finished(failed(reason), context.mustStop() ? Optional.of(reason) : Optional.empty());
+            return new ProcedureResult(failed(reason), context.mustStop() ? Optional.of(reason) : Optional.empty());
         }
     }
 
-    private Finished resume() {
-        Optional<RecoveryIntent> intent = interrupted.undertaking();
+    private ProcedureResult resume() {
+        Optional<RecoveryIntent> intent = interruptedRecord.intent();
         if (intent.isEmpty()) {
-            return new Finished(failed("the takeover was interrupted before it changed anything"), Optional.empty());
+            return new ProcedureResult(
+                    failed("the takeover was interrupted before it changed anything"), Optional.empty());
         }
         // The next leader needs the intent if this node is interrupted too.
-        Optional<String> notStored = storeIntent(context, intent.get(), "the takeover's progress");
-        if (notStored.isPresent()) {
-            return new Finished(failed("interrupted: " + notStored.get()), notStored);
+        Optional<String> storeError = storeIntent(context, intent.get(), "the takeover's progress");
+        if (storeError.isPresent()) {
+            return new ProcedureResult(failed("interrupted: " + storeError.get()), storeError);
         }
-        InterruptedTakeover rest = probeUntilTargetAnswers();
-        return switch (rest.state()) {
-            case TARGET_WRITABLE -> rollForward(rest);
+        InterruptedTakeover takeover = probeUntilTargetAnswers();
+        return switch (takeover.state()) {
+            case TARGET_WRITABLE -> rollForward(takeover);
             case TARGET_READ_ONLY ->
-                rest.hasTargetBeenWritable(isRecordedAsPrimary(rest.target())) ? rollForward(rest) : rollBack(rest);
-            case TARGET_UNREACHABLE -> leaveUnchanged(rest);
+                takeover.hasTargetBeenWritable(isRecordedAsPrimary(takeover.target()))
+                        ? rollForward(takeover)
+                        : rollBack(takeover);
+            case TARGET_UNREACHABLE -> leaveUnchanged(takeover);
         };
     }
 
@@ -173,75 +181,78 @@ public final class ResumedTakeover implements Procedure {
      */
     private boolean isRecordedAsPrimary(InstanceKey target) {
         String name = target.toString();
-        return !name.equals(interrupted.failure().clusterName())
-                && context.services().log().state().clusters().named(name).isPresent();
+        return !name.equals(interruptedRecord.failure().clusterName())
+                && context.services().log().state().clusters().findByName(name).isPresent();
     }
 
     private InterruptedTakeover probeUntilTargetAnswers() {
         Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
         Topology servers = InterruptedTakeover.serversToProbe(
-                interrupted, context.request().topology());
+                interruptedRecord, context.request().topology());
         while (true) {
-            InterruptedTakeover rest = InterruptedTakeover.of(interrupted, preflight.probe(servers), policy);
-            if (rest.state() != InterruptedTakeover.State.TARGET_UNREACHABLE || deadline.isOver()) {
-                return rest;
+            InterruptedTakeover takeover = InterruptedTakeover.of(interruptedRecord, preflight.probe(servers), policy);
+            if (takeover.state() != InterruptedTakeover.State.TARGET_UNREACHABLE || deadline.isExpired()) {
+                return takeover;
             }
             context.tasks().sleep(PROBE_INTERVAL);
         }
     }
 
-    private Finished rollForward(InterruptedTakeover rest) {
-        InstanceKey target = rest.target();
-        if (rest.state() == InterruptedTakeover.State.TARGET_WRITABLE) {
+    private ProcedureResult rollForward(InterruptedTakeover takeover) {
+        InstanceKey target = takeover.target();
+        if (takeover.state() == InterruptedTakeover.State.TARGET_WRITABLE) {
             context.record(target + " is already writable; resuming the remaining steps");
         } else {
             String message =
                     target + " was promoted and stays the primary, but is read-only now: run set-writeable on it";
-            progress.error(message);
+            progress.addError(message);
             context.record(message);
         }
         context.propose(
                 new PromotionChanges(context.request(), context.policy()).ofRoleSwap(target, context.services()));
-        if (rest.leavesPrimaryDetached()) {
-            progress.error(rest.primary() + " does not replicate: without GTIDs its position in the binary log of "
-                    + target + " is unknown; attach it manually");
+        if (takeover.leavesPrimaryDetached()) {
+            progress.addError(
+                    takeover.primary() + " does not replicate: without GTIDs its position in the binary log of "
+                            + target + " is unknown; attach it manually");
         }
-        PlanReport report = runAndReport(rest.rollForward()).then(restartPausedReplicas(rest));
+        PlanReport report = runAndReport(takeover.rollForward()).then(restartPausedReplicas(takeover));
         String alias = HookContexts.aliasOf(context.request().topology().member(target));
-        return new Finished(
-                progress.promoted(target, alias, rest.method(), BinlogCoordinates.NONE), report.interruption());
-    }
-
-    private Finished rollBack(InterruptedTakeover rest) {
-        context.record(rest.target() + " is read-only: " + rest.primary() + " stays the primary");
-        PlanReport restored = WriteRestore.retry(context.tasks(), () -> context.run(rest.restoreWrites()));
-        PlanReport report = restored.then(runAndReport(rest.rollBack())).then(restartPausedReplicas(rest));
-        String primaryState = rest.wasPrimaryReadOnly()
-                ? WriteRestore.describeReadOnly(rest.primary())
-                : rest.primary() + " is writable again";
-        String state = report.failures().isEmpty() ? primaryState : "the rollback is incomplete";
-        return new Finished(
-                failed("the takeover was interrupted before " + rest.target() + " became writable; " + state),
+        return new ProcedureResult(
+                progress.takeoverResult(target, alias, takeover.recoveryMethodName(), BinlogCoordinates.NONE),
                 report.interruption());
     }
 
-    private Finished leaveUnchanged(InterruptedTakeover rest) {
-        PlanReport report = restartPausedReplicas(rest);
-        return new Finished(
-                failed("cannot determine whether " + rest.target() + " is writable, so " + rest.primary()
+    private ProcedureResult rollBack(InterruptedTakeover takeover) {
+        context.record(takeover.target() + " is read-only: " + takeover.primary() + " stays the primary");
+        PlanReport restoreReport = WriteRestore.retry(context.tasks(), () -> context.run(takeover.restoreWrites()));
+        PlanReport report =
+                restoreReport.then(runAndReport(takeover.rollBack())).then(restartPausedReplicas(takeover));
+        String primaryState = takeover.wasPrimaryReadOnly()
+                ? WriteRestore.describeReadOnly(takeover.primary())
+                : takeover.primary() + " is writable again";
+        String state = report.failures().isEmpty() ? primaryState : "the rollback is incomplete";
+        return new ProcedureResult(
+                failed("the takeover was interrupted before " + takeover.target() + " became writable; " + state),
+                report.interruption());
+    }
+
+    private ProcedureResult leaveUnchanged(InterruptedTakeover takeover) {
+        PlanReport report = restartPausedReplicas(takeover);
+        return new ProcedureResult(
+                failed("cannot determine whether " + takeover.target() + " is writable, so " + takeover.primary()
                         + " is left unchanged: check both, and run set-writeable on one of them"),
                 report.interruption());
     }
 
-    private PlanReport restartPausedReplicas(InterruptedTakeover rest) {
-        rest.replicasLeftStopped().forEach(progress::error);
-        return runAndReport(rest.restartPausedReplicas());
+    private PlanReport restartPausedReplicas(InterruptedTakeover takeover) {
+        takeover.stoppedReplicaErrors().forEach(progress::addError);
+        return runAndReport(takeover.restartPausedReplicas());
     }
 
     private PlanReport runAndReport(Plan steps) {
         PlanReport report = context.run(steps);
         progress.addWithFinalSteps(report);
-        report.failures().stream().map(ServerStepsReport::describeState).forEach(progress::error);
+        report.failures().stream().map(ServerStepsReport::describeState).forEach(progress::addError);
         return report;
     }
 }

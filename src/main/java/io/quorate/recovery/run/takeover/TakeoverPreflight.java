@@ -74,12 +74,13 @@ final class TakeoverPreflight {
     record Findings(TakeoverResult result, Topology topology) {}
 
     /** Probes all servers of the cluster. */
-    Topology probe(Topology known) {
-        return probe(known, known.members().stream().map(Member::key).toList());
+    Topology probe(Topology knownTopology) {
+        return probe(
+                knownTopology, knownTopology.members().stream().map(Member::key).toList());
     }
 
-    Topology probe(Topology known, List<InstanceKey> servers) {
-        return new TopologyProbe(connections, services.tasks(), PROBE_TIMEOUT).refresh(known, servers);
+    Topology probe(Topology knownTopology, List<InstanceKey> servers) {
+        return new TopologyProbe(connections, services.tasks(), PROBE_TIMEOUT).refresh(knownTopology, servers);
     }
 
     /**
@@ -87,25 +88,25 @@ final class TakeoverPreflight {
      *
      * @param isDryRun leaves out the {@link TrialConnection}, the only check that changes a server
      */
-    Findings plan(TakeoverRequest request, Topology known, boolean isDryRun) {
+    Findings plan(TakeoverRequest request, Topology knownTopology, boolean isDryRun) {
         TakeoverPlanner planner = new TakeoverPlanner(policy);
-        Topology fresh = probe(known);
-        Checked<TakeoverPair> chosen = planner.choose(request, fresh);
-        if (chosen.refusal().isPresent()) {
-            return refused(chosen.refusal().get(), fresh);
+        Topology currentTopology = probe(knownTopology);
+        Checked<TakeoverPair> checkedPair = planner.choose(request, currentTopology);
+        if (checkedPair.refusal().isPresent()) {
+            return refused(checkedPair.refusal().get(), currentTopology);
         }
-        TakeoverPair pair = chosen.value().orElseThrow();
-        TakeoverResult result = planner.plan(pair, request, inspect(pair, fresh));
+        TakeoverPair pair = checkedPair.value().orElseThrow();
+        TakeoverResult result = planner.plan(pair, request, inspect(pair, currentTopology));
         if (!isDryRun
                 && result instanceof TakeoverPlan plan
-                && TrialConnection.isUseful(plan)
+                && TrialConnection.isApplicable(plan)
                 && services.log().leadership().isLeader()) {
             Optional<Refusal> refusal = TrialConnection.refusal(plan.pair(), connections, services);
             if (refusal.isPresent()) {
-                return refused(refusal.get(), fresh);
+                return refused(refusal.get(), currentTopology);
             }
         }
-        return new Findings(result, fresh);
+        return new Findings(result, currentTopology);
     }
 
     /**
@@ -126,27 +127,27 @@ final class TakeoverPreflight {
         return new Findings(new TakeoverResult.Obstacles(List.of(refusal)), topology);
     }
 
-    private TakeoverProbe inspect(TakeoverPair pair, Topology fresh) {
+    private TakeoverProbe inspect(TakeoverPair pair, Topology currentTopology) {
         Tasks tasks = services.tasks();
-        CompletionStage<List<BusyClient>> pending =
+        CompletionStage<List<BusyClient>> busyClientsFuture =
                 tasks.fork(() -> busyClients(pair.primary().key()));
         Optional<Boolean> mayReplicate =
                 mayReplicate(pair.target().key(), pair.targetChannel().user());
-        List<BusyClient> clients = tasks.await(pending);
+        List<BusyClient> clients = tasks.await(busyClientsFuture);
         return new TakeoverProbe(
-                PurgedGtids.addTo(fresh, List.of(pair.target().key()), connections),
+                PurgedGtids.addTo(currentTopology, List.of(pair.target().key()), connections),
                 clients,
                 mayReplicate,
-                runningRecovery(fresh),
-                channel(pair),
+                runningRecovery(currentTopology),
+                readTargetChannel(pair),
                 tasks.instant());
     }
 
     /** The clients that could block setting the primary read-only; empty if the query fails. */
     private List<BusyClient> busyClients(InstanceKey primary) {
         try {
-            return connections.to(primary).clients().busy(LONG_TRANSACTION);
-        } catch (ServerException unknown) {
+            return connections.to(primary).clients().listBusyClients(LONG_TRANSACTION);
+        } catch (ServerException e) {
             return List.of();
         }
     }
@@ -155,14 +156,15 @@ final class TakeoverPreflight {
      * Reads the target's channel settings and account. They are copied to the old primary only after the target has
      * become writable, when a problem could no longer stop the takeover, so they are checked now.
      */
-    private TakeoverProbe.Channel channel(TakeoverPair pair) {
+    private TakeoverProbe.Channel readTargetChannel(TakeoverPair pair) {
         ChannelSettings settings = connections.to(pair.target().key()).channelSettings();
         String name = pair.targetChannel().name();
         try {
             Optional<String> problem = Optional.empty();
             if (pair.target().instance().orElseThrow().replicationCredentialsAvailable()) {
                 problem = settings.readCredentials(name)
-                        .map(account -> account.whyUnusableOn(pair.oldPrimary().version()))
+                        .map(account -> account.passwordRejectionReason(
+                                pair.oldPrimary().version()))
                         .orElse(Optional.of("no replication account was found"));
             }
             Map<ChannelOption, String> options = settings.readOptions(name);
@@ -175,9 +177,9 @@ final class TakeoverPreflight {
         }
     }
 
-    private static List<String> describe(Map<ChannelOption, String> options, Predicate<ChannelOption> isWanted) {
+    private static List<String> describe(Map<ChannelOption, String> options, Predicate<ChannelOption> filter) {
         return options.entrySet().stream()
-                .filter(option -> isWanted.test(option.getKey()))
+                .filter(option -> filter.test(option.getKey()))
                 .map(option -> option.getKey() + "=" + option.getValue())
                 .toList();
     }
@@ -187,18 +189,19 @@ final class TakeoverPreflight {
             return user.isEmpty()
                     ? Optional.empty()
                     : connections.to(target).clients().hasReplicationPrivilege(user);
-        } catch (ServerException unknown) {
+        } catch (ServerException e) {
             return Optional.empty();
         }
     }
 
-    private Optional<String> runningRecovery(Topology fresh) {
+    private Optional<String> runningRecovery(Topology currentTopology) {
         return services.log().state().recoveries().recoveries().stream()
                 .filter(RecoveryRecord::isRunning)
-                .filter(r -> r.failure().clusterName().equals(fresh.name())
-                        || fresh.member(r.failure().key()).isPresent())
+                .filter(recovery -> recovery.failure().clusterName().equals(currentTopology.name())
+                        || currentTopology.member(recovery.failure().key()).isPresent())
                 .findFirst()
-                .map(r -> "recovery " + r.id() + " of " + r.failure().key() + " is running");
+                .map(recovery -> "recovery " + recovery.id() + " of "
+                        + recovery.failure().key() + " is running");
     }
 
     /** Returns why writes must not be stopped now; empty if they may be. */
@@ -242,17 +245,18 @@ final class TakeoverPreflight {
         if (!isReplica) {
             return Optional.of(plan.target() + " does not replicate from " + plan.primary() + " any more");
         }
-        Instance planned = plan.pair().oldPrimary();
-        ReplicationStatus now = servers.to(plan.primary()).readStatus();
-        if (now.isReadOnly() != planned.isReadOnly()) {
-            return Optional.of(
-                    plan.primary() + (now.isReadOnly() ? " became read-only" : " became writable") + " meanwhile");
+        Instance primaryAtPlanning = plan.pair().oldPrimary();
+        ReplicationStatus currentStatus = servers.to(plan.primary()).readStatus();
+        if (currentStatus.isReadOnly() != primaryAtPlanning.isReadOnly()) {
+            return Optional.of(plan.primary() + (currentStatus.isReadOnly() ? " became read-only" : " became writable")
+                    + " meanwhile");
         }
-        List<InstanceKey> before =
-                planned.channels().stream().map(ReplicationChannel::source).toList();
-        return now.channels().stream()
+        List<InstanceKey> plannedSources = primaryAtPlanning.channels().stream()
                 .map(ReplicationChannel::source)
-                .filter(source -> !before.contains(source))
+                .toList();
+        return currentStatus.channels().stream()
+                .map(ReplicationChannel::source)
+                .filter(source -> !plannedSources.contains(source))
                 .findFirst()
                 .map(source -> plan.primary() + " now replicates from " + source);
     }
@@ -268,7 +272,7 @@ final class TakeoverPreflight {
     private boolean blocksReadOnly(BusyClient client) {
         return switch (client.activity()) {
             case TABLE_LOCKS -> true;
-            case WRITES -> client.since().compareTo(policy.window()) >= 0;
+            case WRITES -> client.minDuration().compareTo(policy.window()) >= 0;
             case IDLE_TRANSACTION -> false;
         };
     }

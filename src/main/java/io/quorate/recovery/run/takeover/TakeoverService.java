@@ -39,7 +39,7 @@ public final class TakeoverService {
      * How long a forced failover waits for a cancelled recovery to end. That normally takes a moment; after this time
      * the command fails, so that the operator learns of the problem.
      */
-    private static final Duration LESSER_RECOVERY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CANCELLATION_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -64,9 +64,9 @@ public final class TakeoverService {
     }
 
     public RecoveryOutcome takeOver(TakeoverCommand.Graceful command) {
-        TakeoverPolicy forCluster = policyOf(command);
+        TakeoverPolicy clusterPolicy = policyOf(command);
         try (ServerConnections connections = new ServerConnections(services.gateways())) {
-            TakeoverPreflight preflight = new TakeoverPreflight(services, forCluster, connections);
+            TakeoverPreflight preflight = new TakeoverPreflight(services, clusterPolicy, connections);
             TakeoverPreflight.Findings findings;
             try {
                 findings = preflight.plan(command.request(), command.topology(), command.isDryRun());
@@ -76,39 +76,39 @@ public final class TakeoverService {
             }
             return findings.result()
                     .fold(
-                            plan -> answerFromPreview(command, preview(plan, findings.topology()))
-                                    .orElseGet(() -> run(command, plan, findings.topology(), forCluster, preflight)),
-                            obstacles -> new Refused(obstacles.all()));
+                            plan -> outcomeFromPreview(command, preview(plan, findings.topology()))
+                                    .orElseGet(() -> run(command, plan, findings.topology(), clusterPolicy, preflight)),
+                            obstacles -> new Refused(obstacles.refusals()));
         }
     }
 
     private RecoveryOutcome run(
             TakeoverCommand command,
             TakeoverPlan plan,
-            Topology fresh,
-            TakeoverPolicy forCluster,
+            Topology currentTopology,
+            TakeoverPolicy clusterPolicy,
             TakeoverPreflight preflight) {
         String description = plan.target() + " takes over from " + plan.primary() + " as planned";
         RecoveryRequest request = RecoveryRequest.forced(
                 runner.newUid(),
                 command.summary(
                         plan.primary(),
-                        fresh,
+                        currentTopology,
                         description,
                         TakeoverEvidence.of(plan.pair().oldPrimary())),
                 RecoveryKind.TAKEOVER,
-                fresh,
+                currentTopology,
                 Optional.of(plan.target()),
                 false);
         RecoveryOutcome outcome =
-                runner.run(request, context -> new PlannedTakeover(context, plan, forCluster, preflight));
+                runner.run(request, context -> new PlannedTakeover(context, plan, clusterPolicy, preflight));
         new TreeSet<>(plan.preview().servers()).forEach(refresher::probe);
         return outcome instanceof NotAttempted notAttempted
                 ? Refused.of(new Refusal(notAttempted.code(), notAttempted.reason(), ""))
                 : outcome;
     }
 
-    private static Preview preview(TakeoverPlan plan, Topology fresh) {
+    private static Preview preview(TakeoverPlan plan, Topology currentTopology) {
         List<String> reasons = plan.pair().reasons();
         List<String> risks =
                 plan.notes().stream().filter(note -> !reasons.contains(note)).toList();
@@ -117,7 +117,7 @@ public final class TakeoverService {
                         + "); writes are unavailable for at most "
                         + plan.window().toMillis() + " ms",
                 plan.preview(),
-                fresh,
+                currentTopology,
                 plan.prediction(),
                 risks);
     }
@@ -127,26 +127,27 @@ public final class TakeoverService {
      * the primary.
      */
     public RecoveryOutcome force(TakeoverCommand.Forced command) {
-        RecoveryPolicy rules = services.policies().of(command.topology().name()).recovery();
-        ForcedFailover failover = new ForcedFailover(command, command.topology(), rules);
-        Optional<RecoveryOutcome> answer = answerWithoutRunning(command, failover);
-        if (answer.isPresent()) {
-            return answer.get();
+        RecoveryPolicy recoveryPolicy =
+                services.policies().of(command.topology().name()).recovery();
+        ForcedFailover failover = new ForcedFailover(command, command.topology(), recoveryPolicy);
+        Optional<RecoveryOutcome> earlyOutcome = outcomeWithoutRunning(command, failover);
+        if (earlyOutcome.isPresent()) {
+            return earlyOutcome.get();
         }
         InstanceKey primary = failover.primary();
-        Supplier<Optional<String>> cancelLesser =
-                () -> runner.cancelLesser(primary, command.topology().name(), RecoveryKind.PRIMARY);
-        if (cancelLesser.get().isPresent()) {
-            Optional<String> obstacle = repeatUntilEmpty(cancelLesser);
+        Supplier<Optional<String>> cancelBlockingRecoveries =
+                () -> runner.cancelMinorRecoveries(primary, command.topology().name(), RecoveryKind.PRIMARY);
+        if (cancelBlockingRecoveries.get().isPresent()) {
+            Optional<String> obstacle = awaitCancellation(cancelBlockingRecoveries);
             if (obstacle.isPresent()) {
                 return notAttempted(primary + " is not recovered yet: " + obstacle.get() + ", for more than "
-                        + LESSER_RECOVERY_TIMEOUT.toSeconds() + " s; retry when that recovery has finished");
+                        + CANCELLATION_TIMEOUT.toSeconds() + " s; retry when that recovery has finished");
             }
             // The cancelled recovery may have moved replicas, and another failover may have run meanwhile.
-            failover = new ForcedFailover(command, probeReplicas(command, primary), rules);
-            answer = answerWithoutRunning(command, failover);
-            if (answer.isPresent()) {
-                return answer.get();
+            failover = new ForcedFailover(command, probeReplicas(command, primary), recoveryPolicy);
+            earlyOutcome = outcomeWithoutRunning(command, failover);
+            if (earlyOutcome.isPresent()) {
+                return earlyOutcome.get();
             }
             if (!failover.primary().equals(primary)) {
                 return notAttempted(failover.primary() + " has replaced " + primary + " meanwhile");
@@ -158,7 +159,7 @@ public final class TakeoverService {
     }
 
     /** A refusal or the result of a dry run; empty if the failover should run. */
-    private static Optional<RecoveryOutcome> answerWithoutRunning(TakeoverCommand command, ForcedFailover failover) {
+    private static Optional<RecoveryOutcome> outcomeWithoutRunning(TakeoverCommand command, ForcedFailover failover) {
         Optional<Refusal> refusal = failover.refusal();
         if (refusal.isPresent()) {
             return Optional.of(Refused.of(refusal.get()));
@@ -168,18 +169,18 @@ public final class TakeoverService {
         }
         RecoveryOutcome dryRun = failover.dryRun();
         return dryRun instanceof Previewed previewed
-                ? answerFromPreview(command, previewed.preview())
+                ? outcomeFromPreview(command, previewed.preview())
                 : Optional.of(dryRun);
     }
 
     /** The preview for a dry run, or a refusal if the command's plan ID is outdated; otherwise empty. */
-    private static Optional<RecoveryOutcome> answerFromPreview(TakeoverCommand command, Preview preview) {
+    private static Optional<RecoveryOutcome> outcomeFromPreview(TakeoverCommand command, Preview preview) {
         if (command.isDryRun()) {
             return Optional.of(new Previewed(preview));
         }
         return command.planId()
-                .filter(wanted -> !wanted.equals(preview.planId()))
-                .map(outdated -> Refused.of(new Refusal(
+                .filter(requestedPlanId -> !requestedPlanId.equals(preview.planId()))
+                .map(outdatedPlanId -> Refused.of(new Refusal(
                         RefusalCode.TOPOLOGY_CHANGED,
                         "the cluster has changed since that plan was shown; the current plan ID is " + preview.planId(),
                         "repeat the dry run")));
@@ -189,13 +190,13 @@ public final class TakeoverService {
      * Repeats the cancellation until no recovery blocks the failover. Returns the remaining obstacle if the time limit
      * passes first.
      */
-    private Optional<String> repeatUntilEmpty(Supplier<Optional<String>> cancelLesser) {
-        Deadline deadline = services.tasks().deadline(LESSER_RECOVERY_TIMEOUT);
+    private Optional<String> awaitCancellation(Supplier<Optional<String>> cancelBlockingRecoveries) {
+        Deadline deadline = services.tasks().deadline(CANCELLATION_TIMEOUT);
         Optional<String> obstacle;
         do {
             services.tasks().sleep(POLL_INTERVAL);
-            obstacle = cancelLesser.get();
-        } while (obstacle.isPresent() && !deadline.isOver());
+            obstacle = cancelBlockingRecoveries.get();
+        } while (obstacle.isPresent() && !deadline.isExpired());
         return obstacle;
     }
 
@@ -203,13 +204,14 @@ public final class TakeoverService {
      * Probes the cluster again, except for the primary and the unreachable servers, whose probes are likely to hang.
      */
     private Topology probeReplicas(TakeoverCommand command, InstanceKey primary) {
-        List<InstanceKey> reachable = command.topology().members().stream()
+        List<InstanceKey> reachableServers = command.topology().members().stream()
                 .filter(Member::isLastCheckValid)
                 .map(Member::key)
                 .filter(key -> !key.equals(primary))
                 .toList();
         try (ServerConnections connections = new ServerConnections(services.gateways())) {
-            return new TakeoverPreflight(services, policyOf(command), connections).probe(command.topology(), reachable);
+            return new TakeoverPreflight(services, policyOf(command), connections)
+                    .probe(command.topology(), reachableServers);
         }
     }
 
@@ -219,6 +221,7 @@ public final class TakeoverService {
 
     private TakeoverPolicy policyOf(TakeoverCommand command) {
         return policy.get()
-                .with(services.policies().of(command.topology().name()).recovery());
+                .withRecoveryPolicy(
+                        services.policies().of(command.topology().name()).recovery());
     }
 }

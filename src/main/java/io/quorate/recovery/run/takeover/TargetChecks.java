@@ -22,12 +22,12 @@ final class TargetChecks {
      * How long to watch the read-only primary for further writes; long enough to notice a client that writes a hundred
      * times a second.
      */
-    private static final Duration WATCH_FOR_WRITES = Duration.ofMillis(25);
+    private static final Duration LATE_WRITE_WAIT = Duration.ofMillis(25);
 
     /** Short, because no server may accept writes meanwhile. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration SHORTEST_RESTART = Duration.ofMillis(100);
+    private static final Duration MIN_RESTART_DURATION = Duration.ofMillis(100);
     private static final Duration PRIMARY_TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
@@ -64,7 +64,7 @@ final class TargetChecks {
         Optional<GtidSet> applied = readExecuted(plan.target(), deadline);
         if (applied.isEmpty()) {
             return Optional.of("the executed GTIDs of " + plan.target() + " are unknown")
-                    .filter(unknown -> plan.isByGtid());
+                    .filter(message -> plan.isByGtid());
         }
         GtidSet missing =
                 MissingTransactions.of(applied.get(), executed, plan.pair().targetChannel());
@@ -82,16 +82,18 @@ final class TargetChecks {
         if (plan.blocksAllWriters()) {
             return Optional.empty();
         }
-        context.tasks().sleep(WATCH_FOR_WRITES);
+        context.tasks().sleep(LATE_WRITE_WAIT);
         return readExecuted(plan.primary(), deadline)
-                .filter(now -> !executed.contains(now))
-                .map(now -> plan.primary() + " is read-only, but an account exempt from read_only (READ ONLY ADMIN)"
-                        + " has since written " + now.subtract(executed).toLine());
+                .filter(currentGtids -> !executed.contains(currentGtids))
+                .map(currentGtids ->
+                        plan.primary() + " is read-only, but an account exempt from read_only (READ ONLY ADMIN)"
+                                + " has since written "
+                                + currentGtids.subtract(executed).toLine());
     }
 
     private Optional<GtidSet> readExecuted(InstanceKey server, Deadline deadline)
             throws ServerException, TimeoutException {
-        return TimedQuery.run(context, server, deadline.left(), ServerGateway::readStatus)
+        return TimedQuery.run(context, server, deadline.remaining(), ServerGateway::readStatus)
                 .executed();
     }
 
@@ -100,7 +102,7 @@ final class TargetChecks {
      * query if the write outage has been too short for a restart. A primary that does not answer counts as read-only.
      */
     boolean hasPrimaryBecomeWritable(Deadline outage) {
-        if (outage.elapsed().compareTo(SHORTEST_RESTART) < 0) {
+        if (outage.elapsed().compareTo(MIN_RESTART_DURATION) < 0) {
             return false;
         }
         // After a restart, the first query may only find the connection broken.
@@ -108,10 +110,10 @@ final class TargetChecks {
             try {
                 return !TimedQuery.run(context, plan.primary(), PRIMARY_TIMEOUT, ServerGateway::readStatus)
                         .isReadOnly();
-            } catch (TimeoutException silent) {
+            } catch (TimeoutException e) {
                 return false;
-            } catch (ServerException broken) {
-                context.record(plan.primary() + " did not confirm that it is read-only: " + broken.getMessage());
+            } catch (ServerException e) {
+                context.record(plan.primary() + " did not confirm that it is read-only: " + e.getMessage());
             }
         }
         return false;
@@ -120,7 +122,7 @@ final class TargetChecks {
     /** Probes the target on new connections until it answers; empty if it stays unreachable. */
     Optional<Boolean> isWritable() {
         Deadline deadline = context.tasks().deadline(PROBE_RETRY_TIMEOUT);
-        while (!deadline.isOver()) {
+        while (!deadline.isExpired()) {
             try (ServerGateway target = context.services().gateways().withTimeout(plan.target(), PROBE_TIMEOUT)) {
                 return Optional.of(!target.readStatus().isReadOnly());
             } catch (ServerException e) {

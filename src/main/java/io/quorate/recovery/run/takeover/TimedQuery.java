@@ -23,21 +23,21 @@ final class TimedQuery {
     static <T> T run(RecoveryContext context, InstanceKey key, Duration limit, Query<T> query)
             throws ServerException, TimeoutException {
         ServerGateway server = context.connections().to(key);
-        CompletableFuture<Answer<T>> pending = context.tasks().fork(() -> answer(server, query));
-        Optional<Answer<T>> answer = context.tasks().await(pending, limit);
-        if (answer.isEmpty()) {
+        CompletableFuture<QueryResult<T>> future = context.tasks().fork(() -> execute(server, query));
+        Optional<QueryResult<T>> result = context.tasks().await(future, limit);
+        if (result.isEmpty()) {
             server.close();
             throw new TimeoutException(key + " did not answer a query within " + limit.toMillis() + " ms");
         }
-        return answer.get().get();
+        return result.get().get();
     }
 
     /** Carries the value or the checked exception from the task to the caller. */
-    private interface Answer<T> {
+    private interface QueryResult<T> {
         T get() throws ServerException;
     }
 
-    private static <T> Answer<T> answer(ServerGateway server, Query<T> query) {
+    private static <T> QueryResult<T> execute(ServerGateway server, Query<T> query) {
         try {
             T value = query.run(server);
             return () -> value;

@@ -29,7 +29,7 @@ final class TrialConnection {
      * Whether to try the connection. The trial is skipped for an older-version primary that the takeover leaves
      * stopped: that server connects only after its upgrade, and may lack the authentication plugin until then.
      */
-    static boolean isUseful(TakeoverPlan plan) {
+    static boolean isApplicable(TakeoverPlan plan) {
         return plan.request().startsOldPrimary()
                 || !ReplicationCompatibility.isOlder(
                         plan.pair().oldPrimary(),
@@ -59,14 +59,14 @@ final class TrialConnection {
                     settings.readOptions(pair.targetChannel().name());
             ServerGateway server = servers.to(primary);
             Optional<String> failure = new LoweredTimeouts(services.log(), services.tasks())
-                    .during(
+                    .runWithSavedTimeout(
                             server,
                             () -> services.log().leadership().isLeader()
                                     ? server.tryConnecting(target, credentials.get(), options)
                                     : Optional.empty());
-            return failure.map(why -> new PlanningResult.Refusal(
+            return failure.map(reason -> new PlanningResult.Refusal(
                     RefusalCode.WRONG_STATE,
-                    primary + " cannot connect to " + target + " as a replica: " + why,
+                    primary + " cannot connect to " + target + " as a replica: " + reason,
                     "check the replication account's password, host and grants, the TLS files and the firewall"));
         } catch (ServerException e) {
             LOG.warn("Could not test the replication connection from {} to {}: {}", primary, target, e.getMessage());

@@ -57,9 +57,9 @@ final class WriteRestore {
      */
     String run(String reason, boolean isStatementPending) {
         context.record("rolled back: " + reason);
-        PlanReport restored = retry(context.tasks(), () -> context.run(plan.restoreWrites(), this::objection));
-        addErrors(context.run(plan.restoreTarget(), this::objection));
-        String description = describe(reason, restored);
+        PlanReport restoreReport = retry(context.tasks(), () -> context.run(plan.restoreWrites(), this::reasonToStop));
+        addErrors(context.run(plan.restoreTarget(), this::reasonToStop));
+        String description = describe(reason, restoreReport);
         if (isStatementPending) {
             repeatAfterPendingStatement();
         }
@@ -73,18 +73,18 @@ final class WriteRestore {
     static PlanReport retry(Tasks tasks, Supplier<PlanReport> attempt) {
         Deadline deadline = tasks.deadline(RETRY_TIMEOUT);
         PlanReport report = attempt.get();
-        while (!report.failures().isEmpty() && report.interruption().isEmpty() && !deadline.isOver()) {
+        while (!report.failures().isEmpty() && report.interruption().isEmpty() && !deadline.isExpired()) {
             tasks.sleep(RETRY_INTERVAL);
             report = attempt.get();
         }
         return report;
     }
 
-    private Optional<String> objection() {
-        Duration allowed = outage.limit().plus(GRACE_WITHOUT_LEASE);
+    private Optional<String> reasonToStop() {
+        Duration timeLimit = outage.limit().plus(GRACE_WITHOUT_LEASE);
         return context.lease()
-                .objection()
-                .filter(leaseLost -> outage.elapsed().compareTo(allowed) >= 0 || !areRolesUnchanged());
+                .rejectionReason()
+                .filter(leaseLost -> outage.elapsed().compareTo(timeLimit) >= 0 || !areRolesUnchanged());
     }
 
     /** Whether the target is still a read-only replica of the primary, and the primary does not replicate. */
@@ -93,17 +93,18 @@ final class WriteRestore {
                 ServerGateway primary = context.services().gateways().forProbing(plan.primary())) {
             ReplicationStatus status = target.readStatus();
             return status.isReadOnly()
-                    && status.channels().stream().anyMatch(c -> c.source().equals(plan.primary()))
+                    && status.channels().stream()
+                            .anyMatch(channel -> channel.source().equals(plan.primary()))
                     && primary.readStatus().channels().stream().noneMatch(ReplicationChannel::isReplicating);
-        } catch (ServerException unknown) {
+        } catch (ServerException e) {
             return false;
         }
     }
 
-    private String describe(String reason, PlanReport restored) {
-        if (!restored.failures().isEmpty()) {
+    private String describe(String reason, PlanReport restoreReport) {
+        if (!restoreReport.failures().isEmpty()) {
             return reason + "; and " + plan.primary() + " COULD NOT BE MADE WRITABLE AGAIN: "
-                    + restored.failures().get(0).describeState() + ": run set-writeable on it";
+                    + restoreReport.failures().get(0).describeState() + ": run set-writeable on it";
         }
         String message = plan.pair().oldPrimary().isReadOnly()
                 ? describeReadOnly(plan.primary())
@@ -131,6 +132,6 @@ final class WriteRestore {
     }
 
     private void addErrors(PlanReport report) {
-        report.failures().forEach(steps -> progress.error(steps.describeState()));
+        report.failures().forEach(steps -> progress.addError(steps.describeState()));
     }
 }

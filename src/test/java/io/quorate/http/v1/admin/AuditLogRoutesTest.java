@@ -38,7 +38,7 @@ class AuditLogRoutesTest {
         node.close();
     }
 
-    private JsonNode audit(String path) {
+    private JsonNode auditRecords(String path) {
         return node.get("/api/audit" + path).json();
     }
 
@@ -60,9 +60,9 @@ class AuditLogRoutesTest {
     @Test
     void doesNotRecordDryRunsButRecordsRequestsThatOnlyMentionDryRun() {
         node.get("/api/relocate/db2/3306/db3/3306?dryRun=true");
-        assertThat(audit("")).isEmpty();
+        assertThat(auditRecords("")).isEmpty();
         node.get("/api/end-downtime/db1/3306?note=dryRun=true");
-        assertThat(audit("").findValuesAsText("AuditType")).containsExactly("end-downtime");
+        assertThat(auditRecords("").findValuesAsText("AuditType")).containsExactly("end-downtime");
     }
 
     @Test
@@ -70,19 +70,23 @@ class AuditLogRoutesTest {
         HttpRequest request = HttpRequest.GET("/api/end-downtime/db1/3306")
                 .addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName("10.0.0.9")));
         node.send(request);
-        assertThat(audit("").get(0).get("Message").asText()).endsWith("[by 10.0.0.9]");
+        assertThat(auditRecords("").get(0).get("Message").asText()).endsWith("[by 10.0.0.9]");
         node.send(request.addHeader(RawHeader.create("X-Forwarded-For", "1.2.3.4, 10.0.0.7"))
                 .addHeader(RawHeader.create("X-Quorate-Forwarded", "n2")));
-        assertThat(audit("").get(0).get("Message").asText()).endsWith("[by 10.0.0.9]");
+        assertThat(auditRecords("").get(0).get("Message").asText()).endsWith("[by 10.0.0.9]");
     }
 
     @Test
     void recordsAFailedChange() {
         node.get("/api/forget/nobody/3306");
-        assertThat(audit("").get(0).get("AuditType").asText()).isEqualTo("forget");
-        assertThat(audit("").get(0).get("AuditInstanceKey").get("Hostname").asText())
+        assertThat(auditRecords("").get(0).get("AuditType").asText()).isEqualTo("forget");
+        assertThat(auditRecords("")
+                        .get(0)
+                        .get("AuditInstanceKey")
+                        .get("Hostname")
+                        .asText())
                 .isEqualTo("nobody");
-        assertThat(audit("").get(0).get("Message").asText())
+        assertThat(auditRecords("").get(0).get("Message").asText())
                 .isEqualTo(
                         "failed: ForgetInstance(): instance nobody:3306 not found; Cannot forget nobody:3306: it is not known");
     }
@@ -91,19 +95,23 @@ class AuditLogRoutesTest {
     void doesNotRecordReads() {
         node.get("/api/clusters");
         node.get("/api/instance/db1/3306");
-        assertThat(audit("")).isEmpty();
+        assertThat(auditRecords("")).isEmpty();
     }
 
     @Test
     void recordsTheServerOfAV2Change() {
         node.send(HttpRequest.PUT("/api/v2/instances/db2:3306/tags/role").withEntity("{\"value\":\"x\"}"));
-        assertThat(audit("").get(0).get("AuditType").asText()).isEqualTo("PUT v2/instances/tags");
-        assertThat(audit("").get(0).get("AuditInstanceKey").get("Hostname").asText())
+        assertThat(auditRecords("").get(0).get("AuditType").asText()).isEqualTo("PUT v2/instances/tags");
+        assertThat(auditRecords("")
+                        .get(0)
+                        .get("AuditInstanceKey")
+                        .get("Hostname")
+                        .asText())
                 .isEqualTo("db2");
-        assertThat(audit("").get(0).get("Message").asText())
+        assertThat(auditRecords("").get(0).get("Message").asText())
                 .isEqualTo("Sets or replaces a tag; instance: db2:3306; tag: role; {\"value\":\"x\"}");
         node.send(HttpRequest.PUT("/api/v2/instances/db2:3306/tags/role").withEntity("{\"value\":1,\"other\":2}"));
-        assertThat(audit("").get(0).get("Message").asText())
+        assertThat(auditRecords("").get(0).get("Message").asText())
                 .startsWith("failed: ")
                 .contains("'value'");
     }
@@ -112,13 +120,17 @@ class AuditLogRoutesTest {
     void recordsTheResultOfAV2Operation() {
         InstanceKey db2 = SampleServers.key("db2");
         InstanceKey db3 = SampleServers.key("db3");
-        node.operations.willReport(new OperationReport.Ended(
+        node.operations.willReport(new OperationReport.FinishedRun(
                 new Relocate(db2, db3), Prediction.of(db2, db3), new PlanReport(List.of(), Map.of())));
         node.send(HttpRequest.POST("/api/v2/operations")
                 .withEntity("{\"operation\":\"relocate\",\"instance\":\"db2\",\"target\":\"db3\"}"));
-        assertThat(audit("").get(0).get("Message").asText())
+        assertThat(auditRecords("").get(0).get("Message").asText())
                 .isEqualTo("relocate db2:3306 below db3:3306; moved: [db2:3306]");
-        assertThat(audit("").get(0).get("AuditInstanceKey").get("Hostname").asText())
+        assertThat(auditRecords("")
+                        .get(0)
+                        .get("AuditInstanceKey")
+                        .get("Hostname")
+                        .asText())
                 .isEqualTo("db2");
     }
 
@@ -127,16 +139,16 @@ class AuditLogRoutesTest {
         for (int i = 0; i < 45; i++) {
             node.get("/api/tag/db" + (i % 2 + 1) + "/3306?tag=n=" + i);
         }
-        assertThat(audit("")).hasSize(20);
-        assertThat(audit("").get(0).get("AuditId").asInt()).isEqualTo(45);
-        assertThat(audit("/1").get(0).get("AuditId").asInt()).isEqualTo(25);
-        assertThat(audit("/2")).hasSize(5);
-        assertThat(audit("/3")).isEmpty();
-        assertThat(audit("/-1")).isEqualTo(audit(""));
-        assertThat(audit("/x")).isEqualTo(audit("/0"));
-        assertThat(audit("/instance/db1/3306")).hasSize(20);
-        assertThat(audit("/instance/db1/3306/1")).hasSize(3);
-        assertThat(audit("/instance/db3/3306")).isEmpty();
+        assertThat(auditRecords("")).hasSize(20);
+        assertThat(auditRecords("").get(0).get("AuditId").asInt()).isEqualTo(45);
+        assertThat(auditRecords("/1").get(0).get("AuditId").asInt()).isEqualTo(25);
+        assertThat(auditRecords("/2")).hasSize(5);
+        assertThat(auditRecords("/3")).isEmpty();
+        assertThat(auditRecords("/-1")).isEqualTo(auditRecords(""));
+        assertThat(auditRecords("/x")).isEqualTo(auditRecords("/0"));
+        assertThat(auditRecords("/instance/db1/3306")).hasSize(20);
+        assertThat(auditRecords("/instance/db1/3306/1")).hasSize(3);
+        assertThat(auditRecords("/instance/db3/3306")).isEmpty();
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.quorate.http.v1.recovery;
 
-import static io.quorate.readmodel.SampleServers.failed;
+import static io.quorate.readmodel.SampleServers.failedProbe;
 import static io.quorate.readmodel.SampleServers.primary;
-import static io.quorate.readmodel.SampleServers.seen;
+import static io.quorate.readmodel.SampleServers.successfulProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,20 +26,20 @@ class AnalysisRoutesTest {
 
     private static final Topology DEAD_PRIMARY_TOPOLOGY = SampleServers.topology(
             "db1:3306",
-            failed(primary("db1", "shop", "db2", "db3")),
-            seen(SampleServers.brokenReplica("db2", "db1")),
-            seen(SampleServers.brokenReplica("db3", "db1")));
+            failedProbe(primary("db1", "shop", "db2", "db3")),
+            successfulProbe(SampleServers.brokenReplica("db2", "db1")),
+            successfulProbe(SampleServers.brokenReplica("db3", "db1")));
 
     private final TestNode node = new TestNode();
 
     @BeforeEach
     void failPrimary() {
-        List<Diagnosis> before = diagnose(SampleServers.shop());
-        List<Diagnosis> after = diagnose(DEAD_PRIMARY_TOPOLOGY);
+        List<Diagnosis> diagnosesBeforeFailure = diagnose(SampleServers.shop());
+        List<Diagnosis> diagnosesAfterFailure = diagnose(DEAD_PRIMARY_TOPOLOGY);
         AnalysisChangelog changelog = AnalysisChangelog.EMPTY
-                .after(SampleServers.shop(), before, TestNode.NOW.minusSeconds(5))
-                .after(DEAD_PRIMARY_TOPOLOGY, after, TestNode.NOW);
-        node.readModel.publish(DEAD_PRIMARY_TOPOLOGY, after, changelog);
+                .updatedWith(SampleServers.shop(), diagnosesBeforeFailure, TestNode.NOW.minusSeconds(5))
+                .updatedWith(DEAD_PRIMARY_TOPOLOGY, diagnosesAfterFailure, TestNode.NOW);
+        node.readModel.publish(DEAD_PRIMARY_TOPOLOGY, diagnosesAfterFailure, changelog);
     }
 
     private static List<Diagnosis> diagnose(Topology topology) {
@@ -56,9 +56,9 @@ class AnalysisRoutesTest {
         JsonNode details = node.get("/api/replication-analysis").details();
         assertThat(details).hasSize(1);
         JsonNode entry = details.get(0);
-        List<String> names = new ArrayList<>();
-        entry.fieldNames().forEachRemaining(names::add);
-        assertThat(names)
+        List<String> fieldNames = new ArrayList<>();
+        entry.fieldNames().forEachRemaining(fieldNames::add);
+        assertThat(fieldNames)
                 .startsWith("AnalyzedInstanceKey", "AnalyzedInstanceMasterKey", "ClusterDetails")
                 .endsWith("MaxReplicaGTIDErrant", "CommandHint", "IsReadOnly")
                 .hasSize(57);
@@ -113,7 +113,7 @@ class AnalysisRoutesTest {
     }
 
     @Test
-    void listsChangesByServer() {
+    void changelogListsAnalysisChangesByServer() {
         assertThat(node.get("/api/replication-analysis-changelog").body())
                 .isEqualTo("[{\"AnalyzedInstanceKey\":{\"Hostname\":\"db1\",\"Port\":3306},"
                         + "\"Changelog\":[\"2026-03-01 10:20:30;DeadMaster,\"]}]");

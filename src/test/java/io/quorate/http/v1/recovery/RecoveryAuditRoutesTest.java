@@ -44,7 +44,7 @@ class RecoveryAuditRoutesTest {
         node.close();
     }
 
-    private void recordRecovery(String uid, Instant at, boolean successful) {
+    private void recordRecovery(String uid, Instant startedAt, boolean successful) {
         FailureSummary failure = new FailureSummary(
                 key("db1"),
                 "DeadMaster",
@@ -57,15 +57,15 @@ class RecoveryAuditRoutesTest {
                 false,
                 List.of(),
                 "");
-        node.log.propose(new RecoveryChange.RegisterDetection(failure, true, "node1", at, Duration.ofHours(1)));
-        long detection = node.log.state().recoveries().nextId() - 1;
+        node.log.propose(new RecoveryChange.RegisterDetection(failure, true, "node1", startedAt, Duration.ofHours(1)));
+        long detectionId = node.log.state().recoveries().nextId() - 1;
         node.log.propose(new RecoveryChange.RegisterRecovery(
-                uid, RecoveryKind.PRIMARY, failure, "node1", 1, detection, false, at, Duration.ofHours(1)));
+                uid, RecoveryKind.PRIMARY, failure, "node1", 1, detectionId, false, startedAt, Duration.ofHours(1)));
         node.log.propose(new RecoveryChange.RecordSteps(
                 uid,
                 List.of(
-                        new RecoveryChange.RecordSteps.Step(at.plusMillis(10), "one"),
-                        new RecoveryChange.RecordSteps.Step(at.plusMillis(20), "two"))));
+                        new RecoveryChange.RecordSteps.Step(startedAt.plusMillis(10), "one"),
+                        new RecoveryChange.RecordSteps.Step(startedAt.plusMillis(20), "two"))));
         RecoveryRecord.Result result = successful
                 ? new RecoveryRecord.Result(
                         true, Optional.of(key("db2")), "", "", BinlogCoordinates.NONE, List.of(), List.of(), List.of())
@@ -78,7 +78,7 @@ class RecoveryAuditRoutesTest {
                         List.of(key("db2")),
                         List.of(),
                         List.of("no candidate"));
-        node.log.propose(new RecoveryChange.ResolveRecovery(uid, result, at.plusSeconds(1)));
+        node.log.propose(new RecoveryChange.ResolveRecovery(uid, result, startedAt.plusSeconds(1)));
     }
 
     private String uids(String path) {
@@ -133,11 +133,11 @@ class RecoveryAuditRoutesTest {
     void automaticRecoveryFlagsFollowTheClusterPolicy(String path) {
         String primaryFlagPointer = "/0/AnalysisEntry/ClusterDetails/HasAutomatedMasterRecovery";
         String intermediateFlagPointer = "/0/AnalysisEntry/ClusterDetails/HasAutomatedIntermediateMasterRecovery";
-        node.log.propose(new ClusterChange.Identify("db1:3306", "c-1", "shop", new TreeSet<>()));
+        node.log.propose(new ClusterChange.RegisterCluster("db1:3306", "c-1", "shop", new TreeSet<>()));
         assertThat(node.get("/api/" + path).json().at(primaryFlagPointer).asText())
                 .isEqualTo("false");
 
-        enable(RecoveryKindRule.RECOVER_PRIMARY);
+        enablePolicySetting(RecoveryKindRule.RECOVER_PRIMARY);
         assertThat(node.get("/api/cluster-info/shop")
                         .json()
                         .get("HasAutomatedMasterRecovery")
@@ -148,12 +148,12 @@ class RecoveryAuditRoutesTest {
         assertThat(node.get("/api/" + path).json().at(intermediateFlagPointer).asText())
                 .isEqualTo("false");
 
-        enable(RecoveryKindRule.RECOVER_INTERMEDIATE);
+        enablePolicySetting(RecoveryKindRule.RECOVER_INTERMEDIATE);
         assertThat(node.get("/api/" + path).json().at(intermediateFlagPointer).asText())
                 .isEqualTo("true");
     }
 
-    private void enable(String setting) {
+    private void enablePolicySetting(String setting) {
         node.log.propose(new ClusterChange.SetPolicy("c-1", false, new TreeMap<>(Map.of(setting, "true"))));
     }
 
@@ -168,7 +168,7 @@ class RecoveryAuditRoutesTest {
     }
 
     @Test
-    void listsABlockedRecoveryUntilItsBlockerIsAcknowledged() {
+    void listsABlockedRecoveryUntilTheBlockingRecoveryIsAcknowledged() {
         long blockingRecoveryId =
                 node.log.state().recoveries().recovery("second").orElseThrow().id();
         String reason = "a recovery blocks another";
@@ -211,11 +211,11 @@ class RecoveryAuditRoutesTest {
     })
     void acknowledgesTheSelectedRecoveries(String path, String uids) {
         node.get("/api/" + path + "?comment=looked%20at%0A");
-        List<String> acknowledged = node.log.state().recoveries().recoveries().stream()
+        List<String> acknowledgedUids = node.log.state().recoveries().recoveries().stream()
                 .filter(r -> r.acknowledgement().isPresent())
                 .map(RecoveryRecord::uid)
                 .toList();
-        assertThat(acknowledged).containsExactlyInAnyOrder(uids.split(" "));
+        assertThat(acknowledgedUids).containsExactlyInAnyOrder(uids.split(" "));
         assertThat(node.log.state().recoveries().recovery("first").orElseThrow().acknowledgement())
                 .map(RecoveryRecord.Acknowledgement::comment)
                 .contains("looked at");

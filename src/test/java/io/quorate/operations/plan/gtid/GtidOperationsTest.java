@@ -57,7 +57,7 @@ class GtidOperationsTest {
     }
 
     @Test
-    void refusesErrantRepairWithoutErrantGtidsOrOnMariaDb() {
+    void refusesToRepairErrantGtidsIfThereAreNoneOrOnMariaDb() {
         PlanningResult planningResult = plan("db1 gtid=1-1000\n+ db2 gtid=1-1010", new ForgetErrant(key("db2")));
         assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
         assertThat(steps(planningResult).get(0)).contains("no errant transactions");
@@ -103,7 +103,7 @@ class GtidOperationsTest {
     }
 
     @Test
-    void injectsEachErrantTransactionOnThePrimary() {
+    void injectsAnEmptyTransactionOnThePrimaryForEachErrantGtid() {
         assertThat(steps(plan(ERRANT_TOPOLOGY, new InjectErrant(key("db2"), 3))))
                 .containsExactly(
                         "db1: commit an empty transaction as " + DB2_UUID + ":1",
@@ -112,7 +112,7 @@ class GtidOperationsTest {
     }
 
     @Test
-    void injectsNoMoreThanTheLimit() {
+    void refusesToInjectMoreTransactionsThanTheLimit() {
         PlanningResult planningResult = plan(ERRANT_TOPOLOGY, new InjectErrant(key("db2"), 2));
         assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.BAD_ARGUMENT);
         assertThat(steps(planningResult).get(0))

@@ -13,12 +13,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Candidate ranking among six file-and-position replicas, i710 to i830. A higher number means more progress. */
 class CandidatesTest {
 
-    private static final List<String> NAMES = List.of("i710", "i720", "i730", "i810", "i820", "i830");
+    private static final List<String> REPLICA_NAMES = List.of("i710", "i720", "i730", "i810", "i820", "i830");
 
     /** @param overrides topology keywords for individual replicas, such as {@code i730:format=ROW|i720:rule=must_not} */
     private static Candidates candidates(String commonKeywords, String overrides) {
         StringBuilder topologyText = new StringBuilder("* no-gtid " + commonKeywords + "\ndb1 primary\n");
-        for (String name : NAMES) {
+        for (String name : REPLICA_NAMES) {
             topologyText.append("+ ").append(name).append(" exec=bin.000001:").append(name.substring(1));
             for (String override : overrides.split("\\|", -1)) {
                 if (override.startsWith(name + ":")) {
@@ -30,7 +30,7 @@ class CandidatesTest {
         return Candidates.of(PlanFixtures.context(topologyText.toString()), key("db1"));
     }
 
-    private static String best(String commonKeywords, String overrides) {
+    private static String bestCandidate(String commonKeywords, String overrides) {
         return candidates(commonKeywords, overrides)
                 .best()
                 .map(Instance::key)
@@ -55,10 +55,10 @@ class CandidatesTest {
             log_replica_updates=OFF ranks last          ; ''           ; i710:no-log-updates                      ; i720 ; i710
             """)
     void ranksReplicasAtTheSamePosition(
-            String description, String commonKeywords, String overrides, String first, String last) {
+            String description, String commonKeywords, String overrides, String expectedFirst, String expectedLast) {
         StringBuilder topologyText =
                 new StringBuilder("* no-gtid exec=bin.000001:500 " + commonKeywords + "\ndb1 primary\n");
-        for (String name : NAMES) {
+        for (String name : REPLICA_NAMES) {
             topologyText.append("+ ").append(name);
             if (overrides.startsWith(name + ":")) {
                 topologyText.append(' ').append(overrides.substring(name.length() + 1));
@@ -69,20 +69,20 @@ class CandidatesTest {
                         .ranked())
                 .extracting(InstanceKey::host)
                 .as(description)
-                .startsWith(first)
-                .endsWith(last);
+                .startsWith(expectedFirst)
+                .endsWith(expectedLast);
     }
 
     @ParameterizedTest
     @CsvSource({"dc=far", "delay=1h", "filtered", "waits-for=lock", "errant=1", "stopped", "tag=incomplete-data"})
-    void regroupAndTheCandidateQuerySkipTheSameReplicasAsAFailover(String disqualifyingKeyword) {
+    void regroupAndCandidateSelectionSkipTheSameReplicasAsAFailover(String disqualifyingKeyword) {
         String topologyText = "db1 primary\n+ db2 " + disqualifyingKeyword + "\n+ db3\n+ db4";
 
         assertThat(Candidates.of(PlanFixtures.context(topologyText), key("db1"))
                         .best()
                         .map(Instance::key))
                 .contains(key("db3"));
-        assertThat(PlanFixtures.ready(new Regroup(key("db1")), topologyText)
+        assertThat(PlanFixtures.readyPlan(new Regroup(key("db1")), topologyText)
                         .prediction()
                         .chosen())
                 .contains(key("db3"));
@@ -110,6 +110,6 @@ class CandidatesTest {
             """)
     void choosesTheMostAdvancedEligibleReplica(
             String description, String commonKeywords, String overrides, String expected) {
-        assertThat(best(commonKeywords, overrides)).as(description).isEqualTo(expected);
+        assertThat(bestCandidate(commonKeywords, overrides)).as(description).isEqualTo(expected);
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.operations.plan.move;
 
 import static io.quorate.operations.plan.move.PlanFixtures.key;
 import static io.quorate.operations.plan.move.PlanFixtures.planText;
-import static io.quorate.operations.plan.move.PlanFixtures.ready;
+import static io.quorate.operations.plan.move.PlanFixtures.readyPlan;
 import static io.quorate.operations.plan.move.PlanFixtures.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,15 +47,16 @@ class CloneRejoinTest {
     /** A clone can take hours, and a locked server cannot be failed over. */
     @Test
     void theCloneDonorIsNotLocked() {
-        assertThat(cloneRejoin.scope(Topologies.parse(TOPOLOGY)).changed()).containsExactly(key("db1"));
+        assertThat(cloneRejoin.scope(Topologies.parse(TOPOLOGY)).serversToChange())
+                .containsExactly(key("db1"));
     }
 
     @Test
     void warnsOfTheDataThatWillBeLost() {
-        assertThat(ready(cloneRejoin, TOPOLOGY).prediction().risks())
+        assertThat(readyPlan(cloneRejoin, TOPOLOGY).prediction().risks())
                 .contains("ALL DATA on db1:3306 is permanently deleted")
                 .anySatisfy(risk -> assertThat(risk).contains(":906-907", "export-transactions db1:3306"));
-        assertThat(ready(cloneRejoin, TOPOLOGY.replace("1-907", "1-900"))
+        assertThat(readyPlan(cloneRejoin, TOPOLOGY.replace("1-907", "1-900"))
                         .prediction()
                         .risks())
                 .contains("it has no errant transactions; rejoin without --clone may be enough");
@@ -72,7 +73,7 @@ class CloneRejoinTest {
     }
 
     @Test
-    void clonesTheSuccessorAsALastResortIfAnAccountIsKnown() {
+    void clonesTheSuccessorAsALastResortIfAReplicationAccountIsKnown() {
         String topologyWithoutReplicas = """
                 db2 primary gtid=1-905
                 db1 gtid=1-907 read-only

@@ -1,7 +1,7 @@
 package io.quorate.operations.plan.move;
 
 import static io.quorate.operations.plan.move.PlanFixtures.key;
-import static io.quorate.operations.plan.move.PlanFixtures.ready;
+import static io.quorate.operations.plan.move.PlanFixtures.readyPlan;
 import static io.quorate.operations.plan.move.PlanFixtures.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +21,7 @@ class GroupMovesTest {
             """;
 
     private static Map<?, ?> predictedSources(Operation operation) {
-        return ready(operation, GROUP_TOPOLOGY).prediction().sources();
+        return readyPlan(operation, GROUP_TOPOLOGY).prediction().sources();
     }
 
     @Test
@@ -46,11 +46,13 @@ class GroupMovesTest {
     void bulkMovesExcludeGroupMembers() {
         assertThat(predictedSources(new RelocateReplicas(key("db1"), key("db3"), "")))
                 .isEqualTo(Map.of(key("db4"), Optional.of(key("db3"))));
-        assertThat(ready(new RelocateReplicas(key("db1"), key("db3"), ""), GROUP_TOPOLOGY)
+        assertThat(readyPlan(new RelocateReplicas(key("db1"), key("db3"), ""), GROUP_TOPOLOGY)
                         .prediction()
                         .skipped())
                 .isEmpty();
-        assertThat(ready(new Regroup(key("db1")), GROUP_TOPOLOGY).prediction().skipped())
+        assertThat(readyPlan(new Regroup(key("db1")), GROUP_TOPOLOGY)
+                        .prediction()
+                        .skipped())
                 .isEmpty();
     }
 }

@@ -40,7 +40,7 @@ class MatchTest {
                 Topologies.NOW));
     }
 
-    private static PlanningResult.Ready ready(Operation operation, String topologyText) {
+    private static PlanningResult.Ready readyPlan(Operation operation, String topologyText) {
         return plan(operation, topologyText).fold(ready -> ready, refusal -> {
             throw new AssertionError("refused: " + refusal.message());
         });
@@ -57,7 +57,7 @@ class MatchTest {
 
     @Test
     void comparesLogsBeforeStoppingTheReplicaAndDoesNotChangeTheSource() {
-        PlanningResult.Ready ready = ready(new Match(key("db4"), key("db3")), TOPOLOGY);
+        PlanningResult.Ready ready = readyPlan(new Match(key("db4"), key("db3")), TOPOLOGY);
         assertThat(ready.plan().toString()).isEqualTo("""
                 1. Place db4:3306 below db3:3306
                    db4:3306: compare its log with that of db3:3306 from the last Pseudo-GTID entry
@@ -76,13 +76,17 @@ class MatchTest {
 
     @Test
     void relocateUsesPseudoGtidWhereAvailable() {
-        assertThat(ready(new Relocate(key("db4"), key("db3")), TOPOLOGY).plan().toString())
+        assertThat(readyPlan(new Relocate(key("db4"), key("db3")), TOPOLOGY)
+                        .plan()
+                        .toString())
                 .contains("from the last Pseudo-GTID entry");
         assertThat(refusal(new Relocate(key("db4"), key("db3")), TOPOLOGY.replace("pseudo-gtid", "")))
                 .startsWith("too-complex");
-        PlanningResult.Ready bulkRelocation = ready(new RelocateReplicas(key("db2"), key("db3"), ""), TOPOLOGY);
+        PlanningResult.Ready bulkRelocation = readyPlan(new RelocateReplicas(key("db2"), key("db3"), ""), TOPOLOGY);
         assertThat(bulkRelocation.prediction().sources()).containsOnlyKeys(key("db4"));
-        assertThat(ready(new TakeSiblings(key("db2")), TOPOLOGY).prediction().sources())
+        assertThat(readyPlan(new TakeSiblings(key("db2")), TOPOLOGY)
+                        .prediction()
+                        .sources())
                 .containsOnly(Map.entry(key("db3"), Optional.of(key("db2"))));
     }
 
@@ -102,9 +106,9 @@ class MatchTest {
     }
 
     @Test
-    void matchesByRelayLogsWithoutLogReplicaUpdates() {
+    void matchesByRelayLogsIfLogReplicaUpdatesIsOff() {
         String topologyText = TOPOLOGY.replace("+ db4", "+ db4 no-log-updates");
-        assertThat(ready(new Match(key("db4"), key("db3")), topologyText)
+        assertThat(readyPlan(new Match(key("db4"), key("db3")), topologyText)
                         .prediction()
                         .risks())
                 .containsExactly(
@@ -114,7 +118,7 @@ class MatchTest {
     @Test
     void appliesRelayLogsFirstWhenTheSourceIsDead() {
         String topologyText = TOPOLOGY.replace("+ db2", "+ db2 timeout");
-        assertThat(ready(new MatchUp(key("db4")), topologyText).plan().toString())
+        assertThat(readyPlan(new MatchUp(key("db4")), topologyText).plan().toString())
                 .contains(
                         "db4:3306: wait until its relay logs are applied (at most 10 s)\n   db4:3306: stop replication")
                 .contains("replicate from db1:3306 starting at the position of db4:3306 in the binary log of db1:3306");
@@ -123,7 +127,7 @@ class MatchTest {
     @Test
     void aStoppedReplicaStaysStopped() {
         String topologyText = TOPOLOGY.replace("+ db4", "+ db4 stopped");
-        PlanningResult.Ready ready = ready(new Rematch(key("db4")), topologyText);
+        PlanningResult.Ready ready = readyPlan(new Rematch(key("db4")), topologyText);
         assertThat(ready.plan().toString()).doesNotContain(": start ").doesNotContain("verify replication");
         assertThat(ready.prediction().risks()).contains("db4:3306 is stopped and stays stopped");
     }
@@ -138,10 +142,10 @@ class MatchTest {
     @Test
     void matchesSeveralReplicasIndividually() {
         PlanningResult.Ready matchUp =
-                ready(new MatchReplicasUp(key("db2"), ""), TOPOLOGY.replace("+ db5", "+ db5 timeout"));
+                readyPlan(new MatchReplicasUp(key("db2"), ""), TOPOLOGY.replace("+ db5", "+ db5 timeout"));
         assertThat(matchUp.prediction().sources()).containsOnly(Map.entry(key("db4"), Optional.of(key("db1"))));
         assertThat(matchUp.prediction().chosen()).contains(key("db1"));
-        PlanningResult.Ready matchBelow = ready(new MatchReplicas(key("db1"), key("db2"), ""), TOPOLOGY);
+        PlanningResult.Ready matchBelow = readyPlan(new MatchReplicas(key("db1"), key("db2"), ""), TOPOLOGY);
         assertThat(matchBelow.prediction().sources()).containsOnly(Map.entry(key("db3"), Optional.of(key("db2"))));
     }
 
@@ -154,7 +158,7 @@ class MatchTest {
                   + db3
                   + db4
                 """;
-        PlanningResult.Ready ready = ready(new MakeLocalSource(key("db3")), deadSourceTopology);
+        PlanningResult.Ready ready = readyPlan(new MakeLocalSource(key("db3")), deadSourceTopology);
         assertThat(ready.prediction().sources())
                 .containsOnly(
                         Map.entry(key("db3"), Optional.of(key("db1"))), Map.entry(key("db4"), Optional.of(key("db3"))));
@@ -169,10 +173,10 @@ class MatchTest {
                 + db3 exec=bin.000003:700
                 + db4 exec=bin.000003:600
                 """;
-        PlanningResult.Ready ready = ready(new RegroupByMatching(key("db1")), deadSourceTopology);
+        PlanningResult.Ready ready = readyPlan(new RegroupByMatching(key("db1")), deadSourceTopology);
         assertThat(ready.prediction().chosen()).contains(key("db3"));
         assertThat(ready.prediction().sources()).containsOnlyKeys(key("db2"), key("db4"));
-        assertThat(ready(new Regroup(key("db1")), deadSourceTopology)
+        assertThat(readyPlan(new Regroup(key("db1")), deadSourceTopology)
                         .prediction()
                         .sources())
                 .containsOnlyKeys(key("db2"), key("db4"));
@@ -189,11 +193,11 @@ class MatchTest {
                   + db4 exec=bin.000003:600
                 """;
         RegroupByMatching regroup = new RegroupByMatching(key("db1"));
-        PlanningResult.Ready ready = ready(regroup, deadSourceTopology);
+        PlanningResult.Ready ready = readyPlan(regroup, deadSourceTopology);
         assertThat(ready.prediction().chosen()).contains(key("db3"));
         assertThat(ready.prediction().sources()).containsOnlyKeys(key("db2"), key("db4"));
         assertThat(ready.prediction().skipped()).isEmpty();
-        assertThat(regroup.scope(Topologies.parse(deadSourceTopology)).changed())
+        assertThat(regroup.scope(Topologies.parse(deadSourceTopology)).serversToChange())
                 .containsExactly(key("db2"), key("db3"), key("db4"));
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.operations.plan.move;
 
 import static io.quorate.operations.plan.move.PlanFixtures.key;
 import static io.quorate.operations.plan.move.PlanFixtures.planText;
-import static io.quorate.operations.plan.move.PlanFixtures.ready;
+import static io.quorate.operations.plan.move.PlanFixtures.readyPlan;
 import static io.quorate.operations.plan.move.PlanFixtures.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,7 +26,7 @@ class MoveBatchTest {
 
     @Test
     void movesReplicasIndividuallyAndReportsSkippedReplicas() {
-        PlanningResult.Ready ready = ready(relocation, TOPOLOGY);
+        PlanningResult.Ready ready = readyPlan(relocation, TOPOLOGY);
         assertThat(ready.prediction().sources()).containsOnlyKeys(key("db3"), key("db5"));
         assertThat(ready.prediction().skipped()).containsOnlyKeys(key("db4"));
         assertThat(ready.plan().stages().get(0).maxConcurrency()).isEqualTo(5);
@@ -34,7 +34,7 @@ class MoveBatchTest {
 
     @Test
     void movesOnlyReplicasThatMatchThePattern() {
-        assertThat(ready(new RelocateReplicas(key("db1"), key("db2"), "db[34]"), TOPOLOGY)
+        assertThat(readyPlan(new RelocateReplicas(key("db1"), key("db2"), "db[34]"), TOPOLOGY)
                         .prediction()
                         .sources())
                 .containsOnlyKeys(key("db3"));
@@ -44,7 +44,7 @@ class MoveBatchTest {
 
     @Test
     void skipsAnAncestorOfTheNewSource() {
-        PlanningResult.Ready ready = ready(new RelocateReplicas(key("db1"), key("db6"), ""), """
+        PlanningResult.Ready ready = readyPlan(new RelocateReplicas(key("db1"), key("db6"), ""), """
                 * version=8.0.31
                 db1 primary
                 + db2 gtid=1-900
@@ -56,8 +56,8 @@ class MoveBatchTest {
     }
 
     @Test
-    void anEmptySelectionGivesAnEmptyPlan() {
-        assertThat(ready(new RelocateReplicas(key("db3"), key("db2"), ""), TOPOLOGY)
+    void thePlanIsEmptyIfThereAreNoReplicasToMove() {
+        assertThat(readyPlan(new RelocateReplicas(key("db3"), key("db2"), ""), TOPOLOGY)
                         .plan()
                         .isEmpty())
                 .isTrue();
@@ -69,7 +69,8 @@ class MoveBatchTest {
                 db1 primary
                 + db2 gtid=1-900 no-log-updates
                 + db3 gtid=1-900
-                """)).startsWith("cannot-replicate: none of the replicas can be moved: db3:3306: ");
+                """))
+                .startsWith("cannot-replicate: none of the replicas can be moved: db3:3306: ");
     }
 
     @Test
@@ -116,8 +117,8 @@ class MoveBatchTest {
     @Test
     void takeSiblingsMovesSiblingsBelowTheReplica() {
         TakeSiblings takeSiblings = new TakeSiblings(key("db2"));
-        assertThat(ready(takeSiblings, TOPOLOGY).prediction().sources()).containsOnlyKeys(key("db3"), key("db5"));
-        assertThat(takeSiblings.scope(Topologies.parse(TOPOLOGY)).changed())
+        assertThat(readyPlan(takeSiblings, TOPOLOGY).prediction().sources()).containsOnlyKeys(key("db3"), key("db5"));
+        assertThat(takeSiblings.scope(Topologies.parse(TOPOLOGY)).serversToChange())
                 .containsExactly(key("db3"), key("db4"), key("db5"));
     }
 
@@ -129,7 +130,7 @@ class MoveBatchTest {
                 + db5 gtid=1-900
                   + db6 gtid=1-900
                 """;
-        assertThat(ready(swap, topologyText).prediction().sources().toString())
+        assertThat(readyPlan(swap, topologyText).prediction().sources().toString())
                 .isEqualTo("{db5:3306=Optional[db6:3306], db6:3306=Optional[db1:3306]}");
         assertThat(refusal(new TakeSource(key("db5")), topologyText))
                 .startsWith("not-a-replica: db1:3306, the source of db5");
@@ -137,7 +138,7 @@ class MoveBatchTest {
 
     @Test
     void regroupsBelowTheMostAdvancedReplica() {
-        PlanningResult.Ready ready = ready(new Regroup(key("db1")), """
+        PlanningResult.Ready ready = readyPlan(new Regroup(key("db1")), """
                 db1 primary seen=3s
                 + db2 gtid=1-900
                 + db3 gtid=1-905

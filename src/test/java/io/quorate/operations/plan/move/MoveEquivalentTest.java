@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class MoveEquivalentTest {
 
-    private static final String STOPPED_REPLICA = """
+    private static final String STOPPED_REPLICA_TOPOLOGY = """
             * no-gtid
             db1 primary binlog=bin.000009:900
             + db2 binlog=own.000003:700
@@ -46,7 +46,7 @@ class MoveEquivalentTest {
 
     @Test
     void aStoppedReplicaMovesToTheEquivalentCoordinates() {
-        assertThat(planTextOrRefusalCode(STOPPED_REPLICA, ""))
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY, ""))
                 .contains("db3:3306: replicate from db2:3306 starting at own.000003:600")
                 .doesNotContain("start replication");
     }
@@ -59,27 +59,27 @@ class MoveEquivalentTest {
 
     @Test
     void ignoresCoordinatesOfAReplacedOrResetServer() {
-        assertThat(planTextOrRefusalCode(STOPPED_REPLICA, "11111111-2222-3333-4444-555555555555"))
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY, "11111111-2222-3333-4444-555555555555"))
                 .isEqualTo("too-complex");
-        assertThat(planTextOrRefusalCode(STOPPED_REPLICA.replace("own.000003:700", "own.000001:200"), ""))
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY.replace("own.000003:700", "own.000001:200"), ""))
                 .isEqualTo("too-complex");
     }
 
     @Test
     void refusesTheCurrentSourceAsTarget() {
-        assertThat(PlanFixtures.refusal(new MoveEquivalent(key("db3"), key("db1")), STOPPED_REPLICA))
+        assertThat(PlanFixtures.refusal(new MoveEquivalent(key("db3"), key("db1")), STOPPED_REPLICA_TOPOLOGY))
                 .isEqualTo("wrong-state: db3:3306 replicates from db1:3306 already");
     }
 
     @Test
     void refusesARunningReplica() {
-        assertThat(planTextOrRefusalCode(STOPPED_REPLICA.replace(" stopped", ""), ""))
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY.replace(" stopped", ""), ""))
                 .isEqualTo("wrong-state");
     }
 
     @Test
-    void acceptsAReplicaThatAppliedEverythingFromALostSource() {
-        assertThat(planTextOrRefusalCode(STOPPED_REPLICA.replace(" stopped", " io-connecting"), ""))
+    void acceptsAReplicaThatAppliedEverythingFromAnUnreachableSource() {
+        assertThat(planTextOrRefusalCode(STOPPED_REPLICA_TOPOLOGY.replace(" stopped", " io-connecting"), ""))
                 .contains("start replication");
     }
 }

@@ -30,10 +30,10 @@ final class PlanFixtures {
 
     /** The plan as a dry run prints it. */
     static String planText(Operation operation, String topologyText) {
-        return ready(operation, topologyText).plan().toString();
+        return readyPlan(operation, topologyText).plan().toString();
     }
 
-    static PlanningResult.Ready ready(Operation operation, String topologyText) {
+    static PlanningResult.Ready readyPlan(Operation operation, String topologyText) {
         return plan(operation, topologyText).fold(ready -> ready, refusal -> {
             throw new AssertionError("refused: " + refusal.message());
         });

@@ -2,7 +2,7 @@ package io.quorate.operations.plan.move;
 
 import static io.quorate.operations.plan.move.PlanFixtures.key;
 import static io.quorate.operations.plan.move.PlanFixtures.planText;
-import static io.quorate.operations.plan.move.PlanFixtures.ready;
+import static io.quorate.operations.plan.move.PlanFixtures.readyPlan;
 import static io.quorate.operations.plan.move.PlanFixtures.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -40,13 +40,13 @@ class RejoinTest {
                 2. Check that db1:3306 receives all transactions
                    db1:3306: compare its transactions with those of db2:3306 (at most 10 s)
                 """);
-        assertThat(ready(rejoin, TOPOLOGY).prediction().risks()).isEmpty();
+        assertThat(readyPlan(rejoin, TOPOLOGY).prediction().risks()).isEmpty();
     }
 
     @Test
-    void changesOnlyTheRejoiningServerAndProbesAccountDonors() {
-        assertThat(rejoin.scope(Topologies.parse(TOPOLOGY)).changed()).containsExactly(key("db1"));
-        assertThat(rejoin.scope(Topologies.parse(TOPOLOGY)).probed()).contains(key("db2"), key("db3"));
+    void changesOnlyTheRejoiningServerAndProbesTheSuccessorAndItsReplicas() {
+        assertThat(rejoin.scope(Topologies.parse(TOPOLOGY)).serversToChange()).containsExactly(key("db1"));
+        assertThat(rejoin.scope(Topologies.parse(TOPOLOGY)).serversToProbe()).contains(key("db2"), key("db3"));
     }
 
     @Test
@@ -56,7 +56,7 @@ class RejoinTest {
                 ready -> {
                     throw new AssertionError("expected a refusal, but got this plan:\n" + ready.plan());
                 },
-                r -> r);
+                refusedPlan -> refusedPlan);
         assertThat(refusal.code().apiName()).isEqualTo("own-transactions");
         assertThat(refusal.reason())
                 .startsWith("db1:3306 has transactions that db2:3306 never had: ")
@@ -77,14 +77,14 @@ class RejoinTest {
         assertThat(refusal(rejoin, TOPOLOGY.replace("+ db3 ", "+ db3 " + uuid).replace("db1 ", "db1 " + uuid)))
                 .startsWith("cannot-replicate")
                 .contains("db3:3306", "server_uuid");
-        assertThat(ready(rejoin, duplicateServerIdTopology.replace("+ db3", "+ db4 gtid=1-905\n+ db3 timeout"))
+        assertThat(readyPlan(rejoin, duplicateServerIdTopology.replace("+ db3", "+ db4 gtid=1-905\n+ db3 timeout"))
                         .plan()
                         .isEmpty())
                 .isFalse();
     }
 
     @Test
-    void aMariaDbServerWhosePositionIsPastAGapIsRefused() {
+    void refusesAMariaDbServerThatSkippedTransactions() {
         String topologyText = """
                 * mariadb
                 db2 primary gtid=0-1-900,0-2-950
@@ -112,17 +112,18 @@ class RejoinTest {
 
     @Test
     void warnsThatTheServerIsWritableAndHasReplicas() {
-        assertThat(ready(rejoin, """
+        assertThat(readyPlan(rejoin, """
                 db2 primary gtid=1-905
                 db1 gtid=1-900
                 + db4 gtid=1-900
                 """).prediction().risks())
                 .containsExactly(
-                        "db1:3306 is writable now; its writers will get errors", "1 replica of db1:3306 will rejoin with it");
+                        "db1:3306 is writable now; its writers will get errors",
+                        "1 replica of db1:3306 will rejoin with it");
     }
 
     @Test
-    void usesTheServersOwnCredentialsWithoutAnAccountDonor() {
+    void usesTheServersOwnCredentialsIfTheSuccessorHasNoReplica() {
         assertThat(planText(rejoin, """
                 db2 primary gtid=1-905
                 db1 gtid=1-900 read-only
@@ -160,7 +161,7 @@ class RejoinTest {
      * rejoining server's transactions.
      */
     @Test
-    void onMariaDbTheSuccessorsBinlogStateMustContainTheServersWrites() {
+    void onMariaDbRefusesTransactionsMissingFromTheBinlogStateOfTheSuccessor() {
         String topologyText = """
                 * mariadb
                 db2 primary gtid=0-1-900,0-2-950
@@ -183,13 +184,13 @@ class RejoinTest {
     }
 
     @Test
-    void disablesEventsAndSwitchesSemiSyncToTheReplicaSide() {
+    void disablesScheduledEventsAndSwitchesSemiSyncToTheReplicaSide() {
         String topologyText = """
    db2 primary gtid=1-905 semi-sync-source
    + db3 gtid=1-905
    db1 gtid=1-900 read-only semi-sync-source runs-event=job
    """;
-        assertThat(ready(rejoin, topologyText)
+        assertThat(readyPlan(rejoin, topologyText)
                         .plan()
                         .stages()
                         .get(0)
@@ -206,7 +207,7 @@ class RejoinTest {
     }
 
     @Test
-    void refusesIfADelayedReplicasRelayLogHoldsTheOnlyCopyOfTransactions() {
+    void refusesADelayedReplicaWhoseRelayLogHoldsTheOnlyCopyOfTransactions() {
         assertThat(refusal(
                         rejoin,
                         "db2 primary gtid=1-905\ndb0 refused\n+ db1 io-error delay=1h gtid=1-100 retrieved=1-907"))

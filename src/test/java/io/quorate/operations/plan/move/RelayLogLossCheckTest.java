@@ -54,14 +54,14 @@ class RelayLogLossCheckTest {
         for (Operation operation : SOURCE_CHANGES) {
             assertThat(refusalOf(operation, topologyText))
                     .as(operation.name())
-                    .isEqualTo(isRefused ? Optional.of(RefusalCode.OWN_TRANSACTIONS) : Optional.empty());
+                    .isEqualTo(isRefused ? Optional.of(RefusalCode.ERRANT_TRANSACTIONS) : Optional.empty());
         }
     }
 
     static List<Arguments> operationsOnOneReplica() {
         InstanceKey replica = key("db2");
         Operation removeDelay = new DelayReplication(replica, Duration.ZERO);
-        Operation stopNicely = new StopReplicaNicely(replica, Duration.ofMinutes(1));
+        Operation stopAfterApplyingRelayLogs = new StopReplicaNicely(replica, Duration.ofMinutes(1));
         Operation disableSemiSync = new SwitchSemiSync(replica, Side.REPLICA, false);
         return List.of(
                 Arguments.of(removeDelay, MARIADB_TOPOLOGY, "delay=1h", true),
@@ -69,9 +69,9 @@ class RelayLogLossCheckTest {
                 Arguments.of(removeDelay, MYSQL_TOPOLOGY, "delay=1h", false),
                 Arguments.of(new SkipQuery(replica), MARIADB_TOPOLOGY, "sql-error", true),
                 Arguments.of(new SkipQuery(replica), MYSQL_TOPOLOGY, "sql-error", false),
-                Arguments.of(stopNicely, MARIADB_TOPOLOGY, "sql-stopped", true),
-                Arguments.of(stopNicely, MARIADB_TOPOLOGY, "", false),
-                Arguments.of(stopNicely, MYSQL_TOPOLOGY, "sql-stopped", false),
+                Arguments.of(stopAfterApplyingRelayLogs, MARIADB_TOPOLOGY, "sql-stopped", true),
+                Arguments.of(stopAfterApplyingRelayLogs, MARIADB_TOPOLOGY, "", false),
+                Arguments.of(stopAfterApplyingRelayLogs, MYSQL_TOPOLOGY, "sql-stopped", false),
                 Arguments.of(disableSemiSync, MARIADB_TOPOLOGY, "semi-sync-replica sql-stopped", true),
                 Arguments.of(disableSemiSync, MARIADB_TOPOLOGY, "semi-sync-replica", false),
                 Arguments.of(new DisableGtid(replica), MYSQL_TOPOLOGY, "", true),
@@ -86,7 +86,7 @@ class RelayLogLossCheckTest {
     void anOperationThatDeletesTheRelayLogsIsRefusedOnlyIfTheyHoldTheLastCopy(
             Operation operation, String topologyTemplate, String replicaState, boolean deletesRelayLogs) {
         assertThat(refusalOf(operation, topologyTemplate.formatted("unreachable", replicaState)))
-                .isEqualTo(deletesRelayLogs ? Optional.of(RefusalCode.OWN_TRANSACTIONS) : Optional.empty());
+                .isEqualTo(deletesRelayLogs ? Optional.of(RefusalCode.ERRANT_TRANSACTIONS) : Optional.empty());
         assertThat(refusalOf(operation, topologyTemplate.formatted("", replicaState)))
                 .isEmpty();
     }

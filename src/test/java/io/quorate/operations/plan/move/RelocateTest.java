@@ -2,7 +2,7 @@ package io.quorate.operations.plan.move;
 
 import static io.quorate.operations.plan.move.PlanFixtures.key;
 import static io.quorate.operations.plan.move.PlanFixtures.planText;
-import static io.quorate.operations.plan.move.PlanFixtures.ready;
+import static io.quorate.operations.plan.move.PlanFixtures.readyPlan;
 import static io.quorate.operations.plan.move.PlanFixtures.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,9 +33,9 @@ class RelocateTest {
                    if that fails, db2:3306: replicate from db1:3306, by GTID
                    if that fails, db2:3306: start replication
                 """);
-        assertThat(ready(move, TOPOLOGY).prediction().sources())
+        assertThat(readyPlan(move, TOPOLOGY).prediction().sources())
                 .containsOnly(Map.entry(key("db2"), Optional.of(key("db3"))));
-        assertThat(move.scope(Topologies.parse(TOPOLOGY)).changed()).containsExactly(key("db2"));
+        assertThat(move.scope(Topologies.parse(TOPOLOGY)).serversToChange()).containsExactly(key("db2"));
     }
 
     @Test
@@ -57,7 +57,7 @@ class RelocateTest {
     }
 
     @Test
-    void movesOffABinlogServerViaItsSource() {
+    void movesAwayFromABinlogServerViaItsSource() {
         assertThat(planText(new Relocate(key("db3"), key("db2")), """
                 * no-gtid
                 db1 primary
@@ -100,9 +100,9 @@ class RelocateTest {
                    if that fails, db3:3306: stop replication
                    if that fails, db3:3306: replicate from db1:3306 again, starting at the executed position of db3:3306
                 """);
-        assertThat(ready(moveToBinlogServer, topologyText).prediction().sources())
+        assertThat(readyPlan(moveToBinlogServer, topologyText).prediction().sources())
                 .containsOnly(Map.entry(key("db3"), Optional.of(key("relay"))));
-        assertThat(moveToBinlogServer.scope(Topologies.parse(topologyText)).changed())
+        assertThat(moveToBinlogServer.scope(Topologies.parse(topologyText)).serversToChange())
                 .containsExactly(key("db2"), key("db3"));
     }
 
@@ -155,11 +155,12 @@ class RelocateTest {
                    db2:3306: start replication
                    db3:3306: start replication
                 """);
-        assertThat(move.scope(Topologies.parse(topologyText)).changed()).containsExactly(key("db2"), key("db3"));
+        assertThat(move.scope(Topologies.parse(topologyText)).serversToChange())
+                .containsExactly(key("db2"), key("db3"));
     }
 
     @Test
-    void withoutGtidMovesUpFromTheSourcesExecutedPosition() {
+    void movingUpWithoutGtidStartsAtTheExecutedPositionOfTheOldSource() {
         String topologyText = """
                 * no-gtid
                 db1 primary
@@ -170,7 +171,8 @@ class RelocateTest {
         assertThat(planText(moveUp, topologyText))
                 .contains("db2:3306: replicate up to the end of db3:3306's binary log")
                 .contains("db2:3306: replicate from db1:3306 starting at the executed position of db3:3306");
-        assertThat(moveUp.scope(Topologies.parse(topologyText)).changed()).containsExactly(key("db2"), key("db3"));
+        assertThat(moveUp.scope(Topologies.parse(topologyText)).serversToChange())
+                .containsExactly(key("db2"), key("db3"));
     }
 
     @Test
@@ -181,7 +183,7 @@ class RelocateTest {
     }
 
     @Test
-    void withoutGtidRefusesAMoveToAnotherBranch() {
+    void refusesAMoveToAnotherBranchWithoutGtid() {
         assertThat(refusal(move, """
                 * no-gtid
                 db1 primary
@@ -256,7 +258,7 @@ class RelocateTest {
 
     @Test
     void warnsOfErrantTransactionsOnTheMovedReplica() {
-        assertThat(ready(move, """
+        assertThat(readyPlan(move, """
                 db1 primary
                 + db2 gtid=1-900 errant=5
                 + db3 gtid=1-905
@@ -267,8 +269,8 @@ class RelocateTest {
     }
 
     @Test
-    void warnsOfTransactionsThatWillSpreadFromTheNewSource() {
-        assertThat(ready(move, """
+    void warnsThatTheReplicaWillExecuteErrantTransactionsOfTheNewSource() {
+        assertThat(readyPlan(move, """
                 db1 primary gtid=1-905
                 + db2 gtid=1-900
                 + db3 gtid=1-905 errant=7
@@ -277,12 +279,12 @@ class RelocateTest {
                 .asString()
                 .startsWith("db3:3306 has errant transactions, and db2:3306 will execute them too: ")
                 .endsWith(":7");
-        assertThat(ready(move, TOPOLOGY).prediction().risks()).isEmpty();
+        assertThat(readyPlan(move, TOPOLOGY).prediction().risks()).isEmpty();
     }
 
     @Test
     void warnsThatTheMoveClearsTheSqlThreadError() {
-        assertThat(ready(move, """
+        assertThat(readyPlan(move, """
                 db1 primary
                 + db2 gtid=1-900 sql-error
                 + db3 gtid=1-905
@@ -293,8 +295,8 @@ class RelocateTest {
     }
 
     @Test
-    void warnsThatAPrimaryWillExecuteItsNewCoPrimarysErrantTransactions() {
-        assertThat(ready(new MakeCoPrimary(key("db3")), """
+    void warnsThatAPrimaryWillExecuteErrantTransactionsOfItsNewCoPrimary() {
+        assertThat(readyPlan(new MakeCoPrimary(key("db3")), """
                 db1 primary gtid=1-905
                 + db3 gtid=1-905 errant=7
                 """).prediction().risks())

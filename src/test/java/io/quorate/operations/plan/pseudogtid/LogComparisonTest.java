@@ -26,16 +26,20 @@ class LogComparisonTest {
         for (String line : lines) {
             boolean hasServerId = line.startsWith("@");
             long serverId = hasServerId ? Long.parseLong(line.substring(1, line.indexOf(' '))) : 1;
-            String rest = hasServerId ? line.substring(line.indexOf(' ') + 1) : line;
-            String type = rest.substring(0, rest.indexOf(' '));
+            String typeAndText = hasServerId ? line.substring(line.indexOf(' ') + 1) : line;
+            String type = typeAndText.substring(0, typeAndText.indexOf(' '));
             events.add(new LoggedEvent(
-                    BinlogCoordinates.binary(file, position), type, serverId, rest.substring(type.length() + 1), 0));
+                    BinlogCoordinates.binary(file, position),
+                    type,
+                    serverId,
+                    typeAndText.substring(type.length() + 1),
+                    0));
             position += 10;
         }
         return events;
     }
 
-    private static String[] row(int id) {
+    private static String[] rowTransaction(int id) {
         return new String[] {
             "Anonymous_Gtid SET @@SESSION.GTID_NEXT= 'ANONYMOUS'",
             "Query BEGIN",
@@ -45,12 +49,12 @@ class LogComparisonTest {
         };
     }
 
-    private static String[] lines(String[]... parts) {
-        List<String> all = new ArrayList<>();
+    private static String[] concat(String[]... parts) {
+        List<String> allLines = new ArrayList<>();
         for (String[] part : parts) {
-            all.addAll(List.of(part));
+            allLines.addAll(List.of(part));
         }
-        return all.toArray(String[]::new);
+        return allLines.toArray(String[]::new);
     }
 
     private State compare(List<LoggedEvent> replicaEvents, List<LoggedEvent> targetEvents) {
@@ -65,8 +69,8 @@ class LogComparisonTest {
     @Test
     void matchesAtTheEventAfterTheLastSharedEvent() {
         assertThat(compare(
-                        log("r.1", lines(LOG_START, row(1), row(2))),
-                        log("d.7", lines(LOG_START, row(8), row(9), row(10)))))
+                        log("r.1", concat(LOG_START, rowTransaction(1), rowTransaction(2))),
+                        log("d.7", concat(LOG_START, rowTransaction(8), rowTransaction(9), rowTransaction(10)))))
                 .isEqualTo(State.FOUND);
         assertThat(comparison.coordinates()).contains(BinlogCoordinates.binary("d.7", 100 + 11 * 10));
         assertThat(comparison.matchedCount()).isEqualTo(9);
@@ -74,7 +78,9 @@ class LogComparisonTest {
 
     @Test
     void matchesAtTheEndOfTheTargetLogWhenBothLogsEnd() {
-        assertThat(compare(log("r.1", lines(LOG_START, row(1))), log("d.7", lines(LOG_START, row(1)))))
+        assertThat(compare(
+                        log("r.1", concat(LOG_START, rowTransaction(1))),
+                        log("d.7", concat(LOG_START, rowTransaction(1)))))
                 .isEqualTo(State.NEEDS_TARGET_EVENTS);
         comparison.endTargetLog(BinlogCoordinates.binary("d.7", 4711));
         assertThat(comparison.advance()).isEqualTo(State.FOUND);
@@ -84,7 +90,9 @@ class LogComparisonTest {
     @Test
     void newTargetEventsInvalidateAnEarlierLogEnd() {
         comparison.endTargetLog(BinlogCoordinates.binary("d.7", 4711));
-        assertThat(compare(log("r.1", lines(LOG_START, row(1))), log("d.7", lines(LOG_START, row(1)))))
+        assertThat(compare(
+                        log("r.1", concat(LOG_START, rowTransaction(1))),
+                        log("d.7", concat(LOG_START, rowTransaction(1)))))
                 .isEqualTo(State.NEEDS_TARGET_EVENTS);
         comparison.addTargetEvents(log("d.8", "Format_desc Server ver: 8"));
         assertThat(comparison.advance()).isEqualTo(State.FOUND);
@@ -95,24 +103,30 @@ class LogComparisonTest {
     void ignoresRotationAndHeaderEvents() {
         String[] rotationEvents = {"Rotate bin.000002;pos=4", "Format_desc Server ver: 8.0.31", "Previous_gtids "};
         assertThat(compare(
-                        log("r.1", lines(LOG_START, row(1), rotationEvents, row(2))),
-                        log("d.7", lines(LOG_START, rotationEvents, row(1), row(2), new String[] {"Stop "}))))
+                        log("r.1", concat(LOG_START, rowTransaction(1), rotationEvents, rowTransaction(2))),
+                        log(
+                                "d.7",
+                                concat(LOG_START, rotationEvents, rowTransaction(1), rowTransaction(2), new String[] {
+                                    "Stop "
+                                }))))
                 .isEqualTo(State.FOUND);
     }
 
     @Test
     void needsMoreTargetEventsWhenTheReplicaIsAhead() {
-        assertThat(compare(log("r.1", lines(LOG_START, row(1), row(2))), log("d.7", lines(LOG_START, row(1)))))
+        assertThat(compare(
+                        log("r.1", concat(LOG_START, rowTransaction(1), rowTransaction(2))),
+                        log("d.7", concat(LOG_START, rowTransaction(1)))))
                 .isEqualTo(State.NEEDS_TARGET_EVENTS);
         assertThat(comparison.pendingReplicaEvent().map(LoggedEvent::text)).contains("BEGIN");
     }
 
     @Test
-    void reportsBothEventsWhenTheReplicaHasAnErrantRow() {
+    void reportsBothEventsWhenTheReplicaHasAnErrantTransaction() {
         String[] errantEvents = {"@9 Query BEGIN", "@9 Table_map table_id: 5 (app.entries)"};
         assertThat(compare(
-                        log("r.1", lines(LOG_START, row(1), errantEvents)),
-                        log("d.7", lines(LOG_START, row(1), row(2)))))
+                        log("r.1", concat(LOG_START, rowTransaction(1), errantEvents)),
+                        log("d.7", concat(LOG_START, rowTransaction(1), rowTransaction(2)))))
                 .isEqualTo(State.DIFFERENT);
         assertThat(comparison.difference().orElseThrow())
                 .isEqualTo("after 5 matching events: the replica has r.1:160 Query 'BEGIN' of server 9, the target"
@@ -138,7 +152,8 @@ class LogComparisonTest {
     @Test
     void refusesALogThatEndsInsideATransaction() {
         assertThat(compare(
-                        log("r.1", "Query " + PSEUDO_GTID_ENTRY, "Query BEGIN"), log("d.1", lines(LOG_START, row(1)))))
+                        log("r.1", "Query " + PSEUDO_GTID_ENTRY, "Query BEGIN"),
+                        log("d.1", concat(LOG_START, rowTransaction(1)))))
                 .isEqualTo(State.DIFFERENT);
         assertThat(comparison.difference()).contains("its log ends inside a transaction");
     }
@@ -151,11 +166,12 @@ class LogComparisonTest {
             int executedRows = random.nextInt(40);
             int extraTargetRows = random.nextInt(5);
             LogComparison repeatedComparison = new LogComparison(new EventMatcher(List.of()));
-            List<LoggedEvent> targetEvents = log("d.1", repeatedRows(executedRows + extraTargetRows));
-            feedInPieces(repeatedComparison, log("r.1", repeatedRows(executedRows)), targetEvents, random);
-            BinlogCoordinates end = BinlogCoordinates.binary("d.1", 100 + targetEvents.size() * 10L);
+            List<LoggedEvent> targetEvents = log("d.1", identicalTransactions(executedRows + extraTargetRows));
+            compareInRandomBatches(
+                    repeatedComparison, log("r.1", identicalTransactions(executedRows)), targetEvents, random);
+            BinlogCoordinates targetLogEnd = BinlogCoordinates.binary("d.1", 100 + targetEvents.size() * 10L);
             BinlogCoordinates expected = extraTargetRows == 0
-                    ? end
+                    ? targetLogEnd
                     : targetEvents.get(1 + executedRows * 5).coordinates();
             assertThat(repeatedComparison.coordinates())
                     .as(
@@ -165,16 +181,16 @@ class LogComparisonTest {
         }
     }
 
-    private static String[] repeatedRows(int times) {
-        String[][] parts = new String[times + 1][];
+    private static String[] identicalTransactions(int count) {
+        String[][] parts = new String[count + 1][];
         parts[0] = LOG_START;
-        for (int i = 1; i <= times; i++) {
-            parts[i] = row(1);
+        for (int i = 1; i <= count; i++) {
+            parts[i] = rowTransaction(1);
         }
-        return lines(parts);
+        return concat(parts);
     }
 
-    private static void feedInPieces(
+    private static void compareInRandomBatches(
             LogComparison comparison, List<LoggedEvent> replicaEvents, List<LoggedEvent> targetEvents, Random random) {
         int replicaOffset = 0;
         int targetOffset = 0;
@@ -183,15 +199,15 @@ class LogComparisonTest {
             if (state == State.NEEDS_REPLICA_EVENTS && replicaOffset == replicaEvents.size()) {
                 comparison.endReplicaLog();
             } else if (state == State.NEEDS_REPLICA_EVENTS) {
-                int to = Math.min(replicaEvents.size(), replicaOffset + 1 + random.nextInt(7));
-                comparison.addReplicaEvents(replicaEvents.subList(replicaOffset, to));
-                replicaOffset = to;
+                int endOffset = Math.min(replicaEvents.size(), replicaOffset + 1 + random.nextInt(7));
+                comparison.addReplicaEvents(replicaEvents.subList(replicaOffset, endOffset));
+                replicaOffset = endOffset;
             } else if (targetOffset == targetEvents.size()) {
                 comparison.endTargetLog(BinlogCoordinates.binary("d.1", 100 + targetEvents.size() * 10L));
             } else {
-                int to = Math.min(targetEvents.size(), targetOffset + 1 + random.nextInt(7));
-                comparison.addTargetEvents(targetEvents.subList(targetOffset, to));
-                targetOffset = to;
+                int endOffset = Math.min(targetEvents.size(), targetOffset + 1 + random.nextInt(7));
+                comparison.addTargetEvents(targetEvents.subList(targetOffset, endOffset));
+                targetOffset = endOffset;
             }
             state = comparison.advance();
         }
@@ -201,8 +217,8 @@ class LogComparisonTest {
     void skipsIgnoredEventsInBothLogs() {
         String[] heartbeat = {"Query update heartbeat"};
         assertThat(compare(
-                        log("r.1", lines(LOG_START, heartbeat, row(1), heartbeat)),
-                        log("d.7", lines(LOG_START, row(1), heartbeat, heartbeat, row(2)))))
+                        log("r.1", concat(LOG_START, heartbeat, rowTransaction(1), heartbeat)),
+                        log("d.7", concat(LOG_START, rowTransaction(1), heartbeat, heartbeat, rowTransaction(2)))))
                 .isEqualTo(State.FOUND);
         // The replica has already executed the target's first heartbeat, so it resumes at the second.
         assertThat(comparison.coordinates()).contains(BinlogCoordinates.binary("d.7", 100 + 7 * 10));

@@ -13,12 +13,13 @@ class PseudoGtidPatternTest {
     @Test
     void generatedEntriesSortByTime() {
         PseudoGtidPattern pattern = PseudoGtidPattern.ofSubstring("drop view if exists `_pseudo_gtid_`", "asc:");
-        String first = PseudoGtidPattern.statement(NOW, 7, 0xffL);
-        String later = PseudoGtidPattern.statement(NOW.plusSeconds(1), 7, 0);
-        assertThat(first).isEqualTo("drop view if exists `_pseudo_gtid_`.`_asc:695661c0:00000007:00000000000000ff`");
-        assertThat(pattern.isEntry()).accepts(first, later).rejects("drop view if exists `v`");
-        assertThat(pattern.sortKey(first).orElseThrow())
-                .isLessThan(pattern.sortKey(later).orElseThrow());
+        String earlierEntry = PseudoGtidPattern.statement(NOW, 7, 0xffL);
+        String laterEntry = PseudoGtidPattern.statement(NOW.plusSeconds(1), 7, 0);
+        assertThat(earlierEntry)
+                .isEqualTo("drop view if exists `_pseudo_gtid_`.`_asc:695661c0:00000007:00000000000000ff`");
+        assertThat(pattern.isEntry()).accepts(earlierEntry, laterEntry).rejects("drop view if exists `v`");
+        assertThat(pattern.sortKey(earlierEntry).orElseThrow())
+                .isLessThan(pattern.sortKey(laterEntry).orElseThrow());
     }
 
     @Test

@@ -87,7 +87,7 @@ class ServerOperationsTest {
 
     /** The server is reachable, so the message must point to the account. */
     @Test
-    void accessDeniedNamesTheTopologyAccount() {
+    void anAccessDeniedRefusalNamesTheTopologyAccount() {
         String reason = plan("db1\n+ db2 access-denied", new StopReplica(key("db2")))
                 .fold(ready -> "planned", PlanningResult.Refusal::message);
         assertThat(reason)
@@ -111,7 +111,7 @@ class ServerOperationsTest {
     }
 
     @Test
-    void startingAReplicaWithAPrioritySwitchesSemiSyncToTheReplicaSide() {
+    void startingAReplicaThatHasASemiSyncPriorityEnablesReplicaSideSemiSync() {
         String topology = "db1 semi-sync-source\n+ db2 stopped semi-sync-source priority=5";
         assertThat(steps(plan(topology, new StartReplica(key("db2"), false))))
                 .containsExactly(
@@ -122,7 +122,7 @@ class ServerOperationsTest {
     }
 
     @Test
-    void aReplicaThatMustNotBePromotedDoesNotAcknowledge() {
+    void startingAReplicaThatMustNotBePromotedDisablesItsSemiSync() {
         String topology = "db1 semi-sync-source\n+ db2 stopped semi-sync-replica priority=5 rule=must_not";
         assertThat(steps(plan(topology, new StartReplica(key("db2"), false))))
                 .contains("db2: disable semi-sync as replica");
@@ -152,21 +152,21 @@ class ServerOperationsTest {
     }
 
     @Test
-    void stopNicelyWaitsUntilTheRelayLogsAreApplied() {
-        Operation stopNicely = new StopReplicaNicely(key("db2"), Duration.ofSeconds(60));
-        assertThat(steps(plan("db1\n+ db2", stopNicely)))
+    void aGracefulStopWaitsUntilTheRelayLogsAreApplied() {
+        Operation gracefulStop = new StopReplicaNicely(key("db2"), Duration.ofSeconds(60));
+        assertThat(steps(plan("db1\n+ db2", gracefulStop)))
                 .containsExactly(
                         "db2: stop the I/O thread",
                         "db2: wait until its relay logs are applied (at most 60 s)",
                         "db2: stop replication");
-        assertThat(steps(plan("db1\n+ db2 sql-stopped", stopNicely))).contains("db2: start the SQL thread");
-        assertThat(steps(plan("db1\n+ db2 delay=1h", stopNicely)))
+        assertThat(steps(plan("db1\n+ db2 sql-stopped", gracefulStop))).contains("db2: start the SQL thread");
+        assertThat(steps(plan("db1\n+ db2 delay=1h", gracefulStop)))
                 .containsExactly("db2: stop the I/O thread", "db2: stop replication");
-        assertThat(rollbackSteps(plan("db1\n+ db2", stopNicely))).containsExactly("start replication");
+        assertThat(rollbackSteps(plan("db1\n+ db2", gracefulStop))).containsExactly("start replication");
     }
 
     @Test
-    void refusesToStopNicelyAfterASqlThreadError() {
+    void refusesAGracefulStopAfterASqlThreadError() {
         PlanningResult planningResult =
                 plan("db1\n+ db2 sql-error", new StopReplicaNicely(key("db2"), Duration.ofSeconds(60)));
         assertThat(refusalCode(planningResult)).isEqualTo(RefusalCode.WRONG_STATE);
@@ -200,7 +200,7 @@ class ServerOperationsTest {
     }
 
     @Test
-    void stopsBothThreadsToSkipOnMariaDb() {
+    void stopsBothThreadsToSkipATransactionOnMariaDb() {
         assertThat(steps(plan("* mariadb\ndb1\n+ db2 sql-error", new SkipQuery(key("db2")))))
                 .containsExactly(
                         "db2: stop replication",
@@ -241,7 +241,7 @@ class ServerOperationsTest {
     }
 
     @Test
-    void enablesSemiSyncBeforeWritableAndDisablesItAfterReadOnly() {
+    void enablesSemiSyncBeforeAllowingWritesAndDisablesItAfterSettingReadOnly() {
         String topology = "db1 semi-sync-replica priority=3";
         assertThat(steps(plan(topology, new SwitchReadOnly(key("db1"), false))))
                 .containsExactly("db1: enable semi-sync as source", "db1: make it writable");
@@ -279,7 +279,7 @@ class ServerOperationsTest {
     }
 
     @Test
-    void warnsOfAMissingPlugin() {
+    void warnsOfAMissingSemiSyncPlugin() {
         assertThat(risks(plan("db1", new SwitchSemiSync(key("db1"), Side.SOURCE, true))))
                 .singleElement()
                 .asString()
@@ -318,9 +318,11 @@ class ServerOperationsTest {
     void purgesBinlogsThatAllReplicasHaveExecuted() {
         String topology = "db1 binlog=bin.1000000:500\n+ db2 exec=bin.1000000:200";
         assertThat(steps(plan(topology, purge("bin.999999"))))
-                .containsExactly("db1: delete its binary logs before bin.999999, if no more than 1 connection(s) read them");
+                .containsExactly(
+                        "db1: delete its binary logs before bin.999999, if no more than 1 connection(s) read them");
         assertThat(steps(plan(topology, new PurgeLogs(key("db1"), Optional.empty(), false))))
-                .containsExactly("db1: delete its binary logs before bin.1000000, if no more than 1 connection(s) read them");
+                .containsExactly(
+                        "db1: delete its binary logs before bin.1000000, if no more than 1 connection(s) read them");
     }
 
     @Test
@@ -346,7 +348,7 @@ class ServerOperationsTest {
     }
 
     @Test
-    void renewsTheAccountOfAStoppedReplica() {
+    void setsTheReplicationAccountOnlyOnAStoppedReplica() {
         assertThat(steps(plan("db1\n+ db2 stopped", new RenewAccount(key("db2")))))
                 .containsExactly("db2: set the replication account from the credentials on the server");
         assertThat(refusalCode(plan("db1\n+ db2", new RenewAccount(key("db2")))))

@@ -21,17 +21,17 @@ import org.junit.jupiter.api.Test;
 /** Replaying the journal's events rebuilds the durable state, even after the oldest events were deleted. */
 class ReplayTest {
 
-    private static final JournalEvent.Identity N1 =
+    private static final JournalEvent.Identity IDENTITY =
             new JournalEvent.Identity(new NodeId("n1"), new Incarnation(new UUID(1, 2)));
 
     @Test
     void replayingAllEventsRebuildsTheState() {
         List<JournalEvent> events = List.of(
-                event(Optional.of(N1)),
-                event(new Write.HardState(1, Optional.of(N1.node())), splice(1, 1, 1, 1)),
+                event(Optional.of(IDENTITY)),
+                event(new Write.HardState(1, Optional.of(IDENTITY.node())), splice(1, 1, 1, 1)),
                 event(new Write.HardState(2, Optional.empty()), splice(3, 2, 2)));
-        Replay replay = replayed(events, 1);
-        assertThat(replay.identity()).contains(N1);
+        Replay replay = replayEvents(events, 1);
+        assertThat(replay.identity()).contains(IDENTITY);
         DurableState state = replay.result();
         assertThat(state.term()).isEqualTo(2);
         assertThat(state.log().lastIndex()).isEqualTo(4);
@@ -40,15 +40,16 @@ class ReplayTest {
     }
 
     @Test
-    void aTrimmedJournalIsRebuiltFromItsBase() {
+    void aTrimmedJournalIsRebuiltFromTheBaseStateInItsCompactionEvent() {
         SnapshotMeta snapshot = snapshot(4);
-        JournalEvent.Base base = new JournalEvent.Base(N1, 2, Optional.of(N1.node()), Optional.of(snapshot), 4, 1, 6);
-        List<JournalEvent> kept = List.of(
+        JournalEvent.Checkpoint base =
+                new JournalEvent.Checkpoint(IDENTITY, 2, Optional.of(IDENTITY.node()), Optional.of(snapshot), 4, 1, 6);
+        List<JournalEvent> retainedEvents = List.of(
                 event(splice(3, 1, 1)),
                 event(splice(5, 2, 2)),
                 new JournalEvent(Optional.empty(), List.of(new Write.Compact(snapshot, 4)), Optional.of(base)),
                 event(splice(7, 2)));
-        DurableState state = replayed(kept, 20).result();
+        DurableState state = replayEvents(retainedEvents, 20).result();
         assertThat(state.log().firstIndex()).isEqualTo(4);
         assertThat(state.log().lastIndex()).isEqualTo(7);
         assertThat(state.term()).isEqualTo(2);
@@ -57,9 +58,9 @@ class ReplayTest {
 
     @Test
     void anInstalledSnapshotReplacesTheLog() {
-        DurableState state = replayed(
+        DurableState state = replayEvents(
                         List.of(
-                                event(Optional.of(N1)),
+                                event(Optional.of(IDENTITY)),
                                 event(splice(1, 1, 1)),
                                 event(new Write.HardState(3, Optional.empty()), new Write.Install(snapshot(50))),
                                 event(splice(51, 3))),
@@ -71,13 +72,13 @@ class ReplayTest {
 
     @Test
     void inconsistentEventsAreRefusedWithRepairInstructions() {
-        for (List<JournalEvent> broken : List.of(
+        for (List<JournalEvent> inconsistentEvents : List.of(
                 List.of(event(splice(1, 1)), event(splice(3, 1))),
                 List.of(
                         event(new Write.HardState(5, Optional.empty())),
                         event(new Write.HardState(4, Optional.empty()))),
                 List.of(event(splice(2, 1))))) {
-            assertThatThrownBy(() -> replayed(broken, 1).result())
+            assertThatThrownBy(() -> replayEvents(inconsistentEvents, 1).result())
                     .isInstanceOf(JournalUnusable.class)
                     .hasMessageContaining("move its journal away");
         }
@@ -85,29 +86,31 @@ class ReplayTest {
 
     @Test
     void eventsRoundTripAndCorruptionIsDetected() {
-        JournalEvent.Base base = new JournalEvent.Base(N1, 2, Optional.empty(), Optional.of(snapshot(4)), 4, 1, 6);
+        JournalEvent.Checkpoint base =
+                new JournalEvent.Checkpoint(IDENTITY, 2, Optional.empty(), Optional.of(snapshot(4)), 4, 1, 6);
         JournalEvent event = new JournalEvent(
-                Optional.of(N1),
+                Optional.of(IDENTITY),
                 List.of(
-                        new Write.HardState(2, Optional.of(N1.node())),
+                        new Write.HardState(2, Optional.of(IDENTITY.node())),
                         splice(5, 2, 2),
                         new Write.Compact(snapshot(4), 4),
                         new Write.Install(snapshot(9))),
                 Optional.of(base));
         byte[] bytes = JournalEventCodec.encode(event);
         assertThat(JournalEventCodec.decode(bytes)).isEqualTo(event);
-        for (int at = 0; at < bytes.length; at++) {
-            byte[] flipped = bytes.clone();
-            flipped[at] ^= 0x10;
-            assertThatThrownBy(() -> JournalEventCodec.decode(flipped)).isInstanceOf(IllegalArgumentException.class);
+        for (int offset = 0; offset < bytes.length; offset++) {
+            byte[] corruptedBytes = bytes.clone();
+            corruptedBytes[offset] ^= 0x10;
+            assertThatThrownBy(() -> JournalEventCodec.decode(corruptedBytes))
+                    .isInstanceOf(IllegalArgumentException.class);
         }
     }
 
-    private static Replay replayed(List<JournalEvent> events, long firstNr) {
+    private static Replay replayEvents(List<JournalEvent> events, long firstSequenceNr) {
         Replay replay = new Replay();
-        long nr = firstNr;
+        long sequenceNr = firstSequenceNr;
         for (JournalEvent event : events) {
-            replay.apply(event, nr++);
+            replay.apply(event, sequenceNr++);
         }
         return replay;
     }

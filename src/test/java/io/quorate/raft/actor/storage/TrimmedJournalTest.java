@@ -28,38 +28,40 @@ import org.junit.jupiter.api.Test;
  */
 class TrimmedJournalTest {
 
-    private static final JournalEvent.Identity N1 =
+    private static final JournalEvent.Identity IDENTITY =
             new JournalEvent.Identity(new NodeId("n1"), new Incarnation(new UUID(1, 2)));
-    private static final int JOURNALS = 3_000;
-    private static final int EVENTS = 40;
+    private static final int JOURNAL_COUNT = 3_000;
+    private static final int EVENTS_PER_JOURNAL = 40;
 
     private final Map<Long, JournalEvent> journal = new TreeMap<>();
-    private DurableState durable = DurableState.EMPTY;
+    private DurableState durableState = DurableState.EMPTY;
     private JournalEventIndex journalEventIndex = new JournalEventIndex();
     private long sequenceNr;
 
     /** Appends and trims as {@link LogWriter} does. */
-    private void append(List<Write> writes, boolean isTrimmed) {
+    private void append(List<Write> writes, boolean trimsJournal) {
         boolean needsBase = writes.stream().anyMatch(w -> w instanceof Write.Compact || w instanceof Write.Install);
-        writes.forEach(write -> durable = durable.with(write));
-        Optional<JournalEvent.Base> base = needsBase ? Optional.of(base()) : Optional.empty();
-        journal.put(++sequenceNr, new JournalEvent(sequenceNr == 1 ? Optional.of(N1) : Optional.empty(), writes, base));
-        journalEventIndex.record(writes, sequenceNr, durable.log().isEmpty());
-        base.ifPresent(b -> {
-            long firstNeeded = journalEventIndex.firstNeeded(b, sequenceNr);
-            if (isTrimmed) {
-                journal.keySet().removeIf(nr -> nr < firstNeeded);
+        writes.forEach(write -> durableState = durableState.with(write));
+        Optional<JournalEvent.Checkpoint> base = needsBase ? Optional.of(base()) : Optional.empty();
+        journal.put(
+                ++sequenceNr,
+                new JournalEvent(sequenceNr == 1 ? Optional.of(IDENTITY) : Optional.empty(), writes, base));
+        journalEventIndex.record(writes, sequenceNr, durableState.log().isEmpty());
+        base.ifPresent(baseState -> {
+            long firstNeededSequenceNr = journalEventIndex.firstNeededSequenceNr(baseState, sequenceNr);
+            if (trimsJournal) {
+                journal.keySet().removeIf(eventSequenceNr -> eventSequenceNr < firstNeededSequenceNr);
             }
         });
     }
 
-    private JournalEvent.Base base() {
-        Log log = durable.log();
-        return new JournalEvent.Base(
-                N1,
-                durable.term(),
-                durable.votedFor(),
-                durable.snapshot(),
+    private JournalEvent.Checkpoint base() {
+        Log log = durableState.log();
+        return new JournalEvent.Checkpoint(
+                IDENTITY,
+                durableState.term(),
+                durableState.votedFor(),
+                durableState.snapshot(),
                 log.firstIndex(),
                 log.termAt(log.baseIndex()).orElse(0),
                 log.lastIndex());
@@ -67,15 +69,16 @@ class TrimmedJournalTest {
 
     private void restartAndVerify() {
         Replay replay = new Replay();
-        journal.forEach((nr, event) -> replay.apply(event, nr));
-        DurableState replayed = replay.result();
-        assertThat(replay.identity()).contains(N1);
-        assertThat(replayed.term()).isEqualTo(durable.term());
-        assertThat(replayed.snapshot()).isEqualTo(durable.snapshot());
-        assertThat(entries(replayed.log())).isEqualTo(entries(durable.log()));
-        assertThat(replayed.log().firstIndex()).isEqualTo(durable.log().firstIndex());
-        assertThat(replayed.log().termAt(replayed.log().baseIndex()))
-                .isEqualTo(durable.log().termAt(durable.log().baseIndex()));
+        journal.forEach((eventSequenceNr, event) -> replay.apply(event, eventSequenceNr));
+        DurableState replayedState = replay.result();
+        assertThat(replay.identity()).contains(IDENTITY);
+        assertThat(replayedState.term()).isEqualTo(durableState.term());
+        assertThat(replayedState.snapshot()).isEqualTo(durableState.snapshot());
+        assertThat(entries(replayedState.log())).isEqualTo(entries(durableState.log()));
+        assertThat(replayedState.log().firstIndex())
+                .isEqualTo(durableState.log().firstIndex());
+        assertThat(replayedState.log().termAt(replayedState.log().baseIndex()))
+                .isEqualTo(durableState.log().termAt(durableState.log().baseIndex()));
         journalEventIndex = replay.eventIndex();
     }
 
@@ -97,15 +100,15 @@ class TrimmedJournalTest {
     @Test
     void replaysAnyRandomSequenceOfWrites() {
         long seed = TestSeed.get();
-        for (int number = 0; number < JOURNALS; number++) {
-            Random random = new Random(seed + number);
+        for (int journalNumber = 0; journalNumber < JOURNAL_COUNT; journalNumber++) {
+            Random random = new Random(seed + journalNumber);
             journal.clear();
-            durable = DurableState.EMPTY;
+            durableState = DurableState.EMPTY;
             journalEventIndex = new JournalEventIndex();
             sequenceNr = 0;
             try {
                 append(List.of(new Write.HardState(1, Optional.empty())), true);
-                for (int i = 0; i < EVENTS; i++) {
+                for (int i = 0; i < EVENTS_PER_JOURNAL; i++) {
                     append(randomWrites(random), random.nextInt(5) > 0);
                     if (random.nextInt(4) == 0) {
                         restartAndVerify();
@@ -113,14 +116,15 @@ class TrimmedJournalTest {
                 }
                 restartAndVerify();
             } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError("replay failed for the journal of seed " + (seed + number) + ": " + journal, e);
+                throw new AssertionError(
+                        "replay failed for the journal of seed " + (seed + journalNumber) + ": " + journal, e);
             }
         }
     }
 
     private List<Write> randomWrites(Random random) {
         List<Write> writes = new ArrayList<>();
-        DurableState state = durable;
+        DurableState state = durableState;
         for (int i = random.nextInt(3); i >= 0; i--) {
             Write write = randomWrite(random, state);
             state = state.with(write);
@@ -139,16 +143,18 @@ class TrimmedJournalTest {
         }
         if (kind == 1) {
             // Install a leader's snapshot, whose index is either within the log or beyond its end.
-            boolean isKnown = entriesAfterSnapshot > 0 && random.nextBoolean();
+            boolean isWithinLog = entriesAfterSnapshot > 0 && random.nextBoolean();
             long index = snapshotIndex
                     + 1
-                    + (isKnown ? random.nextInt((int) entriesAfterSnapshot) : entriesAfterSnapshot + random.nextInt(5));
+                    + (isWithinLog
+                            ? random.nextInt((int) entriesAfterSnapshot)
+                            : entriesAfterSnapshot + random.nextInt(5));
             return new Write.Install(snapshot(index, log.termAt(index).orElse(state.term())));
         }
         if (kind < 4 && entriesAfterSnapshot > 0) {
             long index = snapshotIndex + 1 + random.nextInt((int) entriesAfterSnapshot);
-            long first = log.firstIndex() + random.nextInt((int) (index + 2 - log.firstIndex()));
-            return new Write.Compact(snapshot(index, log.termAt(index).orElseThrow()), first);
+            long firstRetainedIndex = log.firstIndex() + random.nextInt((int) (index + 2 - log.firstIndex()));
+            return new Write.Compact(snapshot(index, log.termAt(index).orElseThrow()), firstRetainedIndex);
         }
         // Occasionally overwrite the uncommitted entries of an earlier leader.
         long from = entriesAfterSnapshot > 0 && random.nextInt(6) == 0

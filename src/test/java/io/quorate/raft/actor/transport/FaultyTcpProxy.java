@@ -22,8 +22,8 @@ final class FaultyTcpProxy implements AutoCloseable {
     private static final class Connection {
         private final Socket client;
         private final Socket server;
-        private volatile int stream;
-        private volatile boolean discards;
+        private volatile int streamId;
+        private volatile boolean discardsData;
 
         Connection(Socket client, Socket server) {
             this.client = client;
@@ -32,14 +32,14 @@ final class FaultyTcpProxy implements AutoCloseable {
     }
 
     private final ServerSocket listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
-    private final int target;
+    private final int targetPort;
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
-    private volatile boolean discardsNew;
+    private volatile boolean discardsNewConnections;
     private volatile long bytesPerSecond = Long.MAX_VALUE;
 
-    FaultyTcpProxy(int target) throws IOException {
-        this.target = target;
-        start(this::accept);
+    FaultyTcpProxy(int targetPort) throws IOException {
+        this.targetPort = targetPort;
+        startDaemonThread(this::accept);
     }
 
     int port() {
@@ -47,29 +47,29 @@ final class FaultyTcpProxy implements AutoCloseable {
     }
 
     /** The number of connections opened so far for that stream. */
-    long connections(int stream) {
+    long connections(int streamId) {
         return connections.stream()
-                .filter(connection -> connection.stream == stream)
+                .filter(connection -> connection.streamId == streamId)
                 .count();
     }
 
     /** Existing connections of the matching streams deliver nothing from now on. New connections work. */
-    void blackHole(Predicate<Integer> streams) {
+    void blackHole(Predicate<Integer> streamFilter) {
         connections.stream()
-                .filter(connection -> streams.test(connection.stream))
-                .forEach(connection -> connection.discards = true);
+                .filter(connection -> streamFilter.test(connection.streamId))
+                .forEach(connection -> connection.discardsData = true);
     }
 
     void blackHoleNewConnections() {
-        discardsNew = true;
+        discardsNewConnections = true;
     }
 
-    void limitEachConnection(long newBytesPerSecond) {
+    void limitBandwidthPerConnection(long newBytesPerSecond) {
         bytesPerSecond = newBytesPerSecond;
     }
 
-    private static void start(Runnable work) {
-        Thread thread = new Thread(work, "relay");
+    private static void startDaemonThread(Runnable task) {
+        Thread thread = new Thread(task, "relay");
         thread.setDaemon(true);
         thread.start();
     }
@@ -78,8 +78,8 @@ final class FaultyTcpProxy implements AutoCloseable {
         while (!listener.isClosed()) {
             try {
                 Connection connection = new Connection(listener.accept(), new Socket());
-                start(() -> connect(connection));
-            } catch (IOException closed) {
+                startDaemonThread(() -> connect(connection));
+            } catch (IOException e) {
                 return;
             }
         }
@@ -87,15 +87,15 @@ final class FaultyTcpProxy implements AutoCloseable {
 
     private void connect(Connection connection) {
         try {
-            connection.server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target));
+            connection.server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort));
             byte[] header = connection.client.getInputStream().readNBytes(5);
-            connection.stream = header.length == 5 ? header[4] : 0;
+            connection.streamId = header.length == 5 ? header[4] : 0;
             connection.server.getOutputStream().write(header);
-            connection.discards = discardsNew;
+            connection.discardsData = discardsNewConnections;
             connections.add(connection);
-            start(() -> copy(connection, connection.server, connection.client));
+            startDaemonThread(() -> copy(connection, connection.server, connection.client));
             copy(connection, connection.client, connection.server);
-        } catch (IOException refused) {
+        } catch (IOException e) {
             close(connection);
         }
     }
@@ -104,12 +104,12 @@ final class FaultyTcpProxy implements AutoCloseable {
         byte[] buffer = new byte[8 * 1024];
         try {
             for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
-                if (!connection.discards) {
+                if (!connection.discardsData) {
                     to.getOutputStream().write(buffer, 0, count);
                     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(count) / bytesPerSecond);
                 }
             }
-        } catch (IOException reset) {
+        } catch (IOException e) {
             // Closing both sockets below passes the failure on to the other side.
         }
         close(connection);

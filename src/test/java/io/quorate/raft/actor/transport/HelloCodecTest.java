@@ -26,11 +26,11 @@ class HelloCodecTest {
 
     @Test
     void aHelloFromAnOlderVersionHasNoLogReport() throws IOException {
-        byte[] older = new CBORMapper()
+        byte[] oldFormatBytes = new CBORMapper()
                 .writeValueAsBytes(Map.of(
                         "t", "hello", "wantsAnswer", true, "member", true, "nodes", List.of("a"), "labels", Map.of()));
 
-        assertThat(ControlCodec.decode(older))
+        assertThat(ControlCodec.decode(oldFormatBytes))
                 .isEqualTo(new Payload.Hello(true, true, List.of("a"), Map.of(), Optional.empty()));
     }
 }

@@ -16,31 +16,31 @@ import org.junit.jupiter.api.Test;
 
 class LinkMonitorTest {
 
-    private static final int TIMEOUT = 4;
+    private static final int TIMEOUT_TICKS = 4;
     private static final int MEBIBYTE = 1024 * 1024;
 
-    private final LinkMonitor monitor = new LinkMonitor(TIMEOUT);
+    private final LinkMonitor monitor = new LinkMonitor(TIMEOUT_TICKS);
     private long sentBytes;
 
     /** Runs ticks in which pings on the working connections are answered at once. */
-    private List<Action> run(int ticks, boolean messagesWork, boolean controlWorks) {
-        List<Action> all = new ArrayList<>();
+    private List<Action> runTicks(int ticks, boolean messageConnectionWorks, boolean controlConnectionWorks) {
+        List<Action> allActions = new ArrayList<>();
         for (int i = 0; i < ticks; i++) {
             Set<Action> actions = monitor.tick(sentBytes);
-            if (messagesWork && actions.contains(PING_MESSAGES)) {
+            if (messageConnectionWorks && actions.contains(PING_MESSAGES)) {
                 monitor.onMessageReply(sentBytes);
             }
-            if (controlWorks && actions.contains(PING_CONTROL)) {
+            if (controlConnectionWorks && actions.contains(PING_CONTROL)) {
                 monitor.onControlReply();
             }
-            all.addAll(actions);
+            allActions.addAll(actions);
         }
-        return all;
+        return allActions;
     }
 
     @Test
     void aWorkingLinkGetsLessThanOnePingPerTickAndIsNeverReconnected() {
-        assertThat(run(1000, true, true))
+        assertThat(runTicks(1000, true, true))
                 .containsOnly(PING_MESSAGES, PING_CONTROL)
                 .hasSizeLessThanOrEqualTo(750);
     }
@@ -48,7 +48,7 @@ class LinkMonitorTest {
     @Test
     void repliesThatAreLateButWithinTheTimeoutCauseNoReconnect() {
         for (int round = 0; round < 20; round++) {
-            assertThat(run(TIMEOUT, false, false)).doesNotContain(RECONNECT_MESSAGES, RECONNECT_CONTROL);
+            assertThat(runTicks(TIMEOUT_TICKS, false, false)).doesNotContain(RECONNECT_MESSAGES, RECONNECT_CONTROL);
             monitor.onMessageReply(0);
             monitor.onControlReply();
         }
@@ -59,41 +59,43 @@ class LinkMonitorTest {
         Random random = new Random(TestSeed.get());
         for (int round = 0; round < 5000; round++) {
             sentBytes += random.nextBoolean() ? random.nextInt(MEBIBYTE) : 0;
-            run(random.nextInt(random.nextBoolean() ? 8 : 300), random.nextBoolean(), random.nextBoolean());
+            runTicks(random.nextInt(random.nextBoolean() ? 8 : 300), random.nextBoolean(), random.nextBoolean());
             if (random.nextInt(3) == 0) {
-                assertThat(run(6, false, false)).contains(RECONNECT_MESSAGES, RECONNECT_CONTROL);
+                assertThat(runTicks(6, false, false)).contains(RECONNECT_MESSAGES, RECONNECT_CONTROL);
             }
         }
     }
 
     @Test
-    void aFailedControlConnectionIsReplacedWithoutTouchingRaft() {
-        run(10, true, true);
-        assertThat(run(9, true, false)).contains(RECONNECT_CONTROL);
-        assertThat(run(100, true, false)).doesNotContain(RECONNECT_MESSAGES);
+    void aFailedControlConnectionIsReplacedAndTheMessageConnectionIsKept() {
+        runTicks(10, true, true);
+        assertThat(runTicks(9, true, false)).contains(RECONNECT_CONTROL);
+        assertThat(runTicks(100, true, false)).doesNotContain(RECONNECT_MESSAGES);
     }
 
     @Test
     void aFailedMessageConnectionIsReplacedThoughControlPingsAreAnswered() {
         sentBytes = 100L * MEBIBYTE;
-        run(10, true, true);
-        assertThat(run(6, false, true)).contains(RECONNECT_MESSAGES);
+        runTicks(10, true, true);
+        assertThat(runTicks(6, false, true)).contains(RECONNECT_MESSAGES);
     }
 
     @Test
     void aLargeTransferDelaysAReconnectOnlyWhileControlPingsAreAnswered() {
-        run(10, true, true);
+        runTicks(10, true, true);
         sentBytes += MEBIBYTE;
-        assertThat(run(60, false, true)).doesNotContain(RECONNECT_MESSAGES, RECONNECT_CONTROL);
-        assertThat(run(TIMEOUT, false, false)).contains(RECONNECT_MESSAGES);
+        assertThat(runTicks(60, false, true)).doesNotContain(RECONNECT_MESSAGES, RECONNECT_CONTROL);
+        assertThat(runTicks(TIMEOUT_TICKS, false, false)).contains(RECONNECT_MESSAGES);
 
         sentBytes += MEBIBYTE;
-        assertThat(run(60, false, true)).as("the repeated transfer").doesNotContain(RECONNECT_MESSAGES);
-        assertThat(run(15, false, true)).contains(RECONNECT_MESSAGES);
+        assertThat(runTicks(60, false, true)).as("the repeated transfer").doesNotContain(RECONNECT_MESSAGES);
+        assertThat(runTicks(15, false, true)).contains(RECONNECT_MESSAGES);
     }
 
     @Test
     void aDeadNodeGetsFewControlPings() {
-        assertThat(run(1000, false, false)).filteredOn(PING_CONTROL::equals).hasSizeLessThanOrEqualTo(200);
+        assertThat(runTicks(1000, false, false))
+                .filteredOn(PING_CONTROL::equals)
+                .hasSizeLessThanOrEqualTo(200);
     }
 }

@@ -39,7 +39,8 @@ class LinkRepairIT {
         awaitExchange(a, b);
         a.cluster().join(a.cluster().selfAddress());
         b.cluster().join(a.cluster().selfAddress());
-        await("both nodes are Akka Cluster members").until(() -> a.cluster().state().members().size() == 2);
+        await("both nodes are Akka Cluster members")
+                .until(() -> a.cluster().state().members().size() == 2);
 
         a.quarantine(b, false);
         awaitExchange(a, b);
@@ -56,16 +57,16 @@ class LinkRepairIT {
     }
 
     @Test
-    void aQuarantineByAnOlderReleaseIsEndedWithANewUid() throws IOException {
+    void aNodeQuarantinedByAnOlderReleaseReconnectsWithANewUid() throws IOException {
         TransportEndpoint node = start(true);
-        TransportEndpoint older = start(false);
+        TransportEndpoint olderRelease = start(false);
         TransportEndpoint third = start(true);
-        awaitExchange(node, older);
+        awaitExchange(node, olderRelease);
         awaitExchange(node, third);
 
-        older.quarantine(node, false);
+        olderRelease.quarantine(node, false);
 
-        awaitExchange(node, older);
+        awaitExchange(node, olderRelease);
         awaitExchange(node, third);
     }
 
@@ -85,33 +86,34 @@ class LinkRepairIT {
 
         awaitExchange(a, b);
         await("a round trip is recorded")
-                .until(() -> a.transport.answeredAtNanos(b.address()).orElse(failedAt) - failedAt > 0);
+                .until(() -> a.transport.lastReplyAtNanos(b.address()).orElse(failedAt) - failedAt > 0);
     }
 
     @Test
     void pingsThatAreNeverDeliveredDoNotCountAsRoundTrips() throws IOException {
-        TransportEndpoint unreachable = start(true);
-        unreachable.faultyTcpProxy.blackHoleNewConnections();
+        TransportEndpoint unreachablePeer = start(true);
+        unreachablePeer.faultyTcpProxy.blackHoleNewConnections();
         TransportEndpoint sender = start(true);
 
         await("the sender reconnects").until(() -> {
-            sender.send(unreachable, 0);
-            return unreachable.faultyTcpProxy.connections(MESSAGE_STREAM) >= 2;
+            sender.send(unreachablePeer, 0);
+            return unreachablePeer.faultyTcpProxy.connections(MESSAGE_STREAM) >= 2;
         });
-        assertThat(sender.transport.answeredAtNanos(unreachable.address())).isEmpty();
+        assertThat(sender.transport.lastReplyAtNanos(unreachablePeer.address())).isEmpty();
     }
 
     @Test
     @Tag("long")
-    void eachConnectionIsReplacedWhenItFailsAlone() throws IOException {
+    void theControlAndMessageConnectionsAreReplacedIndependently() throws IOException {
         TransportEndpoint a = start(true);
         TransportEndpoint b = start(true);
         awaitExchange(a, b);
         await("both connections exist").until(() -> b.faultyTcpProxy.connections(CONTROL_STREAM) > 0);
 
-        long before = b.faultyTcpProxy.connections(CONTROL_STREAM);
+        long controlConnectionsBefore = b.faultyTcpProxy.connections(CONTROL_STREAM);
         b.faultyTcpProxy.blackHole(stream -> stream == CONTROL_STREAM);
-        await("a new control connection is opened").until(() -> b.faultyTcpProxy.connections(CONTROL_STREAM) > before);
+        await("a new control connection is opened")
+                .until(() -> b.faultyTcpProxy.connections(CONTROL_STREAM) > controlConnectionsBefore);
 
         b.faultyTcpProxy.blackHole(stream -> stream == MESSAGE_STREAM);
         awaitExchange(a, b);
@@ -121,44 +123,45 @@ class LinkRepairIT {
     @Tag("long")
     void aWorkingConnectionIsKeptDuringASlowTransferWhileAnotherPeerIsDead() throws IOException {
         TransportEndpoint a = start(true);
-        TransportEndpoint slow = start(true);
-        TransportEndpoint dead = start(true);
-        awaitExchange(a, slow);
-        awaitExchange(a, dead);
-        endpoints.remove(dead);
-        dead.close();
+        TransportEndpoint slowPeer = start(true);
+        TransportEndpoint deadPeer = start(true);
+        awaitExchange(a, slowPeer);
+        awaitExchange(a, deadPeer);
+        endpoints.remove(deadPeer);
+        deadPeer.close();
         await("a round trip is recorded")
-                .until(() -> a.transport.answeredAtNanos(slow.address()).isPresent());
-        long connections = slow.faultyTcpProxy.connections(MESSAGE_STREAM);
+                .until(() -> a.transport.lastReplyAtNanos(slowPeer.address()).isPresent());
+        long connections = slowPeer.faultyTcpProxy.connections(MESSAGE_STREAM);
 
-        slow.faultyTcpProxy.limitEachConnection(64 * 1024);
-        long large = a.send(slow, 1024 * 1024);
+        slowPeer.faultyTcpProxy.limitBandwidthPerConnection(64 * 1024);
+        long largeMessageNumber = a.send(slowPeer, 1024 * 1024);
 
-        await("the large message arrives").until(() -> slow.hasReceived(large));
-        assertThat(slow.faultyTcpProxy.connections(MESSAGE_STREAM)).isEqualTo(connections);
+        await("the large message arrives").until(() -> slowPeer.hasReceived(largeMessageNumber));
+        assertThat(slowPeer.faultyTcpProxy.connections(MESSAGE_STREAM)).isEqualTo(connections);
     }
 
     private TransportEndpoint start(boolean hasLinkRepair) throws IOException {
         return start(hasLinkRepair, UnaryOperator.identity());
     }
 
-    private TransportEndpoint start(boolean hasLinkRepair, UnaryOperator<RaftNodeSettings> change) throws IOException {
-        TransportEndpoint endpoint = new TransportEndpoint(hasLinkRepair, change);
+    private TransportEndpoint start(boolean hasLinkRepair, UnaryOperator<RaftNodeSettings> customizer)
+            throws IOException {
+        TransportEndpoint endpoint = new TransportEndpoint(hasLinkRepair, customizer);
         endpoints.add(endpoint);
         return endpoint;
     }
 
     /** Waits until a message that is sent from now on has arrived in each direction. */
     private static void awaitExchange(TransportEndpoint a, TransportEndpoint b) {
-        long before = a.send(b, 0);
+        long lastSequenceNumber = a.send(b, 0);
         await(a.address() + " and " + b.address() + " exchange messages").until(() -> {
             a.send(b, 0);
             b.send(a, 0);
-            return a.hasReceivedAfter(before) && b.hasReceivedAfter(before);
+            return a.hasReceivedAfter(lastSequenceNumber) && b.hasReceivedAfter(lastSequenceNumber);
         });
     }
 
-    private static ConditionFactory await(String what) {
-        return Awaitility.await(what).atMost(Duration.ofSeconds(60));
+    private static ConditionFactory await(String description) {
+        return Awaitility.await(description).atMost(Duration.ofSeconds(60));
     }
 }

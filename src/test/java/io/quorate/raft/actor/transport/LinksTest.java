@@ -12,21 +12,22 @@ import org.junit.jupiter.api.Test;
 /** Late messages are dropped, and an unresponsive peer is not flooded. */
 class LinksTest {
 
-    private static final long MS = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     @Test
-    void messagesThatTookMuchLongerThanOthersAreDropped() {
+    void messagesWithAnUnusuallyLongDelayAreDropped() {
         StaleMessageFilter staleMessageFilter = new StaleMessageFilter(Duration.ofSeconds(1));
         // The sender's clock is 5 s behind, and delivery takes 10 ms.
-        assertThat(staleMessageFilter.accept(header(1, 1, 0), 5_010 * MS)).isTrue();
-        assertThat(staleMessageFilter.accept(header(1, 2, 100 * MS), 5_110 * MS))
+        assertThat(staleMessageFilter.accept(header(1, 1, 0), 5_010 * NANOS_PER_MILLI))
                 .isTrue();
-        assertThat(staleMessageFilter.accept(header(1, 3, 200 * MS), 60_000 * MS))
+        assertThat(staleMessageFilter.accept(header(1, 2, 100 * NANOS_PER_MILLI), 5_110 * NANOS_PER_MILLI))
+                .isTrue();
+        assertThat(staleMessageFilter.accept(header(1, 3, 200 * NANOS_PER_MILLI), 60_000 * NANOS_PER_MILLI))
                 .isFalse();
-        assertThat(staleMessageFilter.accept(header(1, 4, 54_900 * MS), 60_001 * MS))
+        assertThat(staleMessageFilter.accept(header(1, 4, 54_900 * NANOS_PER_MILLI), 60_001 * NANOS_PER_MILLI))
                 .isTrue();
         // A delay like this can come from either node waiting for the CPU.
-        assertThat(staleMessageFilter.accept(header(1, 5, 55_000 * MS), 62_500 * MS))
+        assertThat(staleMessageFilter.accept(header(1, 5, 55_000 * NANOS_PER_MILLI), 62_500 * NANOS_PER_MILLI))
                 .isTrue();
     }
 
@@ -34,32 +35,33 @@ class LinksTest {
     void messagesQueuedDuringALongPartitionAreAllDropped() {
         StaleMessageFilter staleMessageFilter = new StaleMessageFilter(Duration.ofSeconds(1));
         for (int i = 0; i < 2_000; i++) {
-            assertThat(staleMessageFilter.accept(header(1, i, i * 100L * MS), i * 100L * MS + MS))
+            assertThat(staleMessageFilter.accept(
+                            header(1, i, i * 100L * NANOS_PER_MILLI), i * 100L * NANOS_PER_MILLI + NANOS_PER_MILLI))
                     .isTrue();
         }
-        long healedAt = 320_000 * MS;
+        long healedAt = 320_000 * NANOS_PER_MILLI;
         for (int i = 2_000; i < 3_000; i++) {
-            assertThat(staleMessageFilter.accept(header(1, i, i * 100L * MS), healedAt + i))
+            assertThat(staleMessageFilter.accept(header(1, i, i * 100L * NANOS_PER_MILLI), healedAt + i))
                     .isFalse();
         }
-        assertThat(staleMessageFilter.accept(header(1, 4_000, healedAt), healedAt + MS))
+        assertThat(staleMessageFilter.accept(header(1, 4_000, healedAt), healedAt + NANOS_PER_MILLI))
                 .isTrue();
     }
 
     @Test
     void aSenderWhoseClockStoppedIsAcceptedAgainAfterAFewElectionTimeouts() {
         StaleMessageFilter staleMessageFilter = new StaleMessageFilter(Duration.ofSeconds(1));
-        long clockPause = 30_000 * MS;
-        long resumedAt = 100_000 * MS;
+        long clockPause = 30_000 * NANOS_PER_MILLI;
+        long resumedAt = 100_000 * NANOS_PER_MILLI;
         long now = 0;
         long sequence = 0;
         while (now < resumedAt) {
-            assertThat(staleMessageFilter.accept(header(1, ++sequence, now), now + MS))
+            assertThat(staleMessageFilter.accept(header(1, ++sequence, now), now + NANOS_PER_MILLI))
                     .isTrue();
-            now += 100 * MS;
+            now += 100 * NANOS_PER_MILLI;
         }
-        while (!staleMessageFilter.accept(header(1, ++sequence, now - clockPause), now + MS)) {
-            now += 100 * MS;
+        while (!staleMessageFilter.accept(header(1, ++sequence, now - clockPause), now + NANOS_PER_MILLI)) {
+            now += 100 * NANOS_PER_MILLI;
         }
         assertThat(Duration.ofNanos(now - resumedAt)).isLessThan(Duration.ofSeconds(5));
     }
@@ -70,43 +72,44 @@ class LinksTest {
         assertThat(staleMessageFilter.accept(header(1, 7, 0), 0)).isTrue();
         assertThat(staleMessageFilter.accept(header(1, 7, 0), 1)).isFalse();
         assertThat(staleMessageFilter.accept(header(1, 6, 0), 1)).isFalse();
-        assertThat(staleMessageFilter.accept(header(2, 1, 999_999 * MS), 1)).isTrue();
+        assertThat(staleMessageFilter.accept(header(2, 1, 999_999 * NANOS_PER_MILLI), 1))
+                .isTrue();
     }
 
     @Test
     void anUnresponsivePeerGetsOneMessagePerHeartbeat() {
-        PeerLink link = new PeerLink(1_000 * MS, 100 * MS);
+        PeerLink link = new PeerLink(1_000 * NANOS_PER_MILLI, 100 * NANOS_PER_MILLI);
         assertThat(link.tryAcquire(0)).isTrue();
-        assertThat(link.tryAcquire(MS)).isFalse();
-        assertThat(link.tryAcquire(100 * MS)).isTrue();
-        link.onHeard(150 * MS);
-        assertThat(link.tryAcquire(151 * MS)).isTrue();
-        assertThat(link.tryAcquire(152 * MS)).isTrue();
-        assertThat(link.tryAcquire(1_200 * MS)).isTrue();
-        assertThat(link.tryAcquire(1_201 * MS)).isFalse();
+        assertThat(link.tryAcquire(NANOS_PER_MILLI)).isFalse();
+        assertThat(link.tryAcquire(100 * NANOS_PER_MILLI)).isTrue();
+        link.onMessageReceived(150 * NANOS_PER_MILLI);
+        assertThat(link.tryAcquire(151 * NANOS_PER_MILLI)).isTrue();
+        assertThat(link.tryAcquire(152 * NANOS_PER_MILLI)).isTrue();
+        assertThat(link.tryAcquire(1_200 * NANOS_PER_MILLI)).isTrue();
+        assertThat(link.tryAcquire(1_201 * NANOS_PER_MILLI)).isFalse();
     }
 
     @Test
     void messagesToAnUnresponsivePeerAreBounded() {
-        PeerLink link = new PeerLink(1_000 * MS, 100 * MS);
-        link.onHeard(0);
-        int admitted = 0;
+        PeerLink link = new PeerLink(1_000 * NANOS_PER_MILLI, 100 * NANOS_PER_MILLI);
+        link.onMessageReceived(0);
+        int sentCount = 0;
         for (int i = 0; i < 10_000; i++) {
-            admitted += link.tryAcquire(1) ? 1 : 0;
+            sentCount += link.tryAcquire(1) ? 1 : 0;
         }
-        assertThat(admitted).isLessThanOrEqualTo(2_000);
-        assertThat(link.dropped()).isEqualTo(10_000 - admitted);
+        assertThat(sentCount).isLessThanOrEqualTo(2_000);
+        assertThat(link.droppedCount()).isEqualTo(10_000 - sentCount);
     }
 
-    private static WireMessage.Header header(long connection, long sequence, long nanos) {
+    private static WireMessage.Header header(long connectionId, long sequence, long sentAtNanos) {
         return new WireMessage.Header(
                 Optional.empty(),
                 new NodeId("n1"),
                 new Incarnation(new UUID(1, 2)),
                 "h:1",
                 Optional.empty(),
-                connection,
+                connectionId,
                 sequence,
-                nanos);
+                sentAtNanos);
     }
 }

@@ -19,31 +19,31 @@ class PeerAddressesTest {
 
     @Test
     void aNameThatNeverResolvedHasNoAddress() {
-        assertThat(addresses.of("a").join()).isEmpty();
+        assertThat(addresses.resolve("a").join()).isEmpty();
     }
 
     @Test
     void theLatestAddressIsUsedWhileDnsFails() throws UnknownHostException {
         for (int lastOctet = 1; lastOctet <= 2; lastOctet++) {
             dnsResult = CompletableFuture.completedFuture(address(lastOctet));
-            assertThat(addresses.of("a").join()).isEqualTo(address(lastOctet));
+            assertThat(addresses.resolve("a").join()).isEqualTo(address(lastOctet));
         }
         dnsResult = CompletableFuture.failedFuture(new UnknownHostException());
 
-        assertThat(addresses.of("a").join()).isEqualTo(address(2));
-        assertThat(addresses.of("b").join()).isEmpty();
+        assertThat(addresses.resolve("a").join()).isEqualTo(address(2));
+        assertThat(addresses.resolve("b").join()).isEmpty();
     }
 
     @Test
     void theResultOfASlowLookupIsUsedForTheNextConnection() throws UnknownHostException {
         dnsResult = CompletableFuture.completedFuture(address(1));
-        addresses.of("a").join();
+        addresses.resolve("a").join();
         dnsResult = new CompletableFuture<>();
-        assertThat(addresses.of("a").join()).isEqualTo(address(1));
+        assertThat(addresses.resolve("a").join()).isEqualTo(address(1));
 
         dnsResult.complete(address(2));
         dnsResult = new CompletableFuture<>();
 
-        assertThat(addresses.of("a").join()).isEqualTo(address(2));
+        assertThat(addresses.resolve("a").join()).isEqualTo(address(2));
     }
 }

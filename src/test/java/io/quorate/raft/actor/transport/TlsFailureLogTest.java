@@ -36,7 +36,7 @@ class TlsFailureLogTest {
     private Certificates certificates;
 
     @BeforeEach
-    void listen() throws Exception {
+    void createAuthoritiesAndCaptureLog() throws Exception {
         certificates = new Certificates(folder);
         certificates.createAuthority("ca");
         certificates.createAuthority("other");
@@ -45,16 +45,16 @@ class TlsFailureLogTest {
     }
 
     @AfterEach
-    void stop() {
+    void stopCapturingLog() {
         logger.detachAppender(log);
     }
 
     @Test
     void anUntrustedCertificateIsLoggedOnceDespiteRetries() throws Exception {
         PemTlsEngines node = engines("ca", "node");
-        PemTlsEngines untrusted = engines("other", "stranger");
+        PemTlsEngines untrustedPeer = engines("other", "stranger");
         for (int attempt = 0; attempt < 3; attempt++) {
-            SSLEngine client = untrusted.createClientSSLEngine("127.0.0.1", 1);
+            SSLEngine client = untrustedPeer.createClientSSLEngine("127.0.0.1", 1);
             assertThatThrownBy(() -> handshake(client, node.createServerSSLEngine("127.0.0.1", 1)))
                     .isInstanceOf(SSLException.class);
         }
@@ -68,13 +68,14 @@ class TlsFailureLogTest {
     @Test
     void aPeerWithoutACertificateOrWithoutTlsIsLogged() throws Exception {
         PemTlsEngines node = engines("ca", "node");
-        SSLEngine anonymous = ClientTls.trusting(folder.resolve("ca.crt"), "").createSSLEngine("127.0.0.1", 1);
-        anonymous.setUseClientMode(true);
-        assertThatThrownBy(() -> handshake(anonymous, node.createServerSSLEngine("127.0.0.1", 1)))
+        SSLEngine clientWithoutCertificate =
+                ClientTls.trusting(folder.resolve("ca.crt"), "").createSSLEngine("127.0.0.1", 1);
+        clientWithoutCertificate.setUseClientMode(true);
+        assertThatThrownBy(() -> handshake(clientWithoutCertificate, node.createServerSSLEngine("127.0.0.1", 1)))
                 .isInstanceOf(SSLException.class);
-        ByteBuffer plain = ByteBuffer.wrap("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        assertThatThrownBy(() ->
-                        node.createServerSSLEngine("127.0.0.1", 1).unwrap(plain, ByteBuffer.allocate(BUFFER_BYTES)))
+        ByteBuffer plainTextRequest = ByteBuffer.wrap("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        assertThatThrownBy(() -> node.createServerSSLEngine("127.0.0.1", 1)
+                        .unwrap(plainTextRequest, ByteBuffer.allocate(BUFFER_BYTES)))
                 .isInstanceOf(SSLException.class);
         assertThat(messages()).hasSize(2);
         assertThat(messages().get(0)).endsWith("the peer presented no certificate");
@@ -98,7 +99,7 @@ class TlsFailureLogTest {
         ByteBuffer toServer = ByteBuffer.allocate(BUFFER_BYTES);
         ByteBuffer toClient = ByteBuffer.allocate(BUFFER_BYTES);
         client.beginHandshake();
-        for (int turn = 0; turn < 20; turn++) {
+        for (int round = 0; round < 20; round++) {
             handshakeStep(client, toClient, toServer);
             handshakeStep(server, toServer, toClient);
         }

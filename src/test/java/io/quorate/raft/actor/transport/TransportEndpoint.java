@@ -36,26 +36,27 @@ final class TransportEndpoint implements AutoCloseable {
     final FaultyTcpProxy faultyTcpProxy;
     final ArteryTransport transport;
     private final ActorSystem<Void> system;
-    private final Set<Long> received = ConcurrentHashMap.newKeySet();
+    private final Set<Long> receivedSequenceNumbers = ConcurrentHashMap.newKeySet();
 
     /** @param hasLinkRepair false for a node of a release without {@link LinkRepair} */
-    TransportEndpoint(boolean hasLinkRepair, UnaryOperator<RaftNodeSettings> change) throws IOException {
-        int port = FreePort.take();
+    TransportEndpoint(boolean hasLinkRepair, UnaryOperator<RaftNodeSettings> customizer) throws IOException {
+        int port = FreePort.allocate();
         faultyTcpProxy = new FaultyTcpProxy(port);
-        RaftNodeSettings settings =
-                change.apply(RaftNodeSettings.at("127.0.0.1", port, List.of()).withAkkaCluster());
-        CompletableFuture<ArteryTransport> started = new CompletableFuture<>();
-        Behavior<Void> raft = Behaviors.setup(context -> {
+        RaftNodeSettings settings = customizer.apply(
+                RaftNodeSettings.defaults("127.0.0.1", port, List.of()).withAkkaCluster());
+        CompletableFuture<ArteryTransport> startedTransport = new CompletableFuture<>();
+        Behavior<Void> raftBehavior = Behaviors.setup(context -> {
             ArteryTransport artery = ArteryTransport.start(context);
             if (!hasLinkRepair) {
-                context.stop(context.getChild(ArteryTransport.REPAIR_NAME).orElseThrow());
+                context.stop(
+                        context.getChild(ArteryTransport.LINK_REPAIR_ACTOR_NAME).orElseThrow());
             }
-            started.complete(artery);
+            startedTransport.complete(artery);
             return Behaviors.empty();
         });
         system = ActorSystem.create(
                 Behaviors.setup(context -> {
-                    context.spawn(raft, RaftNode.NAME);
+                    context.spawn(raftBehavior, RaftNode.NAME);
                     return Behaviors.empty();
                 }),
                 AkkaSettings.SYSTEM,
@@ -70,8 +71,9 @@ final class TransportEndpoint implements AutoCloseable {
                                 "off"))
                         .withFallback(AkkaSettings.of(settings))
                         .withFallback(ConfigFactory.load()));
-        transport = started.join();
-        transport.receive(message -> received.add(message.header().sequence()));
+        transport = startedTransport.join();
+        transport.setReceiver(
+                message -> receivedSequenceNumbers.add(message.header().sequence()));
     }
 
     String address() {
@@ -83,8 +85,8 @@ final class TransportEndpoint implements AutoCloseable {
     }
 
     /** Sends a message with a payload of the given size, and returns its sequence number. */
-    long send(TransportEndpoint to, int bytes) {
-        long number = SEQUENCE.incrementAndGet();
+    long send(TransportEndpoint to, int payloadBytes) {
+        long sequenceNumber = SEQUENCE.incrementAndGet();
         transport.send(
                 to.address(),
                 new WireMessage(
@@ -95,18 +97,18 @@ final class TransportEndpoint implements AutoCloseable {
                                 address(),
                                 Optional.empty(),
                                 1,
-                                number,
+                                sequenceNumber,
                                 0),
-                        new Payload.Forward(new RequestId("request"), Bytes.owning(new byte[bytes]))));
-        return number;
+                        new Payload.ForwardedProposal(new RequestId("request"), Bytes.wrap(new byte[payloadBytes]))));
+        return sequenceNumber;
     }
 
-    boolean hasReceived(long number) {
-        return received.contains(number);
+    boolean hasReceived(long sequenceNumber) {
+        return receivedSequenceNumbers.contains(sequenceNumber);
     }
 
-    boolean hasReceivedAfter(long number) {
-        return received.stream().anyMatch(other -> other > number);
+    boolean hasReceivedAfter(long sequenceNumber) {
+        return receivedSequenceNumbers.stream().anyMatch(receivedNumber -> receivedNumber > sequenceNumber);
     }
 
     /** Quarantines the peer, as Artery does when its control stream fails. With {@code harmless} set, quarantines it as

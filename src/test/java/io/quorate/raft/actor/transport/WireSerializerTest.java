@@ -65,15 +65,15 @@ class WireSerializerTest {
                 new Payload.Protocol(CHUNK),
                 new Payload.Protocol(new AppendResponse(8, true, 12, 0, 14)),
                 new Payload.Hello(true, false, List.of("a", "b"), Map.of("address", "h:1")),
-                new Payload.Forward(new RequestId("r"), bytes("data")),
-                new Payload.Refused("r", "no leader"),
-                new Payload.AskChange(1, new MembershipChange.AddLearner(MEMBER)),
-                new Payload.AskChange(2, new MembershipChange.Replace(N1, INCARNATION)),
-                new Payload.AskTransfer(3, Optional.of(N1)),
-                new Payload.AskTransfer(3, Optional.empty()),
-                Payload.Answered.failed(4, "lost", true),
-                Payload.Answered.refused(5, "a learner"),
-                new Payload.NotMember(12),
+                new Payload.ForwardedProposal(new RequestId("r"), bytes("data")),
+                new Payload.ProposalRefused("r", "no leader"),
+                new Payload.ChangeRequest(1, new MembershipChange.AddLearner(MEMBER)),
+                new Payload.ChangeRequest(2, new MembershipChange.ReplaceIncarnation(N1, INCARNATION)),
+                new Payload.TransferRequest(3, Optional.of(N1)),
+                new Payload.TransferRequest(3, Optional.empty()),
+                Payload.LeaderResponse.failed(4, "lost", true),
+                Payload.LeaderResponse.refused(5, "a learner"),
+                new Payload.RemovalNotice(12),
                 new Payload.MembershipReport(
                         8,
                         List.of(
@@ -107,15 +107,19 @@ class WireSerializerTest {
     @Test
     void truncatedOrCorruptMessagesAreRefused() {
         for (Payload payload : List.of(new Payload.Protocol(APPEND), new Payload.Protocol(CHUNK))) {
-            byte[] good = serializer.toBinary(new WireMessage(HEADER, payload));
-            for (int length = 0; length < good.length; length++) {
-                byte[] truncated = Arrays.copyOf(good, length);
-                assertThat(isRefused(truncated)).as("message truncated to %d bytes", length).isTrue();
+            byte[] validBytes = serializer.toBinary(new WireMessage(HEADER, payload));
+            for (int length = 0; length < validBytes.length; length++) {
+                byte[] truncated = Arrays.copyOf(validBytes, length);
+                assertThat(isRefused(truncated))
+                        .as("message truncated to %d bytes", length)
+                        .isTrue();
             }
-            for (int at = 0; at < good.length; at++) {
-                byte[] flipped = good.clone();
-                flipped[at] ^= 0x40;
-                assertThat(isRefused(flipped)).as("bit flipped at offset %d", at).isTrue();
+            for (int offset = 0; offset < validBytes.length; offset++) {
+                byte[] corruptedBytes = validBytes.clone();
+                corruptedBytes[offset] ^= 0x40;
+                assertThat(isRefused(corruptedBytes))
+                        .as("bit flipped at offset %d", offset)
+                        .isTrue();
             }
         }
     }
@@ -130,7 +134,7 @@ class WireSerializerTest {
     }
 
     private static Bytes bytes(String text) {
-        return Bytes.owning(text.getBytes(StandardCharsets.UTF_8));
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static final String GOLDEN_APPEND =

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 
 class DurableStateTest {
 
-    private static final Optional<NodeId> A = Optional.of(new NodeId("a"));
-    private static final Optional<NodeId> B = Optional.of(new NodeId("b"));
+    private static final Optional<NodeId> VOTE_FOR_A = Optional.of(new NodeId("a"));
+    private static final Optional<NodeId> VOTE_FOR_B = Optional.of(new NodeId("b"));
     private static final DurableState FOUR_ENTRIES = DurableState.EMPTY
-            .with(new Write.HardState(2, A))
+            .with(new Write.HardState(2, VOTE_FOR_A))
             .with(new Write.Splice(1, List.of(entry(1, 1), entry(2, 1), entry(3, 2), entry(4, 2))));
 
     private static SnapshotMeta snapshot(long index, long term) {
@@ -25,12 +25,15 @@ class DurableStateTest {
     }
 
     @Test
-    void theTermNeverDecreasesAndAllowsOneVote() {
-        assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.HardState(1, A))).hasMessageContaining("the term cannot decrease");
-        assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.HardState(2, B)))
+    void theTermNeverDecreasesAndOnlyOneVotePerTermIsAllowed() {
+        assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.HardState(1, VOTE_FOR_A)))
+                .hasMessageContaining("the term cannot decrease");
+        assertThatThrownBy(() -> FOUR_ENTRIES.with(new Write.HardState(2, VOTE_FOR_B)))
                 .hasMessageContaining("cannot change the vote in term 2");
-        assertThat(FOUR_ENTRIES.with(new Write.HardState(2, A)).votedFor()).isEqualTo(A);
-        assertThat(FOUR_ENTRIES.with(new Write.HardState(3, B)).votedFor()).isEqualTo(B);
+        assertThat(FOUR_ENTRIES.with(new Write.HardState(2, VOTE_FOR_A)).votedFor())
+                .isEqualTo(VOTE_FOR_A);
+        assertThat(FOUR_ENTRIES.with(new Write.HardState(3, VOTE_FOR_B)).votedFor())
+                .isEqualTo(VOTE_FOR_B);
     }
 
     @Test
@@ -46,16 +49,17 @@ class DurableStateTest {
 
     @Test
     void installingASnapshotKeepsOnlyAMatchingLogTail() {
-        DurableState kept = FOUR_ENTRIES.with(new Write.Install(snapshot(3, 2)));
-        assertThat(kept.log().firstIndex()).isEqualTo(4);
-        assertThat(kept.log().lastIndex()).isEqualTo(4);
-        DurableState dropped = FOUR_ENTRIES.with(new Write.Install(snapshot(3, 9)));
-        assertThat(dropped.log().isEmpty()).isTrue();
-        assertThat(dropped.log().lastIndex()).isEqualTo(3);
-        assertThat(dropped.log().lastTerm()).isEqualTo(9);
-        assertThat(dropped.lastStampMillis()).isEqualTo(77);
-        assertThatThrownBy(() -> kept.with(new Write.Install(snapshot(2, 1)))).hasMessageContaining("is not newer than the current snapshot at index 3");
-        assertThatThrownBy(() -> kept.with(new Write.Splice(3, List.of(entry(3, 5)))))
+        DurableState stateWithTail = FOUR_ENTRIES.with(new Write.Install(snapshot(3, 2)));
+        assertThat(stateWithTail.log().firstIndex()).isEqualTo(4);
+        assertThat(stateWithTail.log().lastIndex()).isEqualTo(4);
+        DurableState stateWithoutTail = FOUR_ENTRIES.with(new Write.Install(snapshot(3, 9)));
+        assertThat(stateWithoutTail.log().isEmpty()).isTrue();
+        assertThat(stateWithoutTail.log().lastIndex()).isEqualTo(3);
+        assertThat(stateWithoutTail.log().lastTerm()).isEqualTo(9);
+        assertThat(stateWithoutTail.lastStampMillis()).isEqualTo(77);
+        assertThatThrownBy(() -> stateWithTail.with(new Write.Install(snapshot(2, 1))))
+                .hasMessageContaining("is not newer than the current snapshot at index 3");
+        assertThatThrownBy(() -> stateWithTail.with(new Write.Splice(3, List.of(entry(3, 5)))))
                 .hasMessageContaining("would overwrite part of the snapshot at index 3");
     }
 

@@ -26,35 +26,35 @@ class LogTest {
 
     @Test
     void appendAndTruncateLeaveEarlierVersionsUnchanged() {
-        Log three = log(1, 1, 2);
-        Log four = three.append(List.of(entry(4, 2)));
-        Log truncated = four.truncate(3);
-        Log other = truncated.append(List.of(entry(3, 5)));
-        assertThat(three.lastIndex()).isEqualTo(3);
-        assertThat(four.termAt(3)).hasValue(2);
-        assertThat(four.termAt(4)).hasValue(2);
+        Log threeEntryLog = log(1, 1, 2);
+        Log fourEntryLog = threeEntryLog.append(List.of(entry(4, 2)));
+        Log truncated = fourEntryLog.truncate(3);
+        Log divergedLog = truncated.append(List.of(entry(3, 5)));
+        assertThat(threeEntryLog.lastIndex()).isEqualTo(3);
+        assertThat(fourEntryLog.termAt(3)).hasValue(2);
+        assertThat(fourEntryLog.termAt(4)).hasValue(2);
         assertThat(truncated.lastIndex()).isEqualTo(2);
-        assertThat(other.termAt(3)).hasValue(5);
-        assertThat(other.termAt(4)).isEmpty();
+        assertThat(divergedLog.termAt(3)).hasValue(5);
+        assertThat(divergedLog.termAt(4)).isEmpty();
     }
 
     @Test
     void twoAppendsToTheSameVersionAreIndependent() {
         Log base = log(1);
-        Log one = base.append(List.of(entry(2, 1)));
-        Log two = base.append(List.of(entry(2, 9)));
-        assertThat(one.termAt(2)).hasValue(1);
-        assertThat(two.termAt(2)).hasValue(9);
+        Log firstBranch = base.append(List.of(entry(2, 1)));
+        Log secondBranch = base.append(List.of(entry(2, 9)));
+        assertThat(firstBranch.termAt(2)).hasValue(1);
+        assertThat(secondBranch.termAt(2)).hasValue(9);
     }
 
     @Test
-    void dropBeforeKeepsTheTermOfThePrecedingEntry() {
-        Log rest = log(1, 1, 2, 3).dropBefore(4);
-        assertThat(rest.firstIndex()).isEqualTo(4);
-        assertThat(rest.termAt(3)).hasValue(2);
-        assertThat(rest.termAt(2)).isEmpty();
-        assertThat(rest.matches(3, 2)).isTrue();
-        assertThat(rest.bytes(1, 4)).isEqualTo(Entry.OVERHEAD_BYTES);
+    void droppingAPrefixKeepsTheTermOfTheLastDroppedEntry() {
+        Log compactedLog = log(1, 1, 2, 3).dropBefore(4);
+        assertThat(compactedLog.firstIndex()).isEqualTo(4);
+        assertThat(compactedLog.termAt(3)).hasValue(2);
+        assertThat(compactedLog.termAt(2)).isEmpty();
+        assertThat(compactedLog.matches(3, 2)).isTrue();
+        assertThat(compactedLog.bytes(1, 4)).isEqualTo(Entry.OVERHEAD_BYTES);
         assertThat(log(1).dropBefore(2).isEmpty()).isTrue();
     }
 
@@ -79,22 +79,23 @@ class LogTest {
     }
 
     @Test
-    void firstWithinFindsTheLongestSuffixWithinAByteLimit() {
+    void findsTheLongestSuffixWithinAByteLimit() {
         Log log = log(1, 1, 1, 1, 1, 1).dropBefore(2);
-        long three = 3L * Entry.OVERHEAD_BYTES;
-        assertThat(log.firstWithin(1, 6, three)).isEqualTo(4);
-        assertThat(log.firstWithin(1, 6, three + 1)).isEqualTo(4);
-        assertThat(log.firstWithin(1, 5, three)).isEqualTo(3);
-        assertThat(log.firstWithin(5, 6, three)).isEqualTo(5);
-        assertThat(log.firstWithin(-7, 6, 2 * three)).isEqualTo(-7);
-        assertThat(log.firstWithin(1, 6, 1)).isEqualTo(7);
+        long threeEntriesBytes = 3L * Entry.OVERHEAD_BYTES;
+        assertThat(log.firstIndexWithinByteLimit(1, 6, threeEntriesBytes)).isEqualTo(4);
+        assertThat(log.firstIndexWithinByteLimit(1, 6, threeEntriesBytes + 1)).isEqualTo(4);
+        assertThat(log.firstIndexWithinByteLimit(1, 5, threeEntriesBytes)).isEqualTo(3);
+        assertThat(log.firstIndexWithinByteLimit(5, 6, threeEntriesBytes)).isEqualTo(5);
+        assertThat(log.firstIndexWithinByteLimit(-7, 6, 2 * threeEntriesBytes)).isEqualTo(-7);
+        assertThat(log.firstIndexWithinByteLimit(1, 6, 1)).isEqualTo(7);
     }
 
     @Test
     void rejectsGapsDecreasingTermsAndOutOfRangeIndexes() {
         assertThatThrownBy(() -> log(1).append(List.of(entry(3, 1)))).hasMessageContaining("cannot follow entry 1");
         assertThatThrownBy(() -> log(2).append(List.of(entry(2, 1)))).hasMessageContaining("cannot follow");
-        assertThatThrownBy(() -> log(1, 1).dropBefore(3).truncate(2)).hasMessageContaining("cannot truncate at index 2");
+        assertThatThrownBy(() -> log(1, 1).dropBefore(3).truncate(2))
+                .hasMessageContaining("cannot truncate at index 2");
         assertThatThrownBy(() -> log(1).entry(2)).isInstanceOf(IndexOutOfBoundsException.class);
     }
 

@@ -18,53 +18,53 @@ class SessionsTest {
 
     @Test
     void theFirstResultOfARequestIsKept() {
-        Sessions sessions = Sessions.EMPTY.remember(id("a"), bytes("one"), 5).remember(id("a"), bytes("two"), 6);
+        Sessions sessions = Sessions.EMPTY.withResult(id("a"), bytes("one"), 5).withResult(id("a"), bytes("two"), 6);
         assertThat(sessions.result(id("a"))).contains(bytes("one"));
         assertThat(sessions.result(id("b"))).isEmpty();
     }
 
     @Test
     void theOldestRequestsAreEvictedByCountAndByAge() {
-        Sessions sessions = Sessions.limited(2, Duration.ofSeconds(10));
-        sessions = sessions.remember(id("a"), bytes("1"), 0).remember(id("b"), bytes("2"), 1);
-        assertThat(sessions.remember(id("c"), bytes("3"), 2).result(id("a"))).isEmpty();
-        Sessions later = sessions.remember(id("c"), bytes("3"), 10_001);
-        assertThat(later.result(id("a"))).isEmpty();
-        assertThat(later.result(id("b"))).contains(bytes("2"));
+        Sessions sessions = Sessions.withLimits(2, Duration.ofSeconds(10));
+        sessions = sessions.withResult(id("a"), bytes("1"), 0).withResult(id("b"), bytes("2"), 1);
+        assertThat(sessions.withResult(id("c"), bytes("3"), 2).result(id("a"))).isEmpty();
+        Sessions laterSessions = sessions.withResult(id("c"), bytes("3"), 10_001);
+        assertThat(laterSessions.result(id("a"))).isEmpty();
+        assertThat(laterSessions.result(id("b"))).contains(bytes("2"));
     }
 
     @Test
-    void aJumpInLogTimeKeepsTheNewerHalf() {
-        Sessions sessions = Sessions.limited(4, Duration.ofSeconds(10));
+    void aJumpInEntryTimestampsEvictsOnlyTheOlderHalfOfTheRequests() {
+        Sessions sessions = Sessions.withLimits(4, Duration.ofSeconds(10));
         for (int i = 1; i <= 3; i++) {
-            sessions = sessions.remember(id("r" + i), bytes("" + i), i);
+            sessions = sessions.withResult(id("r" + i), bytes("" + i), i);
         }
-        sessions = sessions.remember(id("r4"), bytes("4"), 36_000_000);
+        sessions = sessions.withResult(id("r4"), bytes("4"), 36_000_000);
         assertThat(sessions.size()).isEqualTo(2);
         assertThat(sessions.result(id("r3"))).contains(bytes("3"));
     }
 
     @Test
-    void rememberLeavesEarlierVersionsUnchanged() {
-        Sessions before = Sessions.EMPTY.remember(id("a"), bytes("1"), 0);
-        Sessions one = before.remember(id("b"), bytes("2"), 1);
-        Sessions other = before.remember(id("b"), bytes("3"), 1);
-        assertThat(before.result(id("b"))).isEmpty();
-        assertThat(one.result(id("b"))).contains(bytes("2"));
-        assertThat(other.result(id("b"))).contains(bytes("3"));
+    void addingARequestLeavesEarlierVersionsUnchanged() {
+        Sessions original = Sessions.EMPTY.withResult(id("a"), bytes("1"), 0);
+        Sessions firstBranch = original.withResult(id("b"), bytes("2"), 1);
+        Sessions secondBranch = original.withResult(id("b"), bytes("3"), 1);
+        assertThat(original.result(id("b"))).isEmpty();
+        assertThat(firstBranch.result(id("b"))).contains(bytes("2"));
+        assertThat(secondBranch.result(id("b"))).contains(bytes("3"));
     }
 
     @Test
     void behavesAsABoundedMapOverManyRandomRequests() {
         long seed = TestSeed.get();
         Random random = new Random(seed);
-        Sessions sessions = Sessions.limited(500, Duration.ofDays(1));
+        Sessions sessions = Sessions.withLimits(500, Duration.ofDays(1));
         Map<String, Bytes> model = new LinkedHashMap<>();
         for (int i = 0; i < 20_000; i++) {
             // "Aa" and "BB" have the same hash code, which causes many collisions.
             String key = (random.nextBoolean() ? "Aa" : "BB") + random.nextInt(600);
             Bytes value = bytes("" + i);
-            sessions = sessions.remember(id(key), value, i);
+            sessions = sessions.withResult(id(key), value, i);
             model.putIfAbsent(key, value);
             if (model.size() > 500) {
                 model.remove(model.keySet().iterator().next());
@@ -80,12 +80,12 @@ class SessionsTest {
     void roundTripsAndRejectsTruncatedBytes() {
         Sessions sessions = Sessions.EMPTY;
         for (int i = 0; i < 100; i++) {
-            sessions = sessions.remember(id("client-" + i), bytes("answer " + i), i);
+            sessions = sessions.withResult(id("client-" + i), bytes("answer " + i), i);
         }
         Bytes encoded = sessions.encode();
         assertThat(Sessions.decode(encoded)).isEqualTo(sessions);
         assertThat(Sessions.decode(encoded).encode()).isEqualTo(encoded);
-        Bytes truncated = Bytes.owning(Arrays.copyOf(encoded.toArray(), encoded.size() - 3));
+        Bytes truncated = Bytes.wrap(Arrays.copyOf(encoded.toArray(), encoded.size() - 3));
         assertThatThrownBy(() -> Sessions.decode(truncated)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -94,6 +94,6 @@ class SessionsTest {
     }
 
     private static Bytes bytes(String text) {
-        return Bytes.owning(text.getBytes(StandardCharsets.UTF_8));
+        return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -27,7 +27,7 @@ class CandidateOrderTest {
         RecoveryPlan plan = plan(SIX_REPLICAS);
         assertThat(plan.successor()).isEqualTo(key("i830"));
         assertThat(plan.repointing().servers()).hasSize(5);
-        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.lostReplicas()).isEmpty();
     }
 
     @Test
@@ -35,9 +35,9 @@ class CandidateOrderTest {
         RecoveryPlan plan =
                 plan(SIX_REPLICAS.replace("i830", "i830 no-log-updates").replace("i820", "i820 no-binlog"));
         assertThat(plan.successor()).isEqualTo(key("i810"));
-        assertThat(plan.lost().keySet()).containsExactly(key("i820"), key("i830"));
+        assertThat(plan.lostReplicas().keySet()).containsExactly(key("i820"), key("i830"));
         assertThat(plan.repointing().servers()).hasSize(3);
-        assertThat(plan.lossNotes())
+        assertThat(plan.lossDescriptions())
                 .containsExactly(
                         "20 transactions that i830:3306 received cannot be copied from it and will stay"
                                 + " only there: 00000000-0000-0000-0000-000000000001:811-830",
@@ -46,20 +46,20 @@ class CandidateOrderTest {
     }
 
     @Test
-    void skipsAReplicaThatIsNewerThanTheMajority() {
+    void skipsAReplicaWithANewerVersionThanTheMajority() {
         RecoveryPlan plan = plan("* version=5.6.40\n"
                 + SIX_REPLICAS.replace("i830 gtid=1-830", "i830 gtid=1-820 version=5.7.22 rule=prefer"));
         assertThat(plan.successor()).isEqualTo(key("i820"));
-        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.lostReplicas()).isEmpty();
     }
 
     @Test
-    void olderReplicasAreLostWhenTheMajorityIsNewer() {
+    void replicasWithAnOlderVersionAreLostWhenTheMajorityRunsANewerVersion() {
         RecoveryPlan plan = plan("* version=5.7.22\n"
                 + SIX_REPLICAS.replace("i710", "i710 version=5.6.40").replace("i720", "i720 version=5.6.40"));
         assertThat(plan.successor()).isEqualTo(key("i830"));
-        assertThat(plan.lost().keySet()).containsExactly(key("i710"), key("i720"));
-        assertThat(plan.lost().get(key("i710"))).isEqualTo("i710:3306 (5.6) is older than i830:3306 (5.7)");
+        assertThat(plan.lostReplicas().keySet()).containsExactly(key("i710"), key("i720"));
+        assertThat(plan.lostReplicas().get(key("i710"))).isEqualTo("i710:3306 (5.6) is older than i830:3306 (5.7)");
     }
 
     @Test
@@ -86,7 +86,7 @@ class CandidateOrderTest {
     void neverPromotesAReplicaWithRuleMustNot() {
         RecoveryPlan plan = plan(SIX_REPLICAS.replace("i830", "i830 rule=must_not"));
         assertThat(plan.successor()).isEqualTo(key("i820"));
-        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.lostReplicas()).isEmpty();
         assertThat(plan.verdicts())
                 .extracting(CandidateVerdict::describe)
                 .contains("i830:3306 is not promoted: its promotion rule is must_not");

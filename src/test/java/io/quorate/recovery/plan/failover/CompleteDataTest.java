@@ -55,12 +55,12 @@ class CompleteDataTest {
             small lead is ignored            | ;+ b gtid=1-1001;+ c gtid=1-1003                                           | b | c  | ''
             """)
     void choosesTheSuccessorDonorsAndLostReplicas(
-            String name, String servers, String successor, String donors, String lost) {
+            String caseName, String servers, String successor, String donors, String lostReplicas) {
         RecoveryPlan plan = Plans.plan(topologyText(servers), RecoveryPolicy.DEFAULT);
 
         assertThat(plan.successor()).isEqualTo(key(successor));
         assertThat(hosts(donors(plan))).isEqualTo(donors);
-        assertThat(hosts(List.copyOf(plan.lost().keySet()))).isEqualTo(lost);
+        assertThat(hosts(List.copyOf(plan.lostReplicas().keySet()))).isEqualTo(lostReplicas);
     }
 
     @Test
@@ -68,17 +68,17 @@ class CompleteDataTest {
         String topologyText = topologyText(";+ b filtered");
 
         assertThat(Plans.result(topologyText, RecoveryPolicy.DEFAULT)).isInstanceOf(Refusal.class);
-        assertThat(planWithDesignated(topologyText, "b")).isInstanceOf(Refusal.class);
+        assertThat(planWithDesignatedSuccessor(topologyText, "b")).isInstanceOf(Refusal.class);
     }
 
     @ParameterizedTest
     @CsvSource({"filtered", "no-log-updates", "delay=1h gtid=1-100 retrieved=1-1000"})
-    void losesUncopyableSemiSyncCommitsOnlyIfAnOperatorNamesTheSuccessor(String replicaAttributes) {
+    void acceptsLosingAcknowledgedCommitsOnlyIfAnOperatorNamesTheSuccessor(String replicaAttributes) {
         String topologyText =
                 topologyText("semi-sync-active;+ b semi-sync-replica " + replicaAttributes + ";+ c gtid=1-970");
 
         assertThat(Plans.result(topologyText, RecoveryPolicy.DEFAULT)).isInstanceOf(Refusal.class);
-        assertThat(Plans.plan(planWithDesignated(topologyText, "c")).leavesTransactionsBehind())
+        assertThat(Plans.plan(planWithDesignatedSuccessor(topologyText, "c")).leavesTransactionsBehind())
                 .isTrue();
     }
 
@@ -103,7 +103,8 @@ class CompleteDataTest {
     @ParameterizedTest
     @CsvSource({"+ b errant=1, REFUSED", "+ b errant=1;+ c gtid=1-970, c", "+ b version=8.4.3;+ c gtid=1-970, c"})
     void aPolicyForbidsLastResortCandidates(String replicas, String expected) {
-        PlanResult result = Plans.result(topologyText(";" + replicas), policyWith(LastResort.DEFAULT.preventing(true)));
+        PlanResult result =
+                Plans.result(topologyText(";" + replicas), policyWith(LastResort.DEFAULT.withPrevented(true)));
 
         assertThat(result.<String>fold(plan -> plan.successor().host(), refusal -> "REFUSED"))
                 .isEqualTo(expected);
@@ -114,7 +115,7 @@ class CompleteDataTest {
     @ParameterizedTest
     @CsvSource({"+ b filtered, b", "+ b filtered rule=prefer;+ c errant=1, c"})
     void filteredReplicasRankLastWhenAllowed(String replicas, String expected) {
-        assertThat(Plans.plan(topologyText(";" + replicas), policyWith(LastResort.DEFAULT.allowingFiltered(true)))
+        assertThat(Plans.plan(topologyText(";" + replicas), policyWith(LastResort.DEFAULT.withFilteredAllowed(true)))
                         .successor())
                 .isEqualTo(key(expected));
     }
@@ -123,7 +124,7 @@ class CompleteDataTest {
         return RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Constraints.NONE.with(lastResort));
     }
 
-    private static PlanResult planWithDesignated(String topologyText, String successor) {
+    private static PlanResult planWithDesignatedSuccessor(String topologyText, String successor) {
         return new DeadPrimaryPlanner(RecoveryPolicy.DEFAULT)
                 .preview(Plans.failure(topologyText, Optional.of(successor)));
     }

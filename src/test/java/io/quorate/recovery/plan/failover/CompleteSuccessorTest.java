@@ -46,7 +46,7 @@ class CompleteSuccessorTest {
             cluster is downtimed              | * cluster-downtime=1h;a refused;+ b;+ c                                                         | b
             replica has several channels      | a refused;+ b also-from=x rule=prefer;+ c                                                       | c
             """)
-    void promotesWithoutADonor(String name, String topologyText, String successor) {
+    void promotesTheExpectedReplicaWithoutACatchUp(String caseName, String topologyText, String successor) {
         RecoveryPlan plan = Plans.plan(planner.preview(failure(topologyText)));
 
         assertThat(plan.successor()).isEqualTo(key(successor));
@@ -54,7 +54,7 @@ class CompleteSuccessorTest {
     }
 
     @Test
-    void aDowntimedReplicaStillServesAsADonor() {
+    void theSuccessorMayCatchUpFromADowntimedReplica() {
         RecoveryPlan plan = Plans.plan(planner.preview(failure("a refused;+ b downtime=1h;+ c gtid=1-990")));
 
         assertThat(plan.successor()).isEqualTo(key("c"));
@@ -62,14 +62,15 @@ class CompleteSuccessorTest {
     }
 
     @Test
-    void acceptsAGapOnlyIfTheReplicaIsDesignatedAndNoCandidateIsComplete() {
+    void acceptsAGapOnlyInADesignatedReplicaWhenNoCandidateHasCompleteData() {
         RecoveryPolicy allowFiltered = RecoveryPolicy.DEFAULT.with(
-                RecoveryPolicy.DEFAULT.constraints().with(LastResort.DEFAULT.allowingFiltered(true)));
+                RecoveryPolicy.DEFAULT.constraints().with(LastResort.DEFAULT.withFilteredAllowed(true)));
 
         assertThat(new DeadPrimaryPlanner(allowFiltered).preview(failure(WITH_GAP)))
                 .isInstanceOf(Refusal.class);
-        assertThat(planWithDesignated(WITH_GAP)).isInstanceOf(RecoveryPlan.class);
-        assertThat(planWithDesignated(WITH_GAP + ";+ c gtid=0-2-37,0-1-42")).isInstanceOf(Refusal.class);
+        assertThat(planWithReplicaBDesignated(WITH_GAP)).isInstanceOf(RecoveryPlan.class);
+        assertThat(planWithReplicaBDesignated(WITH_GAP + ";+ c gtid=0-2-37,0-1-42"))
+                .isInstanceOf(Refusal.class);
     }
 
     @Test
@@ -90,9 +91,11 @@ class CompleteSuccessorTest {
     void verifiesTheExecutedGtidsAfterCatchUp(String executed, boolean isComplete) {
         PrimaryFailure failure =
                 failure("* mariadb;a refused gtid=0-9-37,0-1-42;+ b rule=prefer gtid=0-9-7;+ c gtid=0-9-37,0-1-42");
-        ReplicaPosition after = new ReplicaPosition(key("b"), List.of(), Optional.of(GtidSet.parse(executed)));
+        ReplicaPosition positionAfterCatchUp =
+                new ReplicaPosition(key("b"), List.of(), Optional.of(GtidSet.parse(executed)));
 
-        assertThat(planner.shortfall(failure, measure(failure), after).isEmpty())
+        assertThat(planner.describeShortfall(failure, measure(failure), positionAfterCatchUp)
+                        .isEmpty())
                 .isEqualTo(isComplete);
     }
 
@@ -105,13 +108,14 @@ class CompleteSuccessorTest {
             c is blocked                      | + c gtid=1-990 retrieved=1-1000 waits-for=lock    | ''
             c may not be promoted             | + c rule=must_not                                 | ''
             """)
-    void replacesAStalledCandidateOnlyIfNoMoreTransactionsAreLost(String name, String others, String next) {
-        PrimaryFailure failure = failure("a refused;+ b rule=prefer gtid=1-990 retrieved=1-1000;" + others);
+    void replacesAStalledCandidateOnlyIfNoMoreTransactionsAreLost(
+            String caseName, String otherReplicas, String expectedSuccessor) {
+        PrimaryFailure failure = failure("a refused;+ b rule=prefer gtid=1-990 retrieved=1-1000;" + otherReplicas);
 
         assertThat(successorAfterStall(failure, measure(failure))
                         .map(InstanceKey::host)
                         .orElse(""))
-                .isEqualTo(next);
+                .isEqualTo(expectedSuccessor);
     }
 
     @Test
@@ -119,15 +123,15 @@ class CompleteSuccessorTest {
         String topologyText = "a refused;+ b rule=prefer gtid=1-999 retrieved=1-1000;+ c gtid=1-999 retrieved=1-1000";
         PrimaryFailure failure = failure(topologyText);
         Map<InstanceKey, String> stalledCandidates = Map.of(key("b"), "stalled");
-        Measurement finished = measure(failure("a refused;+ b;+ c gtid=1-999 retrieved=1-1000"));
-        RecoveryPlan second =
+        Measurement measurementAfterApply = measure(failure("a refused;+ b;+ c gtid=1-999 retrieved=1-1000"));
+        RecoveryPlan secondPlan =
                 Plans.plan(planner.decide(failure, measure(failure).withStalled(stalledCandidates)));
-        StalledCatchUp stall = new StalledCatchUp(planner, failure, second);
+        StalledCatchUp stall = new StalledCatchUp(planner, failure, secondPlan);
 
-        assertThat(second.successor()).isEqualTo(key("c"));
-        assertThat(stall.alternative(measure(failure).withStalled(stalledCandidates), "stalled"))
+        assertThat(secondPlan.successor()).isEqualTo(key("c"));
+        assertThat(stall.measurementForAlternative(measure(failure).withStalled(stalledCandidates), "stalled"))
                 .isEmpty();
-        assertThat(stall.alternative(finished.withStalled(stalledCandidates), "stalled")
+        assertThat(stall.measurementForAlternative(measurementAfterApply.withStalled(stalledCandidates), "stalled")
                         .map(measurement ->
                                 Plans.plan(planner.decide(failure, measurement)).successor()))
                 .contains(key("b"));
@@ -135,17 +139,18 @@ class CompleteSuccessorTest {
 
     @Test
     void disablesSemiSyncOnlyOnBlockedServersWithoutSemiSyncReplicas() {
-        Map<InstanceKey, Blockage> waiting =
+        Map<InstanceKey, Blockage> blockedServers =
                 Map.of(key("b"), Blockage.SEMI_SYNC_WAIT, key("c"), Blockage.SEMI_SYNC_WAIT);
         String topologyText = "a refused\n+ b semi-sync-active\n+ c semi-sync-active clients=1\n+ d semi-sync-active";
 
-        assertThat(SemiSyncRelease.plan(Topologies.parse(topologyText), waiting).servers())
+        assertThat(SemiSyncRelease.plan(Topologies.parse(topologyText), blockedServers)
+                        .servers())
                 .containsExactly(key("b"));
     }
 
     @Test
     void reenablesSemiSyncOnAPromotedReplicaThatHadItDisabled() {
-        PrimaryFailure failure = SemiSyncRelease.after(
+        PrimaryFailure failure = SemiSyncRelease.withSourceSideDisabled(
                 failure("a refused semi-sync-active;+ b semi-sync-active;+ c semi-sync-replica"), List.of(key("b")));
 
         assertThat(Plans.plan(planner.preview(failure))
@@ -162,11 +167,12 @@ class CompleteSuccessorTest {
         RecoveryPlan plan = Plans.plan(planner.decide(failure, measurement));
         assertThat(plan.successor()).isEqualTo(key("b"));
         return new StalledCatchUp(planner, failure, plan)
-                .alternative(measurement, "stalled")
-                .map(other -> Plans.plan(planner.decide(failure, other)).successor());
+                .measurementForAlternative(measurement, "stalled")
+                .map(alternativeMeasurement -> Plans.plan(planner.decide(failure, alternativeMeasurement))
+                        .successor());
     }
 
-    private PlanResult planWithDesignated(String topologyText) {
+    private PlanResult planWithReplicaBDesignated(String topologyText) {
         return planner.preview(Plans.failure(topologyText.replace(';', '\n'), Optional.of("b")));
     }
 

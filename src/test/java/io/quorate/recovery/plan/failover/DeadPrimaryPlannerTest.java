@@ -10,7 +10,7 @@ import io.quorate.recovery.plan.Preparation;
 import io.quorate.recovery.plan.RecoveryPlan;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
-import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
+import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.recovery.plan.Refusal;
 import io.quorate.recovery.plan.ReplicaPosition;
 import java.time.Duration;
@@ -62,7 +62,7 @@ class DeadPrimaryPlannerTest {
         assertThat(plan.verdicts().get(0).describe())
                 .isEqualTo("db2:3306 is chosen: a preferred candidate in the primary's location; it first gets 5"
                         + " transactions from db3:3306");
-        assertThat(plan.untilWritable().toString()).startsWith("""
+        assertThat(plan.stepsUntilWritable().toString()).startsWith("""
                 1. Let db2:3306 catch up from db3:3306
                    db2:3306: stop replication
                    db2:3306: replicate from db3:3306, by GTID
@@ -70,7 +70,7 @@ class DeadPrimaryPlannerTest {
                    db2:3306: wait until it has executed 00000000-0000-0000-0000-000000000001:1-905 (at most 600 s)
                 2. Promote db2:3306
                 """);
-        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.lostReplicas()).isEmpty();
     }
 
     @Test
@@ -81,7 +81,7 @@ class DeadPrimaryPlannerTest {
                 + db3 io-error gtid=1-900 retrieved=1-900
                 """);
         assertThat(plan.successor()).isEqualTo(key("db2"));
-        assertThat(plan.untilWritable().toString())
+        assertThat(plan.stepsUntilWritable().toString())
                 .contains(
                         "db2:3306: wait until its relay logs are applied (at most 600 s)\n"
                                 + "   db2:3306: wait until it has executed 00000000-0000-0000-0000-000000000001:1-905 (at most 1 s)");
@@ -102,11 +102,12 @@ class DeadPrimaryPlannerTest {
                 db1 primary refused
                 + db2 gtid=1-850 retrieved=1-905 sql-stopped
                 """);
-        assertThat(plan.untilWritable().toString()).contains("db2:3306: start the SQL thread\n   db2:3306: wait until");
+        assertThat(plan.stepsUntilWritable().toString())
+                .contains("db2:3306: start the SQL thread\n   db2:3306: wait until");
     }
 
     @Test
-    void catchesUpFromSeveralDonorsWhenTheirGtidSetsDiverge() {
+    void catchesUpFromSeveralReplicasWhenTheirGtidSetsDiverge() {
         RecoveryPlan plan = plan("""
                 db1 primary refused
                 + db2 gtid=1-900,9a511b7b-7059-11e2-9a24-08002762b8af:1-4 rule=prefer
@@ -114,10 +115,10 @@ class DeadPrimaryPlannerTest {
                 + db4 gtid=1-900,9a511b7b-7059-11e2-9a24-08002762b8af:1-6
                 """);
         assertThat(plan.successor()).isEqualTo(key("db2"));
-        assertThat(plan.untilWritable().toString())
+        assertThat(plan.stepsUntilWritable().toString())
                 .contains("1. Let db2:3306 catch up from db3:3306")
                 .contains("2. Let db2:3306 catch up from db4:3306");
-        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.lostReplicas()).isEmpty();
     }
 
     @Test
@@ -128,9 +129,9 @@ class DeadPrimaryPlannerTest {
                 + db3 gtid=1-900
                 """);
         assertThat(plan.successor()).isEqualTo(key("db3"));
-        assertThat(reasonAgainst(plan, "db2")).contains("errant transactions").contains(":1-3");
-        assertThat(plan.lossNotes()).isEmpty();
-        assertThat(plan.lost()).isEmpty();
+        assertThat(rejectionReason(plan, "db2")).contains("errant transactions").contains(":1-3");
+        assertThat(plan.lossDescriptions()).isEmpty();
+        assertThat(plan.lostReplicas()).isEmpty();
     }
 
     @Test
@@ -141,8 +142,8 @@ class DeadPrimaryPlannerTest {
                 + db3 gtid=1-900
                 """);
         assertThat(plan.successor()).isEqualTo(key("db3"));
-        assertThat(plan.lost()).isEmpty();
-        assertThat(plan.lossNotes()).isEmpty();
+        assertThat(plan.lostReplicas()).isEmpty();
+        assertThat(plan.lossDescriptions()).isEmpty();
     }
 
     @Test
@@ -158,7 +159,7 @@ class DeadPrimaryPlannerTest {
                                 key("db2"), position(withErrantWrite, "db2"),
                                 key("db3"), position(failure, "db3")))));
         assertThat(plan.successor()).isEqualTo(key("db3"));
-        assertThat(reasonAgainst(plan, "db2")).contains("errant");
+        assertThat(rejectionReason(plan, "db2")).contains("errant");
     }
 
     @Test
@@ -169,8 +170,8 @@ class DeadPrimaryPlannerTest {
                 + db3 gtid=1-900
                 """);
         assertThat(plan.successor()).isEqualTo(key("db3"));
-        assertThat(reasonAgainst(plan, "db2")).isEqualTo("it has a configured delay of 3600 s");
-        assertThat(plan.lost()).isEmpty();
+        assertThat(rejectionReason(plan, "db2")).isEqualTo("it has a configured delay of 3600 s");
+        assertThat(plan.lostReplicas()).isEmpty();
         assertThat(plan.repointing().servers()).containsExactly(key("db2"));
     }
 
@@ -181,13 +182,13 @@ class DeadPrimaryPlannerTest {
                 + db2 delay=3600s gtid=1-100 retrieved=1-902
                 + db3 gtid=1-900
                 """;
-        assertThat(plan(topologyText).lossNotes())
+        assertThat(plan(topologyText).lossDescriptions())
                 .containsExactly(
                         "2 transactions that db2:3306 received cannot be copied from it and will stay only there:"
                                 + " 00000000-0000-0000-0000-000000000001:901-902");
         Refusal refusal = Plans.refusal(topologyText, DEFAULT.with(Constraints.NONE.withRefusalOfKnownLoss(true)));
         assertThat(refusal.reasons())
-                .containsExactly(plan(topologyText).lossNotes().get(0) + " (FailMasterPromotionOnKnownLoss)");
+                .containsExactly(plan(topologyText).lossDescriptions().get(0) + " (FailMasterPromotionOnKnownLoss)");
     }
 
     @Test
@@ -199,11 +200,11 @@ class DeadPrimaryPlannerTest {
                 + db4 version=8.0.31 gtid=1-905
                 """);
         assertThat(plan.successor()).isEqualTo(key("db3"));
-        assertThat(reasonAgainst(plan, "db2")).isEqualTo("promoting it would leave 5 transactions behind");
+        assertThat(rejectionReason(plan, "db2")).isEqualTo("promoting it would leave 5 transactions behind");
     }
 
     @Test
-    void aReplicaInAForbiddenDataCenterStillServesAsADonor() {
+    void theSuccessorMayCatchUpFromAReplicaInAForbiddenDataCenter() {
         String topologyText = """
                 db1 primary refused dc=ny gtid=1-905
                 + db2 dc=sf gtid=1-905
@@ -212,8 +213,8 @@ class DeadPrimaryPlannerTest {
         assertThat(plan(topologyText).successor()).isEqualTo(key("db2"));
         RecoveryPlan sameDataCenter = Plans.plan(topologyText, DEFAULT.with(Constraints.NONE.withSameDataCenter(true)));
         assertThat(sameDataCenter.successor()).isEqualTo(key("db3"));
-        assertThat(sameDataCenter.untilWritable().toString()).startsWith("1. Let db3:3306 catch up from db2:3306");
-        assertThat(reasonAgainst(sameDataCenter, "db2"))
+        assertThat(sameDataCenter.stepsUntilWritable().toString()).startsWith("1. Let db3:3306 catch up from db2:3306");
+        assertThat(rejectionReason(sameDataCenter, "db2"))
                 .isEqualTo("it is in data center 'sf', not in 'ny' (PreventCrossDataCenterMasterFailover)");
     }
 
@@ -226,7 +227,8 @@ class DeadPrimaryPlannerTest {
                 """);
         Preparation preparation =
                 new DeadPrimaryPlanner(DEFAULT.with(Constraints.NONE.withSameRegion(true))).prepare(failure);
-        List<String> reasons = preparation.foldPreparation(freeze -> List.of("the failover was not refused"), Refusal::reasons);
+        List<String> reasons =
+                preparation.foldPreparation(freeze -> List.of("the failover was not refused"), Refusal::reasons);
         assertThat(reasons)
                 .containsExactly(
                         "no replica of db1:3306 may be promoted",
@@ -237,7 +239,7 @@ class DeadPrimaryPlannerTest {
     }
 
     @Test
-    void theFreezeStopsTheIoThreadsOfDirectReplicasOnly() {
+    void preparationStopsTheIoThreadsOfDirectReplicasOnly() {
         Preparation preparation = new DeadPrimaryPlanner(DEFAULT).prepare(Plans.failure("""
                 db1 primary refused
                 + db2
@@ -245,7 +247,7 @@ class DeadPrimaryPlannerTest {
                 + db3 stopped
                 """));
         String planText = preparation.foldPreparation(
-                freeze -> freeze.plan() + "undone by\n" + freeze.undo(),
+                freeze -> freeze.plan() + "undone by\n" + freeze.undoPlan(),
                 refusal -> refusal.reasons().toString());
         assertThat(planText).isEqualTo("""
                 1. Stop the replicas' I/O threads and read their positions
@@ -270,7 +272,7 @@ class DeadPrimaryPlannerTest {
                 """);
         assertThat(plan.successor()).isEqualTo(key("db4"));
         assertThat(plan.repointing().servers()).containsExactly(key("db3"));
-        assertThat(plan.lost()).containsOnly(Map.entry(key("db2"), "it is unreachable"));
+        assertThat(plan.lostReplicas()).containsOnly(Map.entry(key("db2"), "it is unreachable"));
     }
 
     @Test
@@ -294,7 +296,7 @@ class DeadPrimaryPlannerTest {
                 + db2 gtid=1-900 purged=1-500
                 + db3 gtid=1-400
                 """);
-        assertThat(plan.lost().get(key("db3")))
+        assertThat(plan.lostReplicas().get(key("db3")))
                 .startsWith("db2:3306 has purged transactions that db3:3306 never executed: ")
                 .endsWith(":401-500");
     }
@@ -328,9 +330,10 @@ class DeadPrimaryPlannerTest {
     @Test
     void unappliedRelayLogsExcludeACandidateIfThePolicySaysSo() {
         String topologyText = "db1 primary refused\n+ db2 gtid=1-890 retrieved=1-905\n+ db3 gtid=1-900";
-        RecoveryPlan plan = Plans.plan(topologyText, DEFAULT.with(Constraints.NONE.withRelayLogs(RelayLogs.REFUSE)));
+        RecoveryPlan plan =
+                Plans.plan(topologyText, DEFAULT.with(Constraints.NONE.withRelayLogs(RelayLogPolicy.REFUSE)));
         assertThat(plan.successor()).isEqualTo(key("db3"));
-        assertThat(plan.untilWritable().toString()).contains("catch up from db2:3306");
+        assertThat(plan.stepsUntilWritable().toString()).contains("catch up from db2:3306");
     }
 
     @Test
@@ -341,7 +344,7 @@ class DeadPrimaryPlannerTest {
     }
 
     @Test
-    void acceptsAnErrantDesignatedSuccessorButRefusesAMustNotOrUnknownServer() {
+    void aDesignatedSuccessorMayBeErrantButNotBannedOrUnknown() {
         String topologyText = "db1 primary refused\n+ db2 gtid=1-900 errant=1-2\n+ db3 gtid=1-905\n+ db4 rule=must_not";
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(DEFAULT);
         RecoveryPlan designatedPlan = Plans.plan(planner.preview(Plans.failure(topologyText, Optional.of("db2"))));
@@ -358,17 +361,17 @@ class DeadPrimaryPlannerTest {
     @Test
     void aCandidateThatFailedIsNotTriedAgain() {
         PrimaryFailure failure = Plans.failure("db1 primary refused\n+ db2 gtid=1-905\n+ db3 gtid=1-900");
-        Measurement measured =
+        Measurement measurement =
                 Measurement.of(Map.of(key("db2"), position(failure, "db2"), key("db3"), position(failure, "db3")));
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(DEFAULT);
         RecoveryPlan planAfterRuleOut =
-                Plans.plan(planner.decide(failure, measured.withRuledOut(key("db2"), "it did not stop")));
+                Plans.plan(planner.decide(failure, measurement.withExcludedCandidate(key("db2"), "it did not stop")));
         assertThat(planAfterRuleOut.successor()).isEqualTo(key("db3"));
-        assertThat(planAfterRuleOut.untilWritable().toString()).contains("catch up from db2:3306");
+        assertThat(planAfterRuleOut.stepsUntilWritable().toString()).contains("catch up from db2:3306");
         RecoveryPlan planAfterFailure =
-                Plans.plan(planner.decide(failure, measured.withFailure(key("db2"), "connection refused")));
-        assertThat(planAfterFailure.lost()).containsEntry(key("db2"), "connection refused");
-        assertThat(planAfterFailure.untilWritable().toString()).doesNotContain("catch up");
+                Plans.plan(planner.decide(failure, measurement.withFailure(key("db2"), "connection refused")));
+        assertThat(planAfterFailure.lostReplicas()).containsEntry(key("db2"), "connection refused");
+        assertThat(planAfterFailure.stepsUntilWritable().toString()).doesNotContain("catch up");
     }
 
     @Test
@@ -381,8 +384,8 @@ class DeadPrimaryPlannerTest {
                 + db4 gtid=0-1-890
                 """);
         assertThat(plan.successor()).isEqualTo(key("db2"));
-        assertThat(plan.untilWritable().toString()).contains("wait until it has executed 0-1-905");
-        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.stepsUntilWritable().toString()).contains("wait until it has executed 0-1-905");
+        assertThat(plan.lostReplicas()).isEmpty();
     }
 
     @Test
@@ -394,15 +397,15 @@ class DeadPrimaryPlannerTest {
                 + db3 gtid=0-1-900
                 """);
         assertThat(plan.successor()).isEqualTo(key("db3"));
-        assertThat(reasonAgainst(plan, "db2")).contains("errant").contains("0-2-901");
-        assertThat(plan.lost().keySet()).containsExactly(key("db2"));
-        assertThat(plan.lossNotes()).isEmpty();
+        assertThat(rejectionReason(plan, "db2")).contains("errant").contains("0-2-901");
+        assertThat(plan.lostReplicas().keySet()).containsExactly(key("db2"));
+        assertThat(plan.lossDescriptions()).isEmpty();
     }
 
     @Test
     void enablesSemiSyncBeforeTheFirstWriteIfTheSuccessorHasASemiSyncPriority() {
         RecoveryPlan plan = plan("db1 primary refused\n+ db2 semi-sync-replica priority=1");
-        assertThat(plan.untilWritable().toString()).endsWith("""
+        assertThat(plan.stepsUntilWritable().toString()).endsWith("""
                            db2:3306: enable semi-sync as source
                         2. Make db2:3306 writable
                            db2:3306: make it writable
@@ -411,28 +414,29 @@ class DeadPrimaryPlannerTest {
 
     @Test
     void theNewPrimaryInheritsSemiSyncIfAnotherReplicaCanAcknowledge() {
-        String step = "db2:3306: enable semi-sync as source";
+        String enableSemiSyncStep = "db2:3306: enable semi-sync as source";
         String deadPrimaryAndDb2 = "db1 primary refused semi-sync-source\n+ db2 semi-sync-replica\n";
         assertThat(plan(deadPrimaryAndDb2 + "+ db3 semi-sync-replica")
-                        .untilWritable()
+                        .stepsUntilWritable()
                         .toString())
-                .contains(step);
-        assertThat(plan(deadPrimaryAndDb2 + "+ db3").untilWritable().toString()).doesNotContain(step);
+                .contains(enableSemiSyncStep);
+        assertThat(plan(deadPrimaryAndDb2 + "+ db3").stepsUntilWritable().toString())
+                .doesNotContain(enableSemiSyncStep);
         assertThat(plan("db1 primary refused\n+ db2 semi-sync-replica\n+ db3 semi-sync-replica")
-                        .untilWritable()
+                        .stepsUntilWritable()
                         .toString())
-                .doesNotContain(step);
+                .doesNotContain(enableSemiSyncStep);
     }
 
     @Test
     void onlyStopsOrDetachesTheSuccessorWhenPromotionIsDisabled() {
         String topologyText = "db1 primary refused\n+ db2";
-        RecoveryPlan stopped = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(false, false)));
-        assertThat(stopped.untilWritable().toString())
+        RecoveryPlan stopOnlyPlan = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(false, false)));
+        assertThat(stopOnlyPlan.stepsUntilWritable().toString())
                 .isEqualTo("1. Promote db2:3306\n   db2:3306: stop replication\n");
-        assertThat(stopped.fencing().isEmpty()).isTrue();
-        RecoveryPlan detached = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(false, true)));
-        assertThat(detached.untilWritable().toString()).endsWith("db2:3306: detach it from db1:3306\n");
+        assertThat(stopOnlyPlan.fencing().isEmpty()).isTrue();
+        RecoveryPlan detachPlan = Plans.plan(topologyText, DEFAULT.with(new RecoveryPolicy.Promotion(false, true)));
+        assertThat(detachPlan.stepsUntilWritable().toString()).endsWith("db2:3306: detach it from db1:3306\n");
     }
 
     private static RecoveryPlan plan(String topologyText) {
@@ -444,10 +448,10 @@ class DeadPrimaryPlannerTest {
                 failure.topology().member(key(name)).flatMap(m -> m.instance()).orElseThrow());
     }
 
-    private static String reasonAgainst(RecoveryPlan plan, String name) {
+    private static String rejectionReason(RecoveryPlan plan, String name) {
         return plan.verdicts().stream()
-                .filter(v -> v.key().equals(key(name)))
-                .map(v -> String.join("; ", v.reasons()))
+                .filter(verdict -> verdict.key().equals(key(name)))
+                .map(verdict -> String.join("; ", verdict.reasons()))
                 .findFirst()
                 .orElseThrow();
     }

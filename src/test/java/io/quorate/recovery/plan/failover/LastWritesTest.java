@@ -13,13 +13,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LastWritesTest {
 
-    private static final String SOURCE = "00000000-0000-0000-0000-000000000001:";
+    private static final String SOURCE_UUID_PREFIX = "00000000-0000-0000-0000-000000000001:";
 
     @ParameterizedTest
     @CsvSource({"1-905, true", "1-906, false"})
     void transactionsInRelayLogsCountAsReceived(String executed, boolean isReceived) {
-        LastWrites lastWrites =
-                new LastWrites(Optional.of(GtidSet.parse(SOURCE + executed)), Optional.empty(), Topologies.NOW);
+        LastWrites lastWrites = new LastWrites(
+                Optional.of(GtidSet.parse(SOURCE_UUID_PREFIX + executed)), Optional.empty(), Topologies.NOW);
         assertThat(isReceived("""
                 db1 primary gtid=1-900
                 + db2 gtid=1-903 retrieved=1-905
@@ -40,16 +40,16 @@ class LastWritesTest {
 
     @Test
     void unknownLastWritesDoNotCountAsReceived() {
-        LastWrites unknown = new LastWrites(Optional.empty(), Optional.empty(), Topologies.NOW);
+        LastWrites unknownLastWrites = new LastWrites(Optional.empty(), Optional.empty(), Topologies.NOW);
         assertThat(isReceived("""
                 db1 primary gtid=1-900
                 + db2 gtid=1-900
-                """, unknown)).isFalse();
+                """, unknownLastWrites)).isFalse();
     }
 
     private static boolean isReceived(String topologyText, LastWrites lastWrites) {
         PrimaryFailure failure = Plans.failure(topologyText).withLastWrites(lastWrites);
-        return failure.isReceivedBy(ReplicaPosition.of(failure.topology()
+        return failure.areAllWritesReceivedBy(ReplicaPosition.of(failure.topology()
                 .member(Topologies.key("db2"))
                 .orElseThrow()
                 .instance()

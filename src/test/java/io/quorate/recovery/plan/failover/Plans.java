@@ -51,7 +51,8 @@ final class Plans {
         Map<InstanceKey, ReplicaPosition> replicaPositions = new HashMap<>();
         failure.topology()
                 .members()
-                .forEach(m -> m.instance().ifPresent(i -> replicaPositions.put(m.key(), ReplicaPosition.of(i))));
+                .forEach(member -> member.instance()
+                        .ifPresent(instance -> replicaPositions.put(member.key(), ReplicaPosition.of(instance))));
         return CandidateSet.of(failure, replicaPositions);
     }
 
@@ -59,9 +60,9 @@ final class Plans {
         return failure(topologyText, Optional.empty());
     }
 
-    static PrimaryFailure failure(String topologyText, Optional<String> designated) {
+    static PrimaryFailure failure(String topologyText, Optional<String> designatedSuccessor) {
         Topology topology = Topologies.parse(topologyText);
-        InstanceKey failed = InstanceKey.parse(topology.name()).orElseThrow();
-        return new PrimaryFailure(topology, failed, designated.map(Topologies::key));
+        InstanceKey failedPrimary = InstanceKey.parse(topology.name()).orElseThrow();
+        return new PrimaryFailure(topology, failedPrimary, designatedSuccessor.map(Topologies::key));
     }
 }

@@ -36,21 +36,29 @@ class PreferredCandidateTest {
             String rule6,
             String rule7,
             String expected) {
-        String topologyText =
-                """
+        String topologyText = """
                 * version=5.7.22 env=prod
                 db3 primary refused dc=%s gtid=1-100
                 + db4 dc=%s gtid=1-100 %s
                 + db5 dc=%s gtid=1-90 %s
                 + db6 dc=%s gtid=1-90 no-binlog %s
                 + db7 dc=%s gtid=1-90 %s
-                """.formatted(dc3, dc4, rule(rule4), dc5, rule(rule5), dc6, rule(rule6), dc7, rule(rule7));
+                """.formatted(
+                        dc3,
+                        dc4,
+                        ruleAttribute(rule4),
+                        dc5,
+                        ruleAttribute(rule5),
+                        dc6,
+                        ruleAttribute(rule6),
+                        dc7,
+                        ruleAttribute(rule7));
         assertThat(Plans.plan(topologyText, RecoveryPolicy.DEFAULT).successor())
                 .as(scenario)
                 .isEqualTo(Topologies.key(expected));
     }
 
-    private static String rule(String word) {
-        return word.equals("-") ? "" : "rule=" + word;
+    private static String ruleAttribute(String ruleName) {
+        return ruleName.equals("-") ? "" : "rule=" + ruleName;
     }
 }

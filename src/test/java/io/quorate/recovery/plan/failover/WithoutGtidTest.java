@@ -34,7 +34,7 @@ class WithoutGtidTest {
                 + db3 io-error read=log.000007:900
                 """, WITHOUT_PSEUDO_GTID);
         assertThat(plan.method()).isEqualTo("MasterRecoveryPseudoGTID");
-        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.lostReplicas()).isEmpty();
         assertThat(plan).hasToString("""
                 db2:3306 is chosen: it is the most advanced replica that may be promoted
                 db3:3306 is not promoted: db2:3306 ranks higher: it is the most advanced replica that may be promoted
@@ -67,8 +67,8 @@ class WithoutGtidTest {
                 .contains(
                         "db2:3306 is not promoted: promoting it would leave 300 bytes of binary log behind",
                         "db4:3306 is not promoted: promoting it would leave 1 file of binary log behind");
-        assertThat(plan.lost()).containsOnlyKeys(key("db2"), key("db4"));
-        assertThat(plan.lost().get(key("db2")))
+        assertThat(plan.lostReplicas()).containsOnlyKeys(key("db2"), key("db4"));
+        assertThat(plan.lostReplicas().get(key("db2")))
                 .isEqualTo("it is at log.000007:900 in the binary log of db1:3306, which cannot be mapped to the"
                         + " binary log of db3:3306 without GTIDs or Pseudo-GTID (AutoPseudoGTID)");
     }
@@ -82,7 +82,7 @@ class WithoutGtidTest {
                 + db3 io-error read=log.000007:1200
                 """, WITH_PSEUDO_GTID);
         assertThat(plan.successor()).isEqualTo(key("db3"));
-        assertThat(plan.lost()).isEmpty();
+        assertThat(plan.lostReplicas()).isEmpty();
         assertThat(plan.repointing()).hasToString("""
                 1. Repoint the other replicas to db3:3306
                    db2:3306: stop replication
@@ -104,7 +104,7 @@ class WithoutGtidTest {
                 """, WITH_PSEUDO_GTID);
         assertThat(plan.successor()).isEqualTo(key("db2"));
         assertThat(plan.verdicts().get(0).reasons()).contains("it first gets 300 bytes of binary log from db3:3306");
-        assertThat(plan.untilWritable().toString()).startsWith("""
+        assertThat(plan.stepsUntilWritable().toString()).startsWith("""
                 1. Read the binlog coordinates of db3:3306
                    db3:3306: read binlog coordinates
                 2. Let db2:3306 catch up from db3:3306
@@ -147,10 +147,10 @@ class WithoutGtidTest {
                 """;
         RecoveryPlan plan = Plans.plan(topologyText, WITHOUT_PSEUDO_GTID);
         assertThat(plan.successor()).isEqualTo(key("db2"));
-        assertThat(plan.lossNotes())
+        assertThat(plan.lossDescriptions())
                 .containsExactly("300 bytes of binary log that db3:3306 received cannot be copied from it and will stay"
                         + " only there: from log.000007:900 to log.000007:1200 in the binary log of db1:3306");
-        assertThat(plan.lost())
+        assertThat(plan.lostReplicas())
                 .containsOnly(Map.entry(
                         key("db3"),
                         "it has 300 bytes of binary log that db2:3306 cannot get: from log.000007:900 to"
@@ -158,7 +158,7 @@ class WithoutGtidTest {
         RecoveryPolicy refuseKnownLoss =
                 WITHOUT_PSEUDO_GTID.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
         assertThat(Plans.refusal(topologyText, refuseKnownLoss).reasons())
-                .containsExactly(plan.lossNotes().get(0) + " (FailMasterPromotionOnKnownLoss)");
+                .containsExactly(plan.lossDescriptions().get(0) + " (FailMasterPromotionOnKnownLoss)");
     }
 
     @Test
@@ -186,14 +186,14 @@ class WithoutGtidTest {
                 + relay maxscale read=log.000007:1200
                 """, WITHOUT_PSEUDO_GTID);
         assertThat(plan.successor()).isEqualTo(key("db2"));
-        assertThat(plan.untilWritable().toString()).startsWith("""
+        assertThat(plan.stepsUntilWritable().toString()).startsWith("""
                 1. Let db2:3306 catch up from relay:3306
                    db2:3306: stop replication
                    db2:3306: read replication position
                    db2:3306: replicate from relay:3306 starting at the executed position of db2:3306
                    db2:3306: replicate up to log.000007:1200 (at most 600 s)
                 """);
-        assertThat(plan.lost())
+        assertThat(plan.lostReplicas())
                 .containsOnly(Map.entry(key("relay"), "it is a binlog server that holds the binary log of db1:3306"));
     }
 
@@ -207,7 +207,7 @@ class WithoutGtidTest {
                   + db3 io-error read=log.000007:1200
                 """, WITHOUT_PSEUDO_GTID);
         assertThat(plan.successor()).isEqualTo(key("db3"));
-        assertThat(plan.lost()).containsOnlyKeys(key("relay"), key("db2"));
+        assertThat(plan.lostReplicas()).containsOnlyKeys(key("relay"), key("db2"));
     }
 
     /** A writable co-primary may have logged writes that never reached the dead primary's replicas. */
@@ -221,13 +221,13 @@ class WithoutGtidTest {
                 """;
         DeadPrimaryPlanner planner = new DeadPrimaryPlanner(WITHOUT_PSEUDO_GTID);
         RecoveryPlan readOnlyPlan = Plans.plan(planner.preview(
-                Plans.failure(topologyText.formatted("read-only")).ofCoPrimary(WITHOUT_PSEUDO_GTID, List.of())));
+                Plans.failure(topologyText.formatted("read-only")).asCoPrimaryFailure(WITHOUT_PSEUDO_GTID, List.of())));
         assertThat(readOnlyPlan.successor()).isEqualTo(key("db2"));
         assertThat(readOnlyPlan.repointing().toString()).contains("starting at the end of db2:3306's binary log");
         RecoveryPlan writablePlan = Plans.plan(planner.preview(
-                Plans.failure(topologyText.formatted("writable")).ofCoPrimary(WITHOUT_PSEUDO_GTID, List.of())));
+                Plans.failure(topologyText.formatted("writable")).asCoPrimaryFailure(WITHOUT_PSEUDO_GTID, List.of())));
         assertThat(writablePlan.successor()).isEqualTo(key("db2"));
-        assertThat(writablePlan.lost()).containsOnlyKeys(key("db3"));
+        assertThat(writablePlan.lostReplicas()).containsOnlyKeys(key("db3"));
     }
 
     @Test
@@ -238,7 +238,7 @@ class WithoutGtidTest {
     }
 
     @Test
-    void theFreezeWaitsForRelayLogsButOnlyBrieflyOnALaggingReplica() {
+    void preparationWaitsForRelayLogsButOnlyBrieflyOnALaggingReplica() {
         Preparation preparation = new DeadPrimaryPlanner(WITHOUT_PSEUDO_GTID).prepare(Plans.failure("""
                 * no-gtid
                 db1 primary refused

@@ -47,16 +47,16 @@ class RecoveryGateTest {
             promoted the failed server, true,  true
             other cluster,           false, true
             """)
-    void earlierRecoveriesBlockDependingOnTheirState(String history, boolean forced, boolean expected) {
+    void anEarlierRecoveryBlocksANewRecoveryDependingOnItsState(String history, boolean isForced, boolean expected) {
         List<RecoveryRecord> recoveries = history.equals("none") ? List.of() : List.of(earlierRecovery(history));
-        RecoveryGate.Answer answer = RecoveryGate.evaluate(
+        RecoveryGate.Decision answer = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
                 new RecoveryGate.GateState(false, recoveries),
-                forced,
+                isForced,
                 NOW);
-        assertThat(answer.isAllowed()).as("%s", answer.objection()).isEqualTo(expected);
+        assertThat(answer.isAllowed()).as("%s", answer.rejectionReason()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -66,7 +66,7 @@ class RecoveryGateTest {
                 earlierRecovery("acknowledged"), Topologies.key("db1"), Topologies.key("db3"), state, NOW);
         RecoveryGate.GateState gateState = new RecoveryGate.GateState(false, List.of(), Map.of(status.key(), status));
 
-        RecoveryGate.Answer answer = RecoveryGate.evaluate(
+        RecoveryGate.Decision answer = RecoveryGate.evaluate(
                 failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(DEAD_PRIMARY), gateState, true, NOW);
 
         assertThat(answer.isAllowed()).isEqualTo(expected);
@@ -74,14 +74,14 @@ class RecoveryGateTest {
 
     @Test
     void theObjectionNamesTheBlockingRecoveryItsExpiryAndTheRemedy() {
-        RecoveryGate.Answer answer = RecoveryGate.evaluate(
+        RecoveryGate.Decision answer = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
                 new RecoveryGate.GateState(false, List.of(earlierRecovery("promoted the failed server"))),
                 false,
                 NOW);
-        assertThat(answer.objection())
+        assertThat(answer.rejectionReason())
                 .contains(
                         "db1:3306 was promoted by recovery 7 of db0:3306 (DeadMaster), which blocks another failover until"
                                 + " 2026-01-01T12:59:00Z unless it is acknowledged");
@@ -112,36 +112,36 @@ class RecoveryGateTest {
     }
 
     @Test
-    void theGlobalSwitchStopsAutomaticRecoveriesOnly() {
-        RecoveryGate.GateState disabled = new RecoveryGate.GateState(true, List.of());
-        assertThat(evaluate(disabled, false).objection())
+    void disablingRecoveriesGloballyStopsAutomaticRecoveriesOnly() {
+        RecoveryGate.GateState recoveriesDisabledState = new RecoveryGate.GateState(true, List.of());
+        assertThat(evaluate(recoveriesDisabledState, false).rejectionReason())
                 .contains("recoveries are disabled; enable-global-recoveries allows them again");
-        assertThat(evaluate(disabled, true).isAllowed()).isTrue();
+        assertThat(evaluate(recoveriesDisabledState, true).isAllowed()).isTrue();
     }
 
     @Test
     void refusesAutomaticRecoveryWithoutAMatchingClusterFilter() {
-        RecoveryGate.Answer answer = RecoveryGate.evaluate(
+        RecoveryGate.Decision answer = RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.NONE),
                 Topologies.parse(DEAD_PRIMARY),
                 new RecoveryGate.GateState(false, List.of()),
                 false,
                 NOW);
-        assertThat(answer.objection())
+        assertThat(answer.rejectionReason())
                 .contains("no filter for automatic recovery covers the cluster db1:3306, alias 'orders'"
                         + " (RecoverMasterClusterFilters)");
     }
 
     @Test
     void downtimeAndMaintenanceStopAutomaticRecoveriesOnly() {
-        assertThat(evaluate("db1 primary refused downtime\n+ db2", false).objection())
+        assertThat(evaluate("db1 primary refused downtime\n+ db2", false).rejectionReason())
                 .hasValueSatisfying(reason -> assertThat(reason).startsWith("db1:3306 is downtimed: drawn, until "));
         assertThat(evaluate("db1 primary refused downtime\n+ db2", true).isAllowed())
                 .isTrue();
         assertThat(evaluate("db1 primary refused downtime-over\n+ db2", false).isAllowed())
                 .isTrue();
-        assertThat(evaluate("db1 primary refused maintenance\n+ db2", false).objection())
+        assertThat(evaluate("db1 primary refused maintenance\n+ db2", false).rejectionReason())
                 .contains("db1:3306 is in maintenance");
     }
 
@@ -157,7 +157,7 @@ class RecoveryGateTest {
         assertThat(checks.stream().filter(Check::hasFailed).map(Check::gate))
                 .containsExactly(Gate.GLOBAL_SWITCH, Gate.CLUSTER_FILTER, Gate.DOWNTIME, Gate.EARLIER_RECOVERY);
         assertThat(checks.stream().filter(Check::hasFailed)).allSatisfy(check -> {
-            assertThat(check.setBy()).isNotEmpty();
+            assertThat(check.controllingSetting()).isNotEmpty();
             assertThat(check.remedy()).isNotEmpty();
         });
         assertThat(checks.get(checks.size() - 1).remedy()).endsWith("otherwise the block ends in 3540 s");
@@ -166,18 +166,18 @@ class RecoveryGateTest {
     /** A recovery that changed nothing blocks for a fixed 30 s, which no setting controls. */
     @Test
     void theBriefBlockAfterAVetoNamesNoSetting() {
-        RecoveryRecord vetoed = runningRecovery("db1", NOW.minusSeconds(10))
-                .resolved(RecoveryRecord.Result.failed(List.of("vetoed")), NOW.minusSeconds(5));
+        RecoveryRecord vetoedRecovery = runningRecovery("db1", NOW.minusSeconds(10))
+                .withResult(RecoveryRecord.Result.failed(List.of("vetoed")), NOW.minusSeconds(5));
         Check failedCheck = Check.firstFailed(RecoveryGate.checks(
                         failure("db1"),
                         rule(ClusterFilter.ALL),
                         Topologies.parse(DEAD_PRIMARY),
-                        new RecoveryGate.GateState(false, List.of(vetoed)),
+                        new RecoveryGate.GateState(false, List.of(vetoedRecovery)),
                         false,
                         NOW))
                 .orElseThrow();
         assertThat(failedCheck.gate()).isEqualTo(Gate.EARLIER_RECOVERY);
-        assertThat(failedCheck.setBy()).isEmpty();
+        assertThat(failedCheck.controllingSetting()).isEmpty();
     }
 
     @Test
@@ -204,58 +204,59 @@ class RecoveryGateTest {
                 "RecoverNonWriteableMaster",
                 Optional.empty(),
                 false);
-        RecoveryRecord replaced = ended(runningRecovery("db1", NOW.minusSeconds(60)), "db2");
-        RecoveryGate.Answer answer = RecoveryGate.evaluate(
+        RecoveryRecord earlierFailover = completedWithSuccessor(runningRecovery("db1", NOW.minusSeconds(60)), "db2");
+        RecoveryGate.Decision answer = RecoveryGate.evaluate(
                 failure("db1"),
                 writabilityRule,
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, List.of(replaced)),
+                new RecoveryGate.GateState(false, List.of(earlierFailover)),
                 false,
                 NOW);
-        assertThat(answer.objection())
+        assertThat(answer.rejectionReason())
                 .contains("db1:3306 was replaced by db2:3306 in recovery 7 of db1:3306 (DeadMaster)");
     }
 
-    private static RecoveryGate.Answer evaluate(String topologyText, boolean forced) {
+    private static RecoveryGate.Decision evaluate(String topologyText, boolean isForced) {
         return RecoveryGate.evaluate(
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(topologyText),
                 new RecoveryGate.GateState(false, List.of()),
-                forced,
+                isForced,
                 NOW);
     }
 
-    private static RecoveryGate.Answer evaluate(RecoveryGate.GateState gateState, boolean forced) {
+    private static RecoveryGate.Decision evaluate(RecoveryGate.GateState gateState, boolean isForced) {
         return RecoveryGate.evaluate(
-                failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(DEAD_PRIMARY), gateState, forced, NOW);
+                failure("db1"), rule(ClusterFilter.ALL), Topologies.parse(DEAD_PRIMARY), gateState, isForced, NOW);
     }
 
     private static RecoveryRecord earlierRecovery(String history) {
         return switch (history) {
             case "running" -> runningRecovery("db1", NOW.minusSeconds(60));
             case "running for two hours" -> runningRecovery("db1", NOW.minusSeconds(7200));
-            case "ended a minute ago" -> ended(runningRecovery("db1", NOW.minusSeconds(60)), "db2");
-            case "ended two hours ago" -> ended(runningRecovery("db1", NOW.minusSeconds(7200)), "db2");
+            case "ended a minute ago" -> completedWithSuccessor(runningRecovery("db1", NOW.minusSeconds(60)), "db2");
+            case "ended two hours ago" -> completedWithSuccessor(runningRecovery("db1", NOW.minusSeconds(7200)), "db2");
             case "acknowledged" ->
-                ended(runningRecovery("db1", NOW.minusSeconds(60)), "db2")
+                completedWithSuccessor(runningRecovery("db1", NOW.minusSeconds(60)), "db2")
                         .acknowledged(new RecoveryRecord.Acknowledgement("me", "seen", NOW));
-            case "promoted the failed server" -> ended(runningRecovery("db0", NOW.minusSeconds(60)), "db1");
-            default -> ended(runningRecovery("db7", NOW.minusSeconds(60)), "db8");
+            case "promoted the failed server" ->
+                completedWithSuccessor(runningRecovery("db0", NOW.minusSeconds(60)), "db1");
+            default -> completedWithSuccessor(runningRecovery("db7", NOW.minusSeconds(60)), "db8");
         };
     }
 
-    private static RecoveryRecord runningRecovery(String failed, Instant started) {
+    private static RecoveryRecord runningRecovery(String failedServer, Instant startedAt) {
         return new RecoveryRecord(
                 7,
                 "u7",
                 RecoveryKind.PRIMARY,
-                failure(failed),
+                failure(failedServer),
                 "n1",
                 1,
                 1,
-                started,
-                started.plus(Duration.ofHours(1)),
+                startedAt,
+                startedAt.plus(Duration.ofHours(1)),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -263,8 +264,8 @@ class RecoveryGateTest {
                 false);
     }
 
-    private static RecoveryRecord ended(RecoveryRecord record, String successor) {
-        return record.resolved(
+    private static RecoveryRecord completedWithSuccessor(RecoveryRecord record, String successor) {
+        return record.withResult(
                 new RecoveryRecord.Result(
                         true,
                         Optional.of(Topologies.key(successor)),

@@ -51,7 +51,7 @@ final class FailedGateFixtures {
                 evaluator(
                         DEAD_PRIMARY,
                         ReadinessFixtures.RECOVER_ALL,
-                        analysis(List.of(UserPattern.compile("^db1$"))),
+                        analysisSettings(List.of(UserPattern.compile("^db1$"))),
                         EMPTY_GATE_STATE);
             case RUNNING_RECOVERY -> withEarlierRecovery(runningRecovery("db9"));
             case KIND_SWITCH -> lockedSemiSync();
@@ -69,9 +69,9 @@ final class FailedGateFixtures {
                 evaluator(
                         READ_ONLY_PRIMARY,
                         writabilityPolicy(),
-                        analysis(List.of()),
-                        gateState(ended(runningRecovery("db1"), "db2")));
-            case EARLIER_RECOVERY -> withEarlierRecovery(ended(runningRecovery("db9"), "db1"));
+                        analysisSettings(List.of()),
+                        gateState(completedWithSuccessor(runningRecovery("db1"), "db2")));
+            case EARLIER_RECOVERY -> withEarlierRecovery(completedWithSuccessor(runningRecovery("db9"), "db1"));
             case LEADER ->
                 ReadinessFixtures.of(DEAD_PRIMARY, rules(Optional.empty()), EMPTY_GATE_STATE, Optional.empty());
             case AGREEMENT -> refutedByOtherNodes();
@@ -93,8 +93,8 @@ final class FailedGateFixtures {
         String topologyText = "db1 primary semi-sync-active wait=2 clients=1\n+ db2 semi-sync-replica\n+ db3\n+ db4";
         Topology topology = Topologies.parse(topologyText);
         AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH)
-                .after(Topologies.parse(topologyText, Topologies.NOW.minusSeconds(30)))
-                .after(topology);
+                .updatedWith(Topologies.parse(topologyText, Topologies.NOW.minusSeconds(30)))
+                .updatedWith(topology);
         return new ReadinessEvaluator(
                 rules(Optional.empty()),
                 new ReadinessEvaluator.ClusterSnapshot(
@@ -149,12 +149,12 @@ final class FailedGateFixtures {
     }
 
     static ReadinessEvaluator afterFailedRecovery() {
-        RecoveryRecord earlier = runningRecovery("db1");
+        RecoveryRecord earlierRecovery = runningRecovery("db1");
         return evaluator(
                 "db1 primary refused\n+ db2 io-error rule=must_not",
                 ReadinessFixtures.RECOVER_ALL,
                 AnalysisSettings.DEFAULT,
-                gateState(earlier.resolved(
+                gateState(earlierRecovery.withResult(
                         RecoveryRecord.Result.failed(List.of("no replica is promoted")),
                         Topologies.NOW.minusSeconds(1))));
     }
@@ -177,30 +177,33 @@ final class FailedGateFixtures {
     }
 
     private static ReadinessEvaluator evaluator(
-            String topologyText, RecoveryPolicy policy, AnalysisSettings analysis, RecoveryGate.GateState gateState) {
+            String topologyText,
+            RecoveryPolicy policy,
+            AnalysisSettings analysisSettings,
+            RecoveryGate.GateState gateState) {
         return ReadinessFixtures.of(
-                topologyText, new ReadinessEvaluator.Rules(policy, analysis), gateState, Optional.of("node1"));
+                topologyText, new ReadinessEvaluator.Rules(policy, analysisSettings), gateState, Optional.of("node1"));
     }
 
     private static RecoveryPolicy writabilityPolicy() {
         RecoveryPolicy.OtherFailures otherFailures = RecoveryPolicy.DEFAULT.otherFailures();
-        return ReadinessFixtures.RECOVER_ALL.with(
-                new RecoveryPolicy.OtherFailures(otherFailures.onlyOtherCoPrimary(), true, otherFailures.moves()));
+        return ReadinessFixtures.RECOVER_ALL.with(new RecoveryPolicy.OtherFailures(
+                otherFailures.mustPromoteOtherCoPrimary(), true, otherFailures.operationPolicy()));
     }
 
     /** Settings that treat a read-only primary as a failure. */
-    private static AnalysisSettings analysis(List<UserPattern> ignoredHosts) {
+    private static AnalysisSettings analysisSettings(List<UserPattern> ignoredHosts) {
         AnalysisSettings defaults = AnalysisSettings.DEFAULT;
         return new AnalysisSettings(
                 defaults.pollPeriod(),
-                defaults.reasonableCheck(),
+                defaults.maxProbeDuration(),
                 defaults.reasonableLag(),
                 defaults.lockedSemiSyncAfter(),
                 defaults.enforcesExactSemiSync(),
                 true,
-                defaults.replacesUnableToWrite(),
+                defaults.replacesPrimaryThatCannotWrite(),
                 defaults.refusalTimeout(),
-                defaults.reducesEntries(),
+                defaults.skipsHealthyLeafServers(),
                 ignoredHosts,
                 defaults.confirmation(),
                 defaults.hungAfter(),
@@ -209,13 +212,13 @@ final class FailedGateFixtures {
     }
 
     /** A running recovery that started a minute ago. */
-    static RecoveryRecord runningRecovery(String failed) {
+    static RecoveryRecord runningRecovery(String failedServer) {
         return new RecoveryRecord(
                 7,
                 "u7",
                 RecoveryKind.PRIMARY,
                 new FailureSummary(
-                        Topologies.key(failed),
+                        Topologies.key(failedServer),
                         "DeadMaster",
                         "",
                         List.of(),
@@ -238,8 +241,8 @@ final class FailedGateFixtures {
                 false);
     }
 
-    static RecoveryRecord ended(RecoveryRecord record, String successor) {
-        return record.resolved(
+    static RecoveryRecord completedWithSuccessor(RecoveryRecord record, String successor) {
+        return record.withResult(
                 new RecoveryRecord.Result(
                         true,
                         Optional.of(Topologies.key(successor)),

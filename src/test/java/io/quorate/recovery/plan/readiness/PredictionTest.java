@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** "Ready" means that a failover promotes the named replica and loses no more than stated. */
 class PredictionTest {
 
-    private static final String LOSSLESS = "semi-sync-active semi-sync-timeout=2h";
+    private static final String LOSSLESS_SEMI_SYNC = "semi-sync-active semi-sync-timeout=2h";
     private static final List<String> REPLICA_ATTRIBUTES = List.of(
             "",
             "",
@@ -55,12 +55,13 @@ class PredictionTest {
             LOSSLESS clients=1;+ b ACK LOSSLESS                  | NOT_READY | UNRECEIVED           | CANNOT_ACKNOWLEDGE
             """)
     void reportsTheMaximumLossAndTheStallPolicy(
-            String servers, Readiness.State state, MaxLoss loss, StallPolicy.Case stall) {
-        Readiness readiness = readiness(servers.replace("LOSSLESS", LOSSLESS).replace("ACK", "semi-sync-replica"));
+            String servers, Readiness.State state, MaxLoss loss, StallPolicy.Kind stallCase) {
+        Readiness readiness =
+                readiness(servers.replace("LOSSLESS", LOSSLESS_SEMI_SYNC).replace("ACK", "semi-sync-replica"));
 
         assertThat(readiness.state()).isEqualTo(state);
         assertThat(readiness.maxLoss()).contains(loss);
-        assertThat(readiness.stall().map(StallPolicy::kind)).contains(stall);
+        assertThat(readiness.stallPolicy().map(StallPolicy::kind)).contains(stallCase);
     }
 
     @ParameterizedTest(name = "{1}")
@@ -92,7 +93,7 @@ class PredictionTest {
                     .map(name -> ";+ " + name + " semi-sync-replica " + randomAttribute(random) + " "
                             + randomAttribute(random))
                     .toList();
-            String primary = random.nextBoolean() ? LOSSLESS + " clients=3" : "";
+            String primary = random.nextBoolean() ? LOSSLESS_SEMI_SYNC + " clients=3" : "";
             Readiness readiness = readiness(primary + withRandomPositions(replicas, random, 900, 200));
             if (readiness.state() == Readiness.State.READY) {
                 readyCount++;
@@ -104,16 +105,16 @@ class PredictionTest {
     }
 
     private static void assertPredictionHolds(Readiness readiness, String topologyAtCrash) {
-        SuccessorForecast predicted = readiness.primaryForecast().orElseThrow().successorForecast();
+        SuccessorForecast forecast = readiness.primaryForecast().orElseThrow().successorForecast();
         List<InstanceKey> predictedSuccessors =
-                new ArrayList<>(predicted.inFlight().alternatives());
-        predictedSuccessors.add(predicted.successor().orElseThrow());
+                new ArrayList<>(forecast.inFlightRisk().alternativeSuccessors());
+        predictedSuccessors.add(forecast.successor().orElseThrow());
         assertThat(new FailoverRanking(ReadinessFixtures.RECOVER_ALL)
                         .rank(readiness.topology(), key("a"))
                         .best()
                         .map(Instance::key))
                 .as(topologyAtCrash)
-                .isEqualTo(predicted.successor());
+                .isEqualTo(forecast.successor());
 
         PlanResult result = new DeadPrimaryPlanner(ReadinessFixtures.RECOVER_ALL)
                 .preview(new PrimaryFailure(Topologies.parse(topologyAtCrash), key("a"), Optional.empty()));

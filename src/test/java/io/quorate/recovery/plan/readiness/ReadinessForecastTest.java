@@ -62,16 +62,16 @@ class ReadinessForecastTest {
     /** A simulated failure has no duration, so the message reports only the required duration. */
     @Test
     void reportsTheEvidenceThatAFailoverWouldRequire() {
-        Confirmation stricter = new Confirmation(3, Duration.ofSeconds(5), 4);
-        assertThat(evidence(Confirmation.DEFAULT))
+        Confirmation stricterConfirmation = new Confirmation(3, Duration.ofSeconds(5), 4);
+        assertThat(evidenceMessage(Confirmation.DEFAULT))
                 .isEqualTo("2 of its 2 replicas would confirm the failure; required if it stops responding: 2"
                         + " attempts, 1 replica");
-        assertThat(evidence(stricter))
+        assertThat(evidenceMessage(stricterConfirmation))
                 .isEqualTo("2 of its 2 replicas would confirm the failure; required if it stops responding: 3"
                         + " attempts, 5.0 s, 2 replicas");
     }
 
-    private static String evidence(Confirmation confirmation) {
+    private static String evidenceMessage(Confirmation confirmation) {
         return readiness(HEALTHY, confirmation).primaryForecast().orElseThrow().checks().stream()
                 .filter(check -> check.gate() == Gate.EVIDENCE)
                 .map(Check::message)
@@ -126,22 +126,24 @@ class ReadinessForecastTest {
     void reportsTheGateThatWouldBlockARecovery(String topologyText, Gate gate, String message) {
         Readiness result = readiness(topologyText.replace("; ", "\n"));
         assertThat(result.state()).isEqualTo(State.NOT_READY);
-        Check obstacle =
+        Check blockingCheck =
                 result.primaryForecast().flatMap(ReadinessForecast::obstacle).orElseThrow();
-        assertThat(obstacle.gate()).isEqualTo(gate);
-        assertThat(obstacle.message()).isEqualTo(message);
+        assertThat(blockingCheck.gate()).isEqualTo(gate);
+        assertThat(blockingCheck.message()).isEqualTo(message);
         assertThat(result.sentence()).contains(message);
     }
 
     @Test
     void doesNotMistakeAccessDeniedForADeadServer() {
-        Readiness refused = readiness("db1 primary writable access-denied\n+ db2 access-denied");
-        Check obstacle =
-                refused.primaryForecast().flatMap(ReadinessForecast::obstacle).orElseThrow();
-        assertThat(obstacle.message())
+        Readiness accessDeniedReadiness = readiness("db1 primary writable access-denied\n+ db2 access-denied");
+        Check blockingCheck = accessDeniedReadiness
+                .primaryForecast()
+                .flatMap(ReadinessForecast::obstacle)
+                .orElseThrow();
+        assertThat(blockingCheck.message())
                 .isEqualTo("DeadMasterAndReplicas is not recovered: the server is not known to be dead: db1:3306:"
                         + " drawn as access-denied");
-        assertThat(obstacle.remedy()).contains("MySQLTopologyUser");
+        assertThat(blockingCheck.remedy()).contains("MySQLTopologyUser");
     }
 
     @Test
@@ -200,9 +202,9 @@ class ReadinessForecastTest {
         assertThat(readiness(topologyText).warnings())
                 .containsExactly(new Warning(
                         Warning.Kind.OTHER_DATA_CENTER, "db2:3306 is in data center 'west', db1:3306 in 'east'"));
-        RecoveryPolicy strict =
+        RecoveryPolicy strictPolicy =
                 ReadinessFixtures.RECOVER_ALL.with(RecoveryPolicy.Constraints.NONE.withSameDataCenter(true));
-        ReadinessForecast primaryForecast = Readiness.of(ReadinessFixtures.of(topologyText, strict))
+        ReadinessForecast primaryForecast = Readiness.of(ReadinessFixtures.of(topologyText, strictPolicy))
                 .primaryForecast()
                 .orElseThrow();
         assertThat(primaryForecast.obstacle().map(Check::gate)).contains(Gate.SUCCESSOR);
@@ -269,7 +271,7 @@ class ReadinessForecastTest {
 
     /** A pending election is not a failure of Quorate, but the cluster is not healthy either. */
     @Test
-    void aReplicationGroupWithADeadPrimaryIsUndecided() {
+    void readinessIsUndecidedForAReplicationGroupWithADeadPrimary() {
         Readiness result = readiness("""
                 db1 primary refused group=g group-role=PRIMARY
                 + db2 group=g group-role=SECONDARY
@@ -345,26 +347,27 @@ class ReadinessForecastTest {
                 .asString()
                 .startsWith("2 transactions that db1:3306 had written by ");
 
-        RecoveryPolicy strict =
+        RecoveryPolicy strictPolicy =
                 ReadinessFixtures.RECOVER_ALL.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
-        Check obstacle = ReadinessFixtures.of(topologyText, strict)
+        Check blockingCheck = ReadinessFixtures.of(topologyText, strictPolicy)
                 .currentFailures()
                 .get(0)
                 .obstacle()
                 .orElseThrow();
-        assertThat(obstacle.gate()).isEqualTo(Gate.SUCCESSOR);
-        assertThat(obstacle.message()).endsWith("(FailMasterPromotionOnKnownLoss)");
-        assertThat(obstacle.remedy()).endsWith("quorate-client policy db1:3306 set refuseKnownLoss=false");
+        assertThat(blockingCheck.gate()).isEqualTo(Gate.SUCCESSOR);
+        assertThat(blockingCheck.message()).endsWith("(FailMasterPromotionOnKnownLoss)");
+        assertThat(blockingCheck.remedy()).endsWith("quorate-client policy db1:3306 set refuseKnownLoss=false");
 
-        String healthy = "db1 primary writable gtid=1-905\n+ db2 gtid=1-900\n+ db3 gtid=1-903";
-        assertThat(Readiness.of(ReadinessFixtures.of(healthy, strict)).state())
+        String healthyTopology = "db1 primary writable gtid=1-905\n+ db2 gtid=1-900\n+ db3 gtid=1-903";
+        assertThat(Readiness.of(ReadinessFixtures.of(healthyTopology, strictPolicy))
+                        .state())
                 .as("a running primary that is ahead of its replicas is not a loss: the probes ran at different times")
                 .isEqualTo(State.READY);
     }
 
     /** The previous recovery found no successor, and the next recovery would fail for the same reason. */
     @Test
-    void reportsAMissingSuccessorBeforeTheRecoveryBlock() {
+    void reportsAMissingSuccessorRatherThanTheBlockByAnEarlierRecovery() {
         ReadinessForecast readinessForecast =
                 FailedGateFixtures.afterFailedRecovery().currentFailures().get(0);
         assertThat(readinessForecast.checks().stream().filter(Check::hasFailed).map(Check::gate))

@@ -19,7 +19,7 @@ import io.quorate.recovery.plan.CandidateVerdict;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.RecoveryPolicy.Constraints;
 import io.quorate.recovery.plan.RecoveryPolicy.LostServers;
-import io.quorate.recovery.plan.RecoveryPolicy.RelayLogs;
+import io.quorate.recovery.plan.RecoveryPolicy.RelayLogPolicy;
 import io.quorate.recovery.plan.adjustment.Adjustment;
 import io.quorate.recovery.plan.gate.RecoveryGate;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.TestFactory;
 class RecoveryScenarioTest {
 
     private static final Path FOLDER = Path.of("src/test/resources/scenarios/recovery");
-    private static final List<Scenario> SCENARIOS = Scenario.all(FOLDER);
+    private static final List<Scenario> SCENARIOS = Scenario.readAll(FOLDER);
 
     @TestFactory
     Stream<DynamicTest> eachScenarioProducesItsExpectedPlan() {
@@ -54,12 +54,12 @@ class RecoveryScenarioTest {
 
     @Test
     void everyRecoverableDiagnosisHasAScenario() {
-        Set<String> recovered = new TreeSet<>();
+        Set<String> recoveredDiagnosisCodes = new TreeSet<>();
         SCENARIOS.forEach(scenario -> evaluator(scenario).currentFailures().stream()
                 .filter(ReadinessForecast::isRecoveredAutomatically)
-                .forEach(readinessForecast ->
-                        recovered.add(readinessForecast.diagnosis().code().apiName())));
-        assertThat(recovered)
+                .forEach(readinessForecast -> recoveredDiagnosisCodes.add(
+                        readinessForecast.diagnosis().code().apiName())));
+        assertThat(recoveredDiagnosisCodes)
                 .containsAll(Arrays.stream(DiagnosisCode.values())
                         .filter(code -> code.recovery().isPresent())
                         .map(DiagnosisCode::apiName)
@@ -82,7 +82,7 @@ class RecoveryScenarioTest {
                 + readinessForecast.diagnosis().code().apiName() + ": "
                 + readinessForecast
                         .obstacle()
-                        .map(gate -> "left alone: " + gate.message())
+                        .map(check -> "left alone: " + check.message())
                         .orElse("repaired"));
         if (!readinessForecast.isRecoveredAutomatically()) {
             return;
@@ -97,20 +97,20 @@ class RecoveryScenarioTest {
         successorForecast
                 .preview()
                 .map(RecoveryPreview::plan)
-                .orElseGet(() -> adjustment(readinessForecast, scenario))
+                .orElseGet(() -> adjustmentPlan(readinessForecast, scenario))
                 .toString()
                 .lines()
                 .forEach(lines::add);
     }
 
     /** The plan of a recovery that changes settings and promotes no server. */
-    private static Plan adjustment(ReadinessForecast readinessForecast, Scenario scenario) {
+    private static Plan adjustmentPlan(ReadinessForecast readinessForecast, Scenario scenario) {
         RecoveryKind kind = readinessForecast.diagnosis().code().recovery().orElseThrow();
         FailureSummary failure =
                 readinessForecast.diagnosis().summary(scenario.topology().name(), "", "", "");
         RecoveryPolicy policy = policy(scenario);
         PlanContext planContext =
-                new PlanContext(scenario.topology(), policy.otherFailures().moves(), Topologies.NOW);
+                new PlanContext(scenario.topology(), policy.otherFailures().operationPolicy(), Topologies.NOW);
         return Adjustment.of(kind, failure, policy)
                 .orElseThrow()
                 .plan(planContext)
@@ -139,18 +139,20 @@ class RecoveryScenarioTest {
             return List.of(FailedGateFixtures.runningRecovery("db9"));
         }
         return scenario.settings().contains("promoted-a-minute-ago")
-                ? List.of(FailedGateFixtures.ended(FailedGateFixtures.runningRecovery("db9"), "db1"))
+                ? List.of(FailedGateFixtures.completedWithSuccessor(FailedGateFixtures.runningRecovery("db9"), "db1"))
                 : List.of();
     }
 
     private static RecoveryPolicy policy(Scenario scenario) {
         List<String> settings = scenario.settings();
-        RecoveryPolicy scope = settings.contains("no-filter") ? RecoveryPolicy.DEFAULT : ReadinessFixtures.RECOVER_ALL;
+        RecoveryPolicy basePolicy =
+                settings.contains("no-filter") ? RecoveryPolicy.DEFAULT : ReadinessFixtures.RECOVER_ALL;
         LostServers defaults = LostServers.DEFAULT;
-        return scope.with(constraints(scenario))
+        return basePolicy
+                .with(constraints(scenario))
                 .with(new RecoveryPolicy.Promotion(!settings.contains("left-closed"), settings.contains("detached")))
                 .with(new LostServers(
-                        defaults.areDetached(),
+                        defaults.detachesLostReplicas(),
                         defaults.downtime(),
                         defaults.owner(),
                         defaults.repointTimeout(),
@@ -168,8 +170,8 @@ class RecoveryScenarioTest {
                 .withSameRegion(settings.contains("same-region"))
                 .withLagLimit(scenario.setting("lag-limit=").map(Topologies::duration))
                 .withRelayLogs(scenario.setting("relay-logs=")
-                        .map(word -> RelayLogs.valueOf(word.toUpperCase(Locale.ROOT)))
-                        .orElse(RelayLogs.WAIT))
+                        .map(settingValue -> RelayLogPolicy.valueOf(settingValue.toUpperCase(Locale.ROOT)))
+                        .orElse(RelayLogPolicy.WAIT))
                 .withIgnoredHosts(neverPromotePattern(scenario).stream().toList())
                 .withRefusalOfKnownLoss(settings.contains("refuse-known-loss"));
     }

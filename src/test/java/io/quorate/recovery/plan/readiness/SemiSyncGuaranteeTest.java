@@ -29,22 +29,22 @@ class SemiSyncGuaranteeTest {
 
     @Test
     void isLosslessWhenEveryServerHasALongTimeout() {
-        SemiSyncGuarantee lossless = guarantee(primary(HOUR, true), replica(HOUR, true));
-        assertThat(lossless.fallbackWarnings()).isEmpty();
-        assertThat(lossless.risk())
+        SemiSyncGuarantee losslessGuarantee = guarantee(primary(HOUR, true), replica(HOUR, true));
+        assertThat(losslessGuarantee.fallbackWarnings()).isEmpty();
+        assertThat(losslessGuarantee.risk())
                 .isEqualTo("no acknowledged commits: commits wait for 1 of 2 semi-synchronous replicas");
     }
 
     @Test
     void warnsOfAShortTimeoutOnThePrimaryOrACandidate() {
-        SemiSyncGuarantee defaults =
+        SemiSyncGuarantee withDefaultTimeouts =
                 guarantee(primary(Duration.ofSeconds(10), true), replica(Duration.ofSeconds(10), true));
-        assertThat(defaults.fallbackWarnings())
+        assertThat(withDefaultTimeouts.fallbackWarnings())
                 .singleElement()
                 .asString()
                 .contains("rpl_semi_sync_source_timeout")
                 .endsWith("less than an hour on db1:3306, db2:3306");
-        assertThat(defaults.risk()).contains("unless semi-sync fell back");
+        assertThat(withDefaultTimeouts.risk()).contains("unless semi-sync fell back");
         assertThat(guarantee(primary(HOUR, true), replica(Duration.ofSeconds(10), true))
                         .fallbackWarnings())
                 .singleElement()
@@ -63,8 +63,8 @@ class SemiSyncGuaranteeTest {
 
     @Test
     void asynchronousReplicationHasNoFallbackWarnings() {
-        SemiSyncGuarantee asynchronous = guarantee(SemiSync.NONE, replica(Duration.ofSeconds(10), false));
-        assertThat(asynchronous.fallbackWarnings()).isEmpty();
-        assertThat(asynchronous.risk()).contains("asynchronous");
+        SemiSyncGuarantee withoutSemiSync = guarantee(SemiSync.NONE, replica(Duration.ofSeconds(10), false));
+        assertThat(withoutSemiSync.fallbackWarnings()).isEmpty();
+        assertThat(withoutSemiSync.risk()).contains("asynchronous");
     }
 }

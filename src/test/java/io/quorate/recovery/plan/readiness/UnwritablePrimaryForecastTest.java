@@ -21,11 +21,11 @@ class UnwritablePrimaryForecastTest {
 
     private static final Topology TOPOLOGY = Topologies.parse("db1 primary writable\n+ db2 read-only\n+ db3 read-only");
 
-    private static ReadinessForecast forecast(boolean isReplaced, WriteCheckResult.Result result) {
-        AnalysisSettings settings = AnalysisSettings.DEFAULT.replacingUnableToWrite(isReplaced);
-        AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH).after(TOPOLOGY);
+    private static ReadinessForecast forecast(boolean isReplacementEnabled, WriteCheckResult.Result result) {
+        AnalysisSettings settings = AnalysisSettings.DEFAULT.withReplacePrimaryThatCannotWrite(isReplacementEnabled);
+        AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH).updatedWith(TOPOLOGY);
         for (int secondsAgo = 3; secondsAgo > 0; secondsAgo--) {
-            memory = memory.after(new WriteCheckResult(
+            memory = memory.updatedWith(new WriteCheckResult(
                     Topologies.key("db1"), Topologies.NOW.minusSeconds(secondsAgo), result, "waiting for commit"));
         }
         ReadinessEvaluator readinessEvaluator = new ReadinessEvaluator(
@@ -44,22 +44,24 @@ class UnwritablePrimaryForecastTest {
 
     @Test
     void replacesAnUnwritablePrimaryWhenEnabled() {
-        ReadinessForecast readinessForecast = forecast(true, WriteCheckResult.Result.UNABLE);
+        ReadinessForecast readinessForecast = forecast(true, WriteCheckResult.Result.CANNOT_WRITE);
         assertThat(readinessForecast.obstacle()).isEmpty();
         assertThat(readinessForecast.successorForecast().successor()).contains(Topologies.key("db2"));
     }
 
     @Test
     void keepsAnUnwritablePrimaryWhenReplacementIsDisabled() {
-        assertThat(forecast(false, WriteCheckResult.Result.UNABLE).obstacle().map(Check::gate))
+        assertThat(forecast(false, WriteCheckResult.Result.CANNOT_WRITE)
+                        .obstacle()
+                        .map(Check::gate))
                 .contains(Gate.KIND);
     }
 
     @Test
     void aWriteBlockedByALockIsNotEvidenceOfFailure() {
-        Check obstacle =
+        Check blockingCheck =
                 forecast(true, WriteCheckResult.Result.FAILED).obstacle().orElseThrow();
-        assertThat(obstacle.gate()).isEqualTo(Gate.EVIDENCE);
-        assertThat(obstacle.remedy()).isEqualTo("to override: quorate-client force-master-failover db1:3306");
+        assertThat(blockingCheck.gate()).isEqualTo(Gate.EVIDENCE);
+        assertThat(blockingCheck.remedy()).isEqualTo("to override: quorate-client force-master-failover db1:3306");
     }
 }

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class WhyNoFailoverPageTest {
 
     private static final Path PAGE = Path.of("docs/reference/recovery/gates.md");
-    private static final String BEGIN = "<!-- gates -->\n";
-    private static final String END = "<!-- end of gates -->";
-    private static final int WIDTH = 120;
+    private static final String BEGIN_MARKER = "<!-- gates -->\n";
+    private static final String END_MARKER = "<!-- end of gates -->";
+    private static final int MAX_LINE_LENGTH = 120;
 
     @Test
     void thePageListsEachGateWithItsMessage() throws IOException {
@@ -31,8 +31,8 @@ class WhyNoFailoverPageTest {
             sections.append(section(gate));
         }
         String page = Files.readString(PAGE);
-        int from = page.indexOf(BEGIN) + BEGIN.length();
-        int to = page.indexOf(END);
+        int from = page.indexOf(BEGIN_MARKER) + BEGIN_MARKER.length();
+        int to = page.indexOf(END_MARKER);
         if (Boolean.getBoolean("quorate.write-docs")) {
             Files.writeString(PAGE, page.substring(0, from) + sections + page.substring(to));
             return;
@@ -44,17 +44,17 @@ class WhyNoFailoverPageTest {
     @EnumSource
     void eachFixtureFailsExactlyOneGate(Gate gate) {
         ReadinessForecast readinessForecast = gate == Gate.MAINTENANCE
-                ? inMaintenance()
+                ? forecastInMaintenance()
                 : FailedGateFixtures.blockedBy(gate).currentFailures().get(0);
         assertThat(readinessForecast.checks().stream().filter(Check::hasFailed).map(Check::gate))
                 .containsExactly(gate);
         assertThat(readinessForecast.isRecoveredAutomatically()).isFalse();
     }
 
-    private static ReadinessForecast inMaintenance() {
+    private static ReadinessForecast forecastInMaintenance() {
         ReadinessEvaluator readinessEvaluator =
                 ReadinessFixtures.of("db1 primary maintenance\n+ db2\n+ db3", ReadinessFixtures.RECOVER_ALL);
-        return readinessEvaluator.ifDead(readinessEvaluator
+        return readinessEvaluator.forecastFailureOf(readinessEvaluator
                 .snapshot()
                 .topology()
                 .member(Topologies.key("db1"))
@@ -63,23 +63,25 @@ class WhyNoFailoverPageTest {
 
     private static String section(Gate gate) {
         Check check = gate == Gate.MAINTENANCE
-                ? Check.firstFailed(inMaintenance().checks()).orElseThrow()
+                ? Check.firstFailed(forecastInMaintenance().checks()).orElseThrow()
                 : FailedGateFixtures.checkFor(gate);
         return "\n### `" + gate.apiName() + "`: " + gate.question() + "\n\n"
-                + wrapped("> ", check.message())
+                + wrapLines("> ", check.message())
                 + "\n"
-                + wrapped("", gate.meaning())
-                + (check.setBy().isEmpty() ? "" : "\n" + wrapped("", "*Set by* `" + check.setBy() + "`."))
+                + wrapLines("", gate.explanation())
+                + (check.controllingSetting().isEmpty()
+                        ? ""
+                        : "\n" + wrapLines("", "*Set by* `" + check.controllingSetting() + "`."))
                 + (check.remedy().isEmpty()
                         ? ""
-                        : "\n" + wrapped("", "*Do:* " + check.remedy().replace("<", "&lt;")));
+                        : "\n" + wrapLines("", "*Do:* " + check.remedy().replace("<", "&lt;")));
     }
 
-    private static String wrapped(String prefix, String text) {
+    private static String wrapLines(String prefix, String text) {
         StringBuilder wrappedText = new StringBuilder();
         StringBuilder line = new StringBuilder(prefix);
         for (String word : List.of(text.split(" "))) {
-            if (line.length() > prefix.length() && line.length() + 1 + word.length() > WIDTH) {
+            if (line.length() > prefix.length() && line.length() + 1 + word.length() > MAX_LINE_LENGTH) {
                 wrappedText.append(line).append('\n');
                 line = new StringBuilder(prefix);
             }

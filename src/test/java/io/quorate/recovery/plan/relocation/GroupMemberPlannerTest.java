@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 /** New sources for the asynchronous replicas of db2, a dead member of a replication group. */
 class GroupMemberPlannerTest {
 
-    private static String simulate(String topologyText, String... failing) {
-        return RelocationSimulator.simulate(new GroupMemberPlanner(), "db2", topologyText, failing);
+    private static String simulate(String topologyText, String... failingMoves) {
+        return RelocationSimulator.simulate(new GroupMemberPlanner(), "db2", topologyText, failingMoves);
     }
 
     @Test
@@ -20,7 +20,8 @@ class GroupMemberPlannerTest {
                   + db6 io-error
                 + db3 group=g group-role=SECONDARY group-state=ONLINE dc=b
                 + db4 group=g group-role=SECONDARY group-state=ONLINE dc=a
-                """)).isEqualTo("db5, db6 move below db3: an online member of the same replication group\n");
+                """))
+                .isEqualTo("db5, db6 move below db3: an online member of the same replication group\n");
     }
 
     @Test

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 /** New sources for the replicas of db2, a dead intermediate source. */
 class IntermediatePlannerTest {
 
-    private static String simulate(String topologyText, String... failing) {
-        return RelocationSimulator.simulate(new IntermediatePlanner(), "db2", topologyText, failing);
+    private static String simulate(String topologyText, String... failingMoves) {
+        return RelocationSimulator.simulate(new IntermediatePlanner(), "db2", topologyText, failingMoves);
     }
 
     @Test
@@ -108,7 +108,7 @@ class IntermediatePlannerTest {
     }
 
     @Test
-    void theReplacementMovesBelowASiblingInAnotherDataCenter() {
+    void theReplicaThatReplacesTheSourceMovesBelowASiblingInAnotherDataCenter() {
         assertThat(simulate("""
                 db1 primary dc=a
                 + db2 refused dc=b
@@ -164,7 +164,7 @@ class IntermediatePlannerTest {
     }
 
     @Test
-    void theOtherReplicasMoveUpWhenTheReplacementFails() {
+    void theOtherReplicasMoveUpIfTheReplacementSourceCannotBeMoved() {
         assertThat(simulate("""
                 db1 primary
                 + db2 refused
@@ -193,14 +193,16 @@ class IntermediatePlannerTest {
     }
 
     @Test
-    void theReasonSuggestsAutoPseudoGtidWhenLogsMayHaveEntries() {
+    void suggestsAutoPseudoGtidIfTheBinaryLogsMayContainPseudoGtidEntries() {
         assertThat(simulate("""
                 * no-gtid pseudo-gtid
                 db1 primary
                 + db2 refused
                   + db5 io-error
                 + db3
-                """)).startsWith("db5 stays: cannot move below db3: ").contains("set AutoPseudoGTID");
+                """))
+                .startsWith("db5 stays: cannot move below db3: ")
+                .contains("set AutoPseudoGTID");
     }
 
     @Test
@@ -265,13 +267,13 @@ class IntermediatePlannerTest {
                 + db3
                 """, OperationPolicy.DEFAULTS, RecoveryPolicy.LostServers.DEFAULT);
         Round round = new IntermediatePlanner()
-                .next(state.withRestartable(state, List.of()), List.of())
+                .next(state.withRestartableReplicas(state, List.of()), List.of())
                 .orElseThrow();
         assertThat(round.plan().toString())
                 .contains("db5:3306: start replication")
                 .doesNotContain("db6:3306: start");
         Round resumedRound = new IntermediatePlanner()
-                .next(state.withRestartable(state, List.of(Topologies.key("db6"))), List.of())
+                .next(state.withRestartableReplicas(state, List.of(Topologies.key("db6"))), List.of())
                 .orElseThrow();
         assertThat(resumedRound.plan().toString()).contains("db6:3306: start replication");
     }

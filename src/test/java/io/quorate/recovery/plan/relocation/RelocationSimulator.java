@@ -29,35 +29,40 @@ final class RelocationSimulator {
     }
 
     /** Returns one line for each round and one for each replica that could not be moved. */
-    static String simulate(RelocationPlanner planner, String failed, String topologyText) {
-        return simulate(planner, failed, topologyText, OperationPolicy.DEFAULTS, RecoveryPolicy.LostServers.DEFAULT);
+    static String simulate(RelocationPlanner planner, String failedServer, String topologyText) {
+        return simulate(
+                planner, failedServer, topologyText, OperationPolicy.DEFAULTS, RecoveryPolicy.LostServers.DEFAULT);
     }
 
     /** @param failingMoves the moves that fail, each in the form {@code "db4 below db3"} */
-    static String simulate(RelocationPlanner planner, String failed, String topologyText, String... failingMoves) {
+    static String simulate(
+            RelocationPlanner planner, String failedServer, String topologyText, String... failingMoves) {
         return new RelocationSimulator(
                         planner,
                         initialState(
-                                failed, topologyText, OperationPolicy.DEFAULTS, RecoveryPolicy.LostServers.DEFAULT),
+                                failedServer,
+                                topologyText,
+                                OperationPolicy.DEFAULTS,
+                                RecoveryPolicy.LostServers.DEFAULT),
                         Set.of(failingMoves))
                 .run();
     }
 
     static String simulate(
             RelocationPlanner planner,
-            String failed,
+            String failedServer,
             String topologyText,
             OperationPolicy policy,
             RecoveryPolicy.LostServers lostServers) {
-        return new RelocationSimulator(planner, initialState(failed, topologyText, policy, lostServers), Set.of())
+        return new RelocationSimulator(planner, initialState(failedServer, topologyText, policy, lostServers), Set.of())
                 .run();
     }
 
     static RelocationState initialState(
-            String failed, String topologyText, OperationPolicy policy, RecoveryPolicy.LostServers lostServers) {
+            String failedServer, String topologyText, OperationPolicy policy, RecoveryPolicy.LostServers lostServers) {
         return new RelocationState(
                 Topologies.parse(topologyText),
-                Topologies.key(failed),
+                Topologies.key(failedServer),
                 Set.of(),
                 policy,
                 lostServers,
@@ -66,12 +71,12 @@ final class RelocationSimulator {
     }
 
     private String run() {
-        Optional<Round> next = planner.next(state, rounds);
-        while (next.isPresent()) {
-            applyRound(next.get());
-            next = planner.next(state, rounds);
+        Optional<Round> nextRound = planner.next(state, rounds);
+        while (nextRound.isPresent()) {
+            applyRound(nextRound.get());
+            nextRound = planner.next(state, rounds);
         }
-        planner.reasons(state, rounds)
+        planner.reasonsNotMoved(state, rounds)
                 .forEach((key, reason) -> output.add(key.host() + " stays" + (reason.isEmpty() ? "" : ": " + reason)));
         return String.join("\n", output).replace(":3306", "") + "\n";
     }
@@ -83,6 +88,6 @@ final class RelocationSimulator {
                 .filter(key -> !failingMoves.contains(
                         key.host() + " below " + round.target().host()))
                 .toList();
-        state = state.moved(movedReplicas, round.target());
+        state = state.withMovedReplicas(movedReplicas, round.target());
     }
 }

@@ -33,7 +33,7 @@ class TakeoverPreflightTest {
     }
 
     @Test
-    void persistedSettingsThatContradictTheNewRolesAreRisks() {
+    void reportsPersistedSettingsThatConflictWithTheNewRolesAsRisks() {
         TakeoverPlan plan = plan(NAMED_TARGET, """
                 db1 primary persisted=read_only:OFF
                 + db2 persisted=super_read_only:ON
@@ -49,7 +49,7 @@ class TakeoverPreflightTest {
         assertThat(planner.choose(AUTOMATIC_TARGET, Topologies.parse(topologyText))
                         .refusal())
                 .map(Refusal::code)
-                .contains(RefusalCode.NOBODY);
+                .contains(RefusalCode.NO_SUITABLE_SERVER);
         assertThat(plan(AUTOMATIC_TARGET, topologyText + " rule=prefer\n+ db3").target())
                 .isEqualTo(Topologies.key("db3"));
         assertThat(plan(NAMED_TARGET, topologyText).target()).isEqualTo(Topologies.key("db2"));

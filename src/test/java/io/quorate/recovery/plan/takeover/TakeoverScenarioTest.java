@@ -32,7 +32,7 @@ class TakeoverScenarioTest {
 
     @TestFactory
     Stream<DynamicTest> eachScenarioProducesItsExpectedPlan() {
-        return Scenario.all(FOLDER).stream()
+        return Scenario.readAll(FOLDER).stream()
                 .map(scenario -> DynamicTest.dynamicTest(
                         scenario.name(), () -> scenario.assertOutput(FOLDER, actualOutput(scenario))));
     }
@@ -49,7 +49,7 @@ class TakeoverScenarioTest {
                 .orElseGet(() -> planner.plan(pair.value().orElseThrow(), request, probe(scenario, topology))
                         .fold(
                                 TakeoverScenarioTest::describePlan,
-                                obstacles -> obstacles.all().stream()
+                                obstacles -> obstacles.refusals().stream()
                                         .map(obstacle -> "in the way: " + obstacle.message())
                                         .toList()));
     }
@@ -66,8 +66,11 @@ class TakeoverScenarioTest {
 
     private static String describeTopology(Prediction prediction) {
         return prediction.sources().entrySet().stream()
-                .map(link -> link.getKey()
-                        + link.getValue().map(source -> " below " + source).orElse(" at the head"))
+                .map(sourceEntry -> sourceEntry.getKey()
+                        + sourceEntry
+                                .getValue()
+                                .map(source -> " below " + source)
+                                .orElse(" at the head"))
                 .collect(Collectors.joining(", "));
     }
 
@@ -86,7 +89,7 @@ class TakeoverScenarioTest {
         List<String> settings = scenario.settings();
         return new TakeoverProbe(
                 topology,
-                scenario.setting("client=").map(TakeoverScenarioTest::client).stream()
+                scenario.setting("client=").map(TakeoverScenarioTest::parseBusyClient).stream()
                         .toList(),
                 Optional.of(!settings.contains("account-refused")),
                 settings.contains("recovery-running")
@@ -97,7 +100,7 @@ class TakeoverScenarioTest {
     }
 
     /** Parses an activity and its duration, such as {@code writes:34s}. */
-    private static BusyClient client(String setting) {
+    private static BusyClient parseBusyClient(String setting) {
         String[] parts = setting.split(":");
         BusyClient.Activity activity =
                 BusyClient.Activity.valueOf(parts[0].replace('-', '_').toUpperCase(Locale.ROOT));

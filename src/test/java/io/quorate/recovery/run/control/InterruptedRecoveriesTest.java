@@ -19,7 +19,7 @@ import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.Incident;
 import io.quorate.recovery.run.Procedure;
-import io.quorate.recovery.run.Procedure.Finished;
+import io.quorate.recovery.run.Procedure.ProcedureResult;
 import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryContext;
 import io.quorate.recovery.run.RecoveryOutcome;
@@ -56,7 +56,7 @@ class InterruptedRecoveriesTest {
 
     private final FakeLog log = new FakeLog("n1", 7);
     private final List<String> resumedUids = new ArrayList<>();
-    private final List<HookPoint> hooks = new ArrayList<>();
+    private final List<HookPoint> hookPointsRun = new ArrayList<>();
     private Instant now = START;
     private boolean isFormerLeaderAlive;
     private final RecoveryServices services = new RecoveryServices(
@@ -64,7 +64,7 @@ class InterruptedRecoveriesTest {
             log,
             FakeServers.of(TOPOLOGY),
             (point, values, listener) -> {
-                hooks.add(point);
+                hookPointsRun.add(point);
                 return HookResult.of(point, List.of());
             },
             Policies.uniform(RecoveryPolicy.DEFAULT),
@@ -94,19 +94,19 @@ class InterruptedRecoveriesTest {
                 command);
     }
 
-    private void register(long epoch) {
+    private void registerRecovery(long epoch) {
         log.propose(new RecoveryChange.RegisterRecovery(
                 "u1", RecoveryKind.PRIMARY, FAILURE, "n0", epoch, 0, false, START, Duration.ofHours(1)));
     }
 
     private void endWithPendingHooks() {
-        register(1);
+        registerRecovery(1);
         log.propose(new RecoveryChange.MarkHooksPending("u1"));
         log.propose(new RecoveryChange.ResolveRecovery(
                 "u1", RecoveryRecord.Result.failed(List.of("nobody could be promoted")), START));
     }
 
-    private void checkAt(int... seconds) {
+    private void checkAtSeconds(int... seconds) {
         for (int second : seconds) {
             now = START.plusSeconds(second);
             interruptedRecoveries.check(OBSERVATIONS);
@@ -121,9 +121,9 @@ class InterruptedRecoveriesTest {
     private static Function<RecoveryContext, Procedure> exitingAfter(Runnable action) {
         return context -> new Procedure() {
             @Override
-            public Finished run() {
+            public ProcedureResult run() {
                 action.run();
-                return new Finished(failed("lease lapsed"), Optional.of("lease lapsed"));
+                return new ProcedureResult(failed("lease lapsed"), Optional.of("lease lapsed"));
             }
 
             @Override
@@ -133,22 +133,22 @@ class InterruptedRecoveriesTest {
         };
     }
 
-    private static RecoveryRequest forced(String uid, FailureSummary failure) {
+    private static RecoveryRequest forcedRequest(String uid, FailureSummary failure) {
         return RecoveryRequest.forced(uid, failure, RecoveryKind.PRIMARY, TOPOLOGY, Optional.empty(), false);
     }
 
     @Test
     void doesNothingWhenNoRecoveryIsOpen() {
-        checkAt(0, 60);
+        checkAtSeconds(0, 60);
         assertThat(resumedUids).isEmpty();
         assertThat(log.changes()).isEmpty();
     }
 
     @Test
     void aFollowerNeitherResumesNorAbandons() {
-        register(1);
+        registerRecovery(1);
         log.loseLeadership();
-        checkAt(0, 30, 120);
+        checkAtSeconds(0, 30, 120);
         assertThat(resumedUids).isEmpty();
         assertThat(recovery("u1").isRunning()).isTrue();
     }
@@ -156,62 +156,64 @@ class InterruptedRecoveriesTest {
     @ParameterizedTest
     @ValueSource(longs = {1, EPOCH})
     void abandonsARecoveryAfter20SecondsAndRecordsEachServersState(long epoch) {
-        checkAt(0);
-        register(epoch);
+        checkAtSeconds(0);
+        registerRecovery(epoch);
         log.propose(new RecoveryChange.RecordIntent(
                 "u1", epoch, new RecoveryRecord.RecoveryIntent(List.of(DB2, DB3), Optional.empty())));
 
-        checkAt(10, 29);
+        checkAtSeconds(10, 29);
         assertThat(resumedUids).containsExactly("u1", "u1");
         assertThat(recovery("u1").isRunning()).isTrue();
 
-        checkAt(30, 31);
+        checkAtSeconds(30, 31);
         assertThat(resumedUids).hasSize(2);
         assertThat(recovery("u1").isRunning()).isFalse();
         assertThat(recovery("u1").acknowledgement()).isPresent();
         assertThat(log.steps("u1"))
                 .satisfiesExactly(
                         first -> assertThat(first).contains("within 20 s", "stopped on db2:3306, db3:3306"),
-                        second -> assertThat(second).isEqualTo("last known state: db2:3306 replicates from db1:3306, read-only"),
+                        second -> assertThat(second)
+                                .isEqualTo("last known state: db2:3306 replicates from db1:3306, read-only"),
                         third -> assertThat(third)
-                                .isEqualTo("last known state: db3:3306 does not replicate from its source db1:3306, read-only"));
+                                .isEqualTo(
+                                        "last known state: db3:3306 does not replicate from its source db1:3306, read-only"));
     }
 
     @Test
     void reportsAServerThatThisNodeNeverSaw() {
-        register(1);
+        registerRecovery(1);
         log.propose(new RecoveryChange.RecordIntent(
                 "u1", 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(Topologies.key("db9")))));
-        checkAt(0, 20);
+        checkAtSeconds(0, 20);
         assertThat(log.steps("u1")).last().isEqualTo("last known state: db9:3306 was not seen by this node");
     }
 
     @Test
     void leavesARecoveryAloneWhileThisNodeRunsIt() {
-        runner.run(forced("u1", FAILURE), exitingAfter(() -> checkAt(0, 30, 120)));
+        runner.run(forcedRequest("u1", FAILURE), exitingAfter(() -> checkAtSeconds(0, 30, 120)));
         assertThat(resumedUids).isEmpty();
         assertThat(recovery("u1").isRunning()).isTrue();
 
-        checkAt(121);
+        checkAtSeconds(121);
         assertThat(resumedUids).containsExactly("u1");
     }
 
     @Test
-    void abandonsAResumedRecoveryThatExitsAgainUnlessTheLeadershipHasChanged() {
-        register(1);
+    void abandonsARecoveryThatIsInterruptedTwiceInTheSameEpoch() {
+        registerRecovery(1);
         log.propose(new RecoveryChange.RecordIntent(
                 "u1", 1, new RecoveryRecord.RecoveryIntent(List.of(), Optional.of(DB2))));
         runner.run(
                 RecoveryRequest.resuming("u2", recovery("u1"), TOPOLOGY),
                 exitingAfter(() -> log.propose(new RecoveryChange.RecordIntent(
-                        "u2", EPOCH, recovery("u1").undertaking().orElseThrow()))));
+                        "u2", EPOCH, recovery("u1").intent().orElseThrow()))));
         log.becomeLeader(EPOCH + 1);
-        checkAt(0);
+        checkAtSeconds(0);
         assertThat(resumedUids).containsExactly("u2");
 
         runner.run(RecoveryRequest.resuming("u3", recovery("u2"), TOPOLOGY), exitingAfter(() -> {}));
         assertThat(recovery("u3").isRunning()).isTrue();
-        checkAt(1);
+        checkAtSeconds(1);
         assertThat(resumedUids).containsExactly("u2");
         assertThat(recovery("u3").isRunning()).isFalse();
     }
@@ -219,20 +221,20 @@ class InterruptedRecoveriesTest {
     @Test
     void doesNotResumeAForcedFailoverThatWasReportedAsNotAttempted() {
         // The Raft log already has the registration, as after a lost reply, so it refuses the runner's registration.
-        register(EPOCH);
-        assertThat(runner.run(forced("u1", failure("force-master-failover"))))
+        registerRecovery(EPOCH);
+        assertThat(runner.run(forcedRequest("u1", failure("force-master-failover"))))
                 .isInstanceOf(RecoveryOutcome.NotAttempted.class);
-        checkAt(0);
+        checkAtSeconds(0);
         assertThat(resumedUids).isEmpty();
         assertThat(recovery("u1").isRunning()).isFalse();
     }
 
     @Test
     void abandonsAnImportedRecoveryAfterAMinuteWithoutResumingIt() {
-        register(RecoveryRecord.IMPORTED_EPOCH);
-        checkAt(0, 59);
+        registerRecovery(RecoveryRecord.IMPORTED_EPOCH);
+        checkAtSeconds(0, 59);
         assertThat(recovery("u1").isRunning()).isTrue();
-        checkAt(60);
+        checkAtSeconds(60);
         assertThat(recovery("u1").isRunning()).isFalse();
         assertThat(resumedUids).isEmpty();
     }
@@ -240,39 +242,39 @@ class InterruptedRecoveriesTest {
     @Test
     void runsTheHooksOfADeadNodeOnceAfterASecond() {
         endWithPendingHooks();
-        checkAt(0);
-        assertThat(hooks).isEmpty();
-        checkAt(1, 2);
-        assertThat(hooks).containsExactly(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
-        assertThat(recovery("u1").owesHooks()).isFalse();
+        checkAtSeconds(0);
+        assertThat(hookPointsRun).isEmpty();
+        checkAtSeconds(1, 2);
+        assertThat(hookPointsRun).containsExactly(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
+        assertThat(recovery("u1").hasPendingHooks()).isFalse();
     }
 
     @Test
     void givesALiveNodeTimeToRunItsOwnHooks() {
         endWithPendingHooks();
         isFormerLeaderAlive = true;
-        checkAt(0, 29);
-        assertThat(hooks).isEmpty();
-        checkAt(30);
-        assertThat(hooks).containsExactly(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
+        checkAtSeconds(0, 29);
+        assertThat(hookPointsRun).isEmpty();
+        checkAtSeconds(30);
+        assertThat(hookPointsRun).containsExactly(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
     }
 
     @Test
     void doesNotRunHooksThatTheOtherNodeHasConfirmedMeanwhile() {
         endWithPendingHooks();
         isFormerLeaderAlive = true;
-        checkAt(0, 5);
+        checkAtSeconds(0, 5);
         log.propose(new RecoveryChange.CompleteHooks("u1"));
-        checkAt(6, 40);
-        assertThat(hooks).isEmpty();
+        checkAtSeconds(6, 40);
+        assertThat(hookPointsRun).isEmpty();
     }
 
     @Test
     void skipsHooksAfterTenMinutesAndSaysSoInTheTimeline() {
         endWithPendingHooks();
-        checkAt(11 * 60);
-        assertThat(hooks).isEmpty();
-        assertThat(recovery("u1").owesHooks()).isFalse();
+        checkAtSeconds(11 * 60);
+        assertThat(hookPointsRun).isEmpty();
+        assertThat(recovery("u1").hasPendingHooks()).isFalse();
         assertThat(log.steps("u1")).last().asString().contains("may not have run", "within 10 minutes");
     }
 }

@@ -100,7 +100,7 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void aLossReportsItsTimeInMilliseconds() {
+    void aLossIsDescribedWithAMillisecondTimestamp() {
         Instant lossTime = Instant.parse("2026-01-01T12:00:00.123456789Z");
         assertThat(new RecoveryRecord.Loss("a:1", Optional.of(1L), lossTime).describe(key("db1")))
                 .contains("12:00:00.123Z");
@@ -137,7 +137,8 @@ class RecoveryLifecycleTest {
         RecoveryRecord.Result result = result(withLostTransactions.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).first().asString().startsWith("3 transactions that db1:3306 had written by ");
-        assertThat(withLostTransactions.servers.server("db3").isIoRunning()).isTrue();
+        assertThat(withLostTransactions.servers.server("db3").isIoThreadRunning())
+                .isTrue();
     }
 
     @Test
@@ -165,8 +166,8 @@ class RecoveryLifecycleTest {
                 .containsEntry("mysql/master/orders", "db2:3306")
                 .containsEntry("mysql/master/orders/hostname", "db2")
                 .containsEntry("mysql/master/orders/port", "3306");
-        assertThat(incident.log.state().notes().aliasOverrides()).containsEntry("db2:3306", "orders");
-        Downtime downtime = incident.log.state().notes().downtimes().get(key("db1"));
+        assertThat(incident.log.state().metadata().aliasOverrides()).containsEntry("db2:3306", "orders");
+        Downtime downtime = incident.log.state().metadata().downtimes().get(key("db1"));
         assertThat(downtime)
                 .isNotNull()
                 .satisfies(d -> assertThat(d.isLostInRecovery()).isTrue());
@@ -205,14 +206,17 @@ class RecoveryLifecycleTest {
                         HookPoint.POST_TAKE_PRIMARY,
                         HookPoint.POST_PRIMARY_FAILOVER,
                         HookPoint.POST_FAILOVER);
-        assertThat(incident.hookContexts.values()).allMatch(c -> c.recoveryUid().equals(Incident.UID));
+        assertThat(incident.hookContexts.values())
+                .allMatch(context -> context.recoveryUid().equals(Incident.UID));
         assertThat(incident.hookContexts)
                 .hasEntrySatisfying(
-                        HookPoint.PRE_FAILOVER, c -> assertThat(c.successor()).isEmpty());
+                        HookPoint.PRE_FAILOVER,
+                        context -> assertThat(context.successor()).isEmpty());
         assertThat(incident.hookContexts)
                 .hasEntrySatisfying(
                         HookPoint.POST_FAILOVER,
-                        c -> assertThat(c.successor().map(s -> s.instance())).contains(key("db2")));
+                        context -> assertThat(context.successor().map(s -> s.instance()))
+                                .contains(key("db2")));
     }
 
     @Test
@@ -243,17 +247,18 @@ class RecoveryLifecycleTest {
         assertThat(incident.servers.countWritableReachableServers()).isZero();
         for (String replica : List.of("db2", "db3", "db4")) {
             assertThat(incident.servers.server(replica).source()).contains(key("db1"));
-            assertThat(incident.servers.server(replica).isIoRunning())
+            assertThat(incident.servers.server(replica).isIoThreadRunning())
                     .as(replica)
                     .isTrue();
         }
         assertThat(incident.hookContexts)
                 .hasEntrySatisfying(
                         HookPoint.FENCING,
-                        c -> assertThat(c.successor().map(s -> s.instance())).contains(key("db2")));
+                        context -> assertThat(context.successor().map(s -> s.instance()))
+                                .contains(key("db2")));
         assertThat(blockDuration(incident.record()))
                 .as("the block is brief, so that the failover is retried")
-                .isEqualTo(RecoveryRecord.BRIEF_BLOCK);
+                .isEqualTo(RecoveryRecord.SHORT_BLOCK_PERIOD);
     }
 
     private static Duration blockDuration(RecoveryRecord recovery) {
@@ -292,14 +297,14 @@ class RecoveryLifecycleTest {
     @Test
     void aFailingPostHookFailsTheRecoveryIfThePolicySaysSo() {
         incident.withHook(HookPoint.POST_PRIMARY_FAILOVER, "exit 7", Duration.ofSeconds(10));
-        incident.policy = incident.policy.failingWithHooks(true);
+        incident.policy = incident.policy.withFailOnHookFailure(true);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.successor()).contains(key("db2"));
         assertThat(result.errors()).singleElement().asString().contains("PostMasterFailoverProcesses", "7");
         assertThat(incident.hookPointsRun).endsWith(HookPoint.POST_FAILOVER);
         assertThat(incident.record().result()).contains(result);
-        assertThat(incident.record().owesHooks()).isFalse();
+        assertThat(incident.record().hasPendingHooks()).isFalse();
         assertThat(incident.servers.server("db2").isWritable()).isTrue();
     }
 
@@ -311,30 +316,31 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void aVetoBlocksTheClusterForHalfAMinuteOnly() {
+    void aVetoedRecoveryBlocksFurtherRecoveriesForOnly30Seconds() {
         incident.withHook(HookPoint.PRE_FAILOVER, "exit 3", Duration.ofSeconds(10));
         incident.recover();
-        RecoveryRecord vetoed = incident.record();
-        assertThat(vetoed.activeUntil()).isEqualTo(vetoed.ended().orElseThrow().plusSeconds(30));
+        RecoveryRecord vetoedRecovery = incident.record();
+        assertThat(vetoedRecovery.activeUntil())
+                .isEqualTo(vetoedRecovery.ended().orElseThrow().plusSeconds(30));
     }
 
     @Test
     void theRunnerEndsOnlyAfterTheRecoverysLastStep() throws Exception {
-        CompletableFuture<Boolean> isEnded = new CompletableFuture<>();
-        incident.duringHook.put(
+        CompletableFuture<Boolean> wasEndedDuringHook = new CompletableFuture<>();
+        incident.hookPointActions.put(
                 HookPoint.POST_FAILOVER,
-                () -> isEnded.complete(
-                        incident.runner().ended().toCompletableFuture().isDone()));
-        assertThat(Incident.runnerOf(incident.services()).ended().toCompletableFuture())
+                () -> wasEndedDuringHook.complete(
+                        incident.runner().allEnded().toCompletableFuture().isDone()));
+        assertThat(Incident.runnerOf(incident.services()).allEnded().toCompletableFuture())
                 .isDone();
         incident.recover();
-        incident.runner().ended().toCompletableFuture().get(60, TimeUnit.SECONDS);
-        assertThat(isEnded.join()).isFalse();
+        incident.runner().allEnded().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        assertThat(wasEndedDuringHook.join()).isFalse();
         assertThat(incident.timeline().get(incident.timeline().size() - 1)).startsWith("recovery finished");
     }
 
     @Test
-    void aRecoveryBlocksTheClusterForItsPeriod() {
+    void aRecoveryBlocksFurtherRecoveriesForOneHour() {
         incident.recover();
         assertThat(incident.record().activeUntil())
                 .isEqualTo(incident.record().startedAt().plus(Duration.ofHours(1)));
@@ -350,7 +356,7 @@ class RecoveryLifecycleTest {
                 "uid-2",
                 incident.failure(),
                 Optional.of(RecoveryKind.PRIMARY),
-                incident.automatic().topology(),
+                incident.automaticRequest().topology(),
                 false,
                 Optional.empty(),
                 false,
@@ -363,19 +369,19 @@ class RecoveryLifecycleTest {
 
     @Test
     void aFailureWithoutARecoveryKindRunsOnlyTheDetectionHook() {
-        RecoveryRequest announcement = RecoveryRequest.automatic(
+        RecoveryRequest detectionOnlyRequest = RecoveryRequest.automatic(
                 Incident.UID,
                 incident.failure(),
                 Optional.empty(),
-                incident.automatic().topology());
-        assertThat(incident.recover(announcement)).isInstanceOf(RecoveryOutcome.NotAttempted.class);
+                incident.automaticRequest().topology());
+        assertThat(incident.recover(detectionOnlyRequest)).isInstanceOf(RecoveryOutcome.NotAttempted.class);
         assertThat(incident.hookPointsRun).containsExactly(HookPoint.ON_FAILURE_DETECTION);
         assertThat(incident.log.changeTypes()).containsExactly("RegisterDetection");
     }
 
     @Test
-    void anOperatorsChoiceIsPromotedThoughItHasToCatchUp() {
-        RecoveryRecord.Result result = result(incident.recover(incident.forced(Optional.of("db3"))));
+    void aDesignatedReplicaIsPromotedEvenIfItMustCatchUp() {
+        RecoveryRecord.Result result = result(incident.recover(incident.forcedRequest(Optional.of("db3"))));
         assertThat(result.successor()).contains(key("db3"));
         assertThat(incident.servers
                         .server("db3")
@@ -386,10 +392,10 @@ class RecoveryLifecycleTest {
     }
 
     @Test
-    void aCandidateThatDiesAfterTheMeasurementIsReplacedByTheNext() {
+    void theNextCandidateIsPromotedIfTheFirstDiesDuringItsPromotion() {
         incident.servers
                 .server("db2")
-                .before("reset", () -> incident.servers.server("db2").makeUnreachable());
+                .beforeCall("reset", () -> incident.servers.server("db2").makeUnreachable());
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
@@ -403,10 +409,10 @@ class RecoveryLifecycleTest {
 
     /** db2 has the last rows, so db4 copies them from db2 before its promotion. */
     @Test
-    void promotesAnotherReplicaIfAnIoThreadCannotBeStoppedAndRepointsItLater() {
+    void aReplicaWhoseIoThreadCannotBeStoppedIsNotPromotedButRepointedLater() {
         FakeServer connectingReplica = incident.servers.server("db2");
         connectingReplica.failOn("stop", ProbeFailure.Kind.TIMEOUT);
-        incident.servers.server("db4").before("setReadOnly", () -> connectingReplica.stopFailing("stop"));
+        incident.servers.server("db4").beforeCall("setReadOnly", () -> connectingReplica.stopFailing("stop"));
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).isEmpty();
@@ -420,9 +426,9 @@ class RecoveryLifecycleTest {
     void waitsForTheOnlyReplicaUntilItsIoThreadStops() {
         Incident singleReplica = new Incident(EXECUTOR, "db1 primary refused\n+ db2 io-error gtid=1-900");
         FakeServer connectingReplica = singleReplica.servers.server("db2");
-        connectingReplica.before("stop", () -> {
+        connectingReplica.beforeCall("stop", () -> {
             connectingReplica.failOn("stop", ProbeFailure.Kind.TIMEOUT);
-            connectingReplica.before("readStatus", () -> connectingReplica.stopFailing("stop"));
+            connectingReplica.beforeCall("readStatus", () -> connectingReplica.stopFailing("stop"));
         });
         RecoveryRecord.Result result = result(singleReplica.recover());
         assertThat(result.successor()).contains(key("db2"));
@@ -437,7 +443,7 @@ class RecoveryLifecycleTest {
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db4"));
         assertThat(result.lostReplicas()).containsExactly(key("db2"));
-        assertThat(incident.timeline()).contains(FenceAttempts.candidateStep(Topologies.key("db2")));
+        assertThat(incident.timeline()).contains(FenceAttempts.candidateFenceMessage(Topologies.key("db2")));
         assertThat(incident.servers.server("db2").calls()).contains("setReadOnly false", "setReadOnly true");
         assertThat(incident.servers.server("db3").source()).contains(key("db4"));
     }
@@ -448,14 +454,14 @@ class RecoveryLifecycleTest {
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.successor()).contains(key("db2"));
         assertThat(result.lostReplicas()).containsExactly(key("db3"));
-        assertThat(incident.log.state().notes().downtimes()).containsKey(key("db3"));
+        assertThat(incident.log.state().metadata().downtimes()).containsKey(key("db3"));
     }
 
     @Test
     void aReplicaThatCannotBeMovedIsLostAndDetached() {
         incident.servers
                 .server("db3")
-                .before(
+                .beforeCall(
                         "changeSource",
                         () -> incident.servers.server("db3").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR));
         RecoveryRecord.Result result = result(incident.recover());
@@ -468,7 +474,7 @@ class RecoveryLifecycleTest {
     void aRepointedReplicaIsNotLostIfOnlyItsVerificationFails() {
         incident.servers
                 .server("db3")
-                .before(
+                .beforeCall(
                         "start",
                         () -> incident.servers.server("db3").failOn("readStatus", ProbeFailure.Kind.SERVER_ERROR));
         RecoveryRecord.Result result = result(incident.recover());
@@ -494,19 +500,19 @@ class RecoveryLifecycleTest {
 
     @Test
     void restartsStoppedIoThreadsIfTheFailoverIsRefused() {
-        incident.policy =
-                incident.policy.with(RecoveryPolicy.Constraints.NONE.withRelayLogs(RecoveryPolicy.RelayLogs.REFUSE));
+        incident.policy = incident.policy.with(
+                RecoveryPolicy.Constraints.NONE.withRelayLogs(RecoveryPolicy.RelayLogPolicy.REFUSE));
         Incident withBacklog = new Incident(EXECUTOR, "db1 primary refused\n+ db2 io-error gtid=1-900 retrieved=1-905");
         withBacklog.policy = incident.policy;
         withBacklog.servers.server("db2").pauseApplier();
         RecoveryRecord.Result result = result(withBacklog.recover());
         assertThat(result.isSuccessful()).isFalse();
-        assertThat(withBacklog.servers.server("db2").isIoRunning()).isTrue();
+        assertThat(withBacklog.servers.server("db2").isIoThreadRunning()).isTrue();
     }
 
     @Test
     void stopsBeforeTheNextChangeIfTheLeadershipIsLost() {
-        incident.servers.server("db2").before("reset", incident.log::loseLeadership);
+        incident.servers.server("db2").beforeCall("reset", incident.log::loseLeadership);
         assertThat(incident.recover())
                 .isEqualTo(
                         new RecoveryOutcome.Interrupted(Incident.UID, "leadership has changed, n2 is now the leader"));
@@ -516,7 +522,7 @@ class RecoveryLifecycleTest {
 
     @Test
     void isInterruptedIfTheSameNodeIsReelectedInANewEpoch() {
-        incident.servers.server("db2").before("reset", () -> incident.log.becomeLeader(9));
+        incident.servers.server("db2").beforeCall("reset", () -> incident.log.becomeLeader(9));
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.Interrupted.class);
         assertThat(incident.servers.server("db2").isWritable()).isFalse();
         assertThat(incident.log.state().recoveries().running())
@@ -526,16 +532,16 @@ class RecoveryLifecycleTest {
 
     @Test
     void aCancelledRecoveryStopsBeforeTheNextChange() {
-        Incident cancelled = new Incident(EXECUTOR, TOPOLOGY);
-        cancelled.servers.server("db2").before("reset", () -> {
-            cancelled.runner().cancel(Incident.UID, "an operator stopped it");
-            cancelled.log.awaitStep(Incident.UID, "cancelled: an operator stopped it");
+        Incident cancelledIncident = new Incident(EXECUTOR, TOPOLOGY);
+        cancelledIncident.servers.server("db2").beforeCall("reset", () -> {
+            cancelledIncident.runner().cancel(Incident.UID, "an operator stopped it");
+            cancelledIncident.log.awaitStep(Incident.UID, "cancelled: an operator stopped it");
         });
-        cancelled.start(cancelled.automatic());
-        assertThat(result(cancelled.await()).errors()).contains("interrupted: an operator stopped it");
-        assertThat(cancelled.hookPointsRun).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
-        assertThat(cancelled.servers.server("db2").isWritable()).isFalse();
-        assertThat(cancelled.record().isRunning()).isFalse();
+        cancelledIncident.start(cancelledIncident.automaticRequest());
+        assertThat(result(cancelledIncident.await()).errors()).contains("interrupted: an operator stopped it");
+        assertThat(cancelledIncident.hookPointsRun).endsWith(HookPoint.POST_UNSUCCESSFUL_FAILOVER);
+        assertThat(cancelledIncident.servers.server("db2").isWritable()).isFalse();
+        assertThat(cancelledIncident.record().isRunning()).isFalse();
     }
 
     @Test
@@ -559,19 +565,20 @@ class RecoveryLifecycleTest {
                 Instant.now(),
                 Duration.ofHours(1)));
         assertThat(incident.recover()).isInstanceOf(RecoveryOutcome.NotAttempted.class);
-        List<RecoveryRecord> abandoned = incident.log.state().recoveries().running();
-        abandoned.forEach(recovery -> incident.log.propose(Abandonment.of(recovery, Instant.now())));
-        assertThat(abandoned).extracting(RecoveryRecord::uid).containsExactly("old");
+        List<RecoveryRecord> abandonedRecoveries =
+                incident.log.state().recoveries().running();
+        abandonedRecoveries.forEach(recovery -> incident.log.propose(Abandonment.of(recovery, Instant.now())));
+        assertThat(abandonedRecoveries).extracting(RecoveryRecord::uid).containsExactly("old");
         assertThat(result(incident.recover()).successor()).contains(key("db2"));
     }
 
     @Test
     void triesToSetTheOldPrimaryReadOnlyIfItReturns() throws InterruptedException {
         CountDownLatch setReadOnlyAttempted = new CountDownLatch(1);
-        incident.servers.server("db1").before("setReadOnly", setReadOnlyAttempted::countDown);
+        incident.servers.server("db1").beforeCall("setReadOnly", setReadOnlyAttempted::countDown);
         incident.servers
                 .server("db2")
-                .before("setReadOnly", () -> incident.servers.server("db1").makeReachable());
+                .beforeCall("setReadOnly", () -> incident.servers.server("db1").makeReachable());
         assertThat(result(incident.recover()).isSuccessful()).isTrue();
         assertThat(setReadOnlyAttempted.await(60, TimeUnit.SECONDS)).isTrue();
     }

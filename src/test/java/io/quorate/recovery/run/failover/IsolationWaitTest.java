@@ -22,12 +22,16 @@ class IsolationWaitTest {
         "true, 1000, dc=e, dc=e, 0"
     })
     void waitsUnlessAReplicaInThePrimarysDataCenterAnswers(
-            boolean fencesIsolatedPrimary, int electionMillis, String primary, String replica, int seconds) {
+            boolean fencesIsolatedPrimary,
+            int electionTimeoutMillis,
+            String primaryLocation,
+            String replicaLocation,
+            int expectedSeconds) {
         Map<Key<?>, Object> overrides = Map.of(
                 RecoveryKeys.FENCE_ISOLATED_PRIMARY,
                 fencesIsolatedPrimary,
                 RaftKeys.RAFT_ELECTION_TIMEOUT_MILLIS,
-                electionMillis);
+                electionTimeoutMillis);
         Values values = new Values() {
             @Override
             @SuppressWarnings("unchecked") // each value has its key's type
@@ -35,10 +39,10 @@ class IsolationWaitTest {
                 return (T) overrides.getOrDefault(key, Values.DEFAULTS.get(key));
             }
         };
-        Topology topology =
-                Topologies.parse("a primary " + primary + "\n+ b " + replica + "\n+ c unreachable " + primary);
+        Topology topology = Topologies.parse(
+                "a primary " + primaryLocation + "\n+ b " + replicaLocation + "\n+ c unreachable " + primaryLocation);
 
         assertThat(IsolationWait.of(values, topology, Topologies.key("a"), Set.of(Topologies.key("b"))))
-                .hasSeconds(seconds);
+                .hasSeconds(expectedSeconds);
     }
 }

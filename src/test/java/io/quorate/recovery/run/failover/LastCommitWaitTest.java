@@ -36,21 +36,21 @@ class LastCommitWaitTest {
     @Test
     void theWaitForALaggingReplicaEndsAtTheLimit() {
         incident.servers.server("db2").receiveAfterStatusQueries(Integer.MAX_VALUE);
-        assertThat(awaitLastCommit().written().flatMap(LastWrites::executed))
+        assertThat(awaitLastCommit().finalWrites().flatMap(LastWrites::executed))
                 .contains(incident.servers.server("db1").executed());
     }
 
     @Test
     void noReplicaIsPolledIfThePrimaryIsDown() {
         incident.servers.server("db1").makeUnreachable();
-        assertThat(awaitLastCommit().written()).isEmpty();
+        assertThat(awaitLastCommit().finalWrites()).isEmpty();
         assertThat(incident.servers.server("db2").calls()).isEmpty();
     }
 
     private PrimaryFailure awaitLastCommit() {
-        RecoveryRequest request = incident.forced(Optional.empty());
+        RecoveryRequest request = incident.forcedRequest(Optional.empty());
         try (RecoveryContext context =
-                new RecoveryContext(request, incident.services(), LeaderLease.now(incident.log), Optional::empty)) {
+                new RecoveryContext(request, incident.services(), LeaderLease.acquire(incident.log), Optional::empty)) {
             return new LastCommitWait(context, new DeadPrimaryPlanner(context.policy()), Duration.ofMillis(100))
                     .await(new PrimaryFailure(request.topology(), Topologies.key("db1"), Optional.empty()), false);
         }

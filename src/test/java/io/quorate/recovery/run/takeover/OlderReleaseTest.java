@@ -90,6 +90,6 @@ class OlderReleaseTest {
                         new RecordIntent("uid-1", 7, intent))
                 .forEach(change ->
                         fixture.log.propose(change).toCompletableFuture().join());
-        return fixture.record();
+        return fixture.latestRecovery();
     }
 }

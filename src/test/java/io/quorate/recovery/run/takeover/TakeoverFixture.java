@@ -48,12 +48,12 @@ final class TakeoverFixture {
     final List<HookPoint> hookPointsRun = Collections.synchronizedList(new ArrayList<>());
     final Map<HookPoint, HookContext> hookContexts = Collections.synchronizedMap(new EnumMap<>(HookPoint.class));
     /** An action to run at each hook point, just before the hooks. */
-    final Map<HookPoint, Runnable> duringHook = new EnumMap<>(HookPoint.class);
+    final Map<HookPoint, Runnable> actionsBeforeHook = new EnumMap<>(HookPoint.class);
 
-    HookSettings hooks = HookSettings.none();
+    HookSettings hookSettings = HookSettings.none();
     RecoveryPolicy recoveryPolicy = RecoveryPolicy.DEFAULT;
-    Duration window = Duration.ofSeconds(2);
-    OperationPolicy operations = TakeoverPolicy.DEFAULT.operations();
+    Duration takeoverWindow = Duration.ofSeconds(2);
+    OperationPolicy operationPolicy = TakeoverPolicy.DEFAULT.operations();
     Tasks tasks;
     private final ExecutorService executor;
     private final RecoveryActivity activity = new RecoveryActivity();
@@ -67,11 +67,11 @@ final class TakeoverFixture {
     }
 
     void setHook(HookPoint point, String command) {
-        hooks = HookSettings.of(Map.of(point, List.of(command)), "bash", Duration.ofSeconds(10), Set.of());
+        hookSettings = HookSettings.of(Map.of(point, List.of(command)), "bash", Duration.ofSeconds(10), Set.of());
     }
 
     TakeoverPolicy policy() {
-        return new TakeoverPolicy(recoveryPolicy, operations, window);
+        return new TakeoverPolicy(recoveryPolicy, operationPolicy, takeoverWindow);
     }
 
     /** Created on first use, with the hooks and rules that are set by then. */
@@ -82,7 +82,7 @@ final class TakeoverFixture {
         return runner;
     }
 
-    private RecoveryOutcome call(Function<TakeoverService, RecoveryOutcome> command) {
+    private RecoveryOutcome callService(Function<TakeoverService, RecoveryOutcome> command) {
         TakeoverService service = new TakeoverService(
                 services(), runner(), this::policy, key -> CompletableFuture.completedFuture(Optional.empty()));
         return CompletableFuture.supplyAsync(() -> command.apply(service), executor)
@@ -91,25 +91,32 @@ final class TakeoverFixture {
     }
 
     RecoveryOutcome switchTo(String target) {
-        return run(new TakeoverRequest(Optional.of(Topologies.key(target)), false, true), false);
+        return runTakeover(new TakeoverRequest(Optional.of(Topologies.key(target)), false, true), false);
     }
 
-    RecoveryOutcome run(TakeoverRequest request, boolean isDryRun) {
-        return call(service -> service.takeOver(
+    RecoveryOutcome runTakeover(TakeoverRequest request, boolean isDryRun) {
+        return callService(service -> service.takeOver(
                 new TakeoverCommand.Graceful(topology, "orders", CLUSTER_DOMAIN, request, isDryRun, Optional.empty())));
     }
 
-    RecoveryOutcome force(String command, Optional<String> designated, boolean isDryRun) {
-        return force(command, designated, isDryRun, Optional.empty());
+    RecoveryOutcome forceFailover(String command, Optional<String> designatedSuccessor, boolean isDryRun) {
+        return forceFailover(command, designatedSuccessor, isDryRun, Optional.empty());
     }
 
-    RecoveryOutcome force(String command, Optional<String> designated, boolean isDryRun, Optional<String> planId) {
-        return call(service -> service.force(new TakeoverCommand.Forced(
-                topology, "orders", CLUSTER_DOMAIN, designated.map(Topologies::key), command, isDryRun, planId)));
+    RecoveryOutcome forceFailover(
+            String command, Optional<String> designatedSuccessor, boolean isDryRun, Optional<String> planId) {
+        return callService(service -> service.force(new TakeoverCommand.Forced(
+                topology,
+                "orders",
+                CLUSTER_DOMAIN,
+                designatedSuccessor.map(Topologies::key),
+                command,
+                isDryRun,
+                planId)));
     }
 
     private RecoveryServices services() {
-        HookRunner hookRunner = HookRunner.of(hooks);
+        HookRunner hookRunner = HookRunner.of(hookSettings);
         return new RecoveryServices(
                 "n1",
                 log,
@@ -119,7 +126,7 @@ final class TakeoverFixture {
                         hookContexts.put(point, context);
                     }
                     hookPointsRun.add(point);
-                    duringHook.getOrDefault(point, () -> {}).run();
+                    actionsBeforeHook.getOrDefault(point, () -> {}).run();
                     return hookRunner.run(point, values, listener);
                 },
                 Policies.uniform(recoveryPolicy),
@@ -136,13 +143,13 @@ final class TakeoverFixture {
         throw new AssertionError("not completed: " + outcome);
     }
 
-    RecoveryRecord record() {
-        List<RecoveryRecord> all = log.state().recoveries().recoveries();
-        return all.get(all.size() - 1);
+    RecoveryRecord latestRecovery() {
+        List<RecoveryRecord> recoveries = log.state().recoveries().recoveries();
+        return recoveries.get(recoveries.size() - 1);
     }
 
     List<String> timeline() {
-        return log.steps(record().uid());
+        return log.steps(latestRecovery().uid());
     }
 
     Optional<InstanceKey> sourceOf(String name) {

@@ -78,9 +78,9 @@ class TakeoverTest {
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
         assertThat(fixture.servers.server("db2").isWritable()).isTrue();
         assertThat(fixture.sourceOf("db2")).isEmpty();
-        for (String other : List.of("db1", "db3", "db4")) {
-            assertThat(fixture.sourceOf(other)).contains(key("db2"));
-            assertThat(fixture.servers.server(other).isReplicating()).isTrue();
+        for (String host : List.of("db1", "db3", "db4")) {
+            assertThat(fixture.sourceOf(host)).contains(key("db2"));
+            assertThat(fixture.servers.server(host).isReplicating()).isTrue();
         }
         assertThat(fixture.servers.server("db2").executed())
                 .isEqualTo(fixture.servers.server("db1").executed());
@@ -101,13 +101,13 @@ class TakeoverTest {
     @Test
     void aTakeoverIsRecordedWithoutABlockPeriodOrADowntime() {
         fixture.switchTo("db2");
-        RecoveryRecord record = fixture.record();
+        RecoveryRecord record = fixture.latestRecovery();
         assertThat(record.kind()).isEqualTo(RecoveryKind.TAKEOVER);
         assertThat(record.failure().commandHint()).isEqualTo("graceful-master-takeover");
         assertThat(record.activeUntil()).isEqualTo(record.ended().orElseThrow());
-        assertThat(record.owesHooks()).isFalse();
+        assertThat(record.hasPendingHooks()).isFalse();
         assertThat(fixture.log.state().recoveries().detections()).isEmpty();
-        assertThat(fixture.log.state().notes().downtimes()).isEmpty();
+        assertThat(fixture.log.state().metadata().downtimes()).isEmpty();
         assertThat(fixture.log.state().keyValues().pairs()).containsEntry("mysql/master/orders", "db2:3306");
         assertThat(fixture.log.changeTypes())
                 .startsWith("PutTag", "DeleteTag", "RegisterRecovery", "RecordIntent")
@@ -128,7 +128,7 @@ class TakeoverTest {
         assertThat(fixture.hookContexts)
                 .hasEntrySatisfying(
                         HookPoint.PRE_GRACEFUL_TAKEOVER,
-                        context -> assertThat(context.successor().map(s -> s.instance()))
+                        context -> assertThat(context.successor().map(successor -> successor.instance()))
                                 .contains(key("db2")));
     }
 
@@ -156,13 +156,14 @@ class TakeoverTest {
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles())
                                 .singleElement()
-                                .satisfies(o -> assertThat(o.reason()).contains("holds table locks")));
+                                .satisfies(obstacle ->
+                                        assertThat(obstacle.reason()).contains("holds table locks")));
         assertThat(fixture.log.changeTypes()).isEmpty();
     }
 
     @Test
     void aDryRunShowsEachStatementAndChangesNothing() {
-        RecoveryOutcome outcome = fixture.run(new TakeoverRequest(Optional.empty(), true, true), true);
+        RecoveryOutcome outcome = fixture.runTakeover(new TakeoverRequest(Optional.empty(), true, true), true);
         assertThat(outcome).isInstanceOfSatisfying(RecoveryOutcome.Previewed.class, previewed -> {
             assertThat(previewed.preview().operation())
                     .startsWith("db2:3306 takes over from db1:3306 (db2:3306 is the best replica by ");
@@ -181,7 +182,7 @@ class TakeoverTest {
     void aTargetThatDoesNotCatchUpCausesAFullRollback() {
         fixture.servers
                 .server("db1")
-                .before(
+                .beforeCall(
                         "setReadOnly",
                         () -> fixture.servers.server("db2").failOn("awaitExecuted", ProbeFailure.Kind.SERVER_ERROR));
         RecoveryRecord.Result result = result(fixture.switchTo("db2"));
@@ -196,7 +197,7 @@ class TakeoverTest {
     @Test
     void aTargetWhoseWaitEndsWithoutTheTransactionsIsNotMadeWritable() {
         fixture.servers.server("db2").pauseApplier();
-        fixture.servers.server("db2").endWaitsEarly();
+        fixture.servers.server("db2").makeGtidWaitsAlwaysSucceed();
         RecoveryRecord.Result result = result(fixture.switchTo("db2"));
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.errors().get(0)).contains(":901-905");
@@ -207,14 +208,14 @@ class TakeoverTest {
     @Test
     void aTargetThatHangsDuringTheWriteOutageCausesARollback() {
         FakeServer target = fixture.servers.server("db2");
-        CompletableFuture<Void> released = new CompletableFuture<>();
+        CompletableFuture<Void> hangReleased = new CompletableFuture<>();
         Runnable hangAfterCatchUp =
-                () -> target.before("awaitExecuted", () -> target.before("readStatus", released::join));
-        fixture.servers.server("db1").before("setReadOnly", hangAfterCatchUp);
+                () -> target.beforeCall("awaitExecuted", () -> target.beforeCall("readStatus", hangReleased::join));
+        fixture.servers.server("db1").beforeCall("setReadOnly", hangAfterCatchUp);
         try {
             assertThat(result(fixture.switchTo("db2")).successor()).isEmpty();
         } finally {
-            released.complete(null);
+            hangReleased.complete(null);
         }
         assertRolledBack();
     }
@@ -230,7 +231,7 @@ class TakeoverTest {
     void aPrimaryThatCannotBeSetReadOnlyStaysWritable() {
         fixture.servers
                 .server("db1")
-                .before(
+                .beforeCall(
                         "setReadOnly",
                         () -> fixture.servers.server("db1").failOn("readStatus", ProbeFailure.Kind.SERVER_ERROR));
         assertThat(result(fixture.switchTo("db2")).isSuccessful()).isFalse();
@@ -239,10 +240,10 @@ class TakeoverTest {
     }
 
     @Test
-    void aTargetThatMayBeWritableIsProbedBeforeAnythingIsUndone() {
+    void aTimeoutWhileMakingTheTargetWritableCausesARollback() {
         fixture.servers
                 .server("db2")
-                .before(
+                .beforeCall(
                         "setReadOnly",
                         () -> fixture.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.TIMEOUT));
         RecoveryRecord.Result result = result(fixture.switchTo("db2"));
@@ -254,7 +255,7 @@ class TakeoverTest {
     void writesAreNotStoppedIfASiblingCannotBeMoved() {
         fixture.servers
                 .server("db4")
-                .before(
+                .beforeCall(
                         "changeSource",
                         () -> fixture.servers.server("db4").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR));
         RecoveryRecord.Result result = result(fixture.switchTo("db2"));
@@ -276,7 +277,7 @@ class TakeoverTest {
     /** Another takeover or an operator can set the primary read-only while a slow hook runs. */
     @Test
     void aTakeoverFailsIfThePrimaryBecomesReadOnlyDuringAHook() {
-        fixture.duringHook.put(HookPoint.PRE_FAILOVER, () -> {
+        fixture.actionsBeforeHook.put(HookPoint.PRE_FAILOVER, () -> {
             try (ServerGateway connection = fixture.servers.forOperations(key("db1"))) {
                 connection.setReadOnly(true, false);
             } catch (ServerException e) {
@@ -297,8 +298,9 @@ class TakeoverTest {
             assertThat(fixture.sourceOf(replica)).contains(key("db1"));
             assertThat(fixture.servers.server(replica).isReplicating()).isTrue();
         }
-        assertThat(fixture.record().isRunning()).isFalse();
-        assertThat(fixture.record().isActiveAt(fixture.record().ended().orElseThrow()))
+        assertThat(fixture.latestRecovery().isRunning()).isFalse();
+        assertThat(fixture.latestRecovery()
+                        .isActiveAt(fixture.latestRecovery().ended().orElseThrow()))
                 .isFalse();
     }
 
@@ -314,17 +316,17 @@ class TakeoverTest {
         "db1, changeSource, db2",
         "db1, start, db2",
     })
-    void theNextLeaderRollsForwardOrBack(String server, String call, String primaryAtTheEnd) {
-        fixture.servers.server(server).before(call, fixture.log::loseQuorum);
+    void theNextLeaderRollsForwardOrBack(String server, String call, String expectedPrimary) {
+        fixture.servers.server(server).beforeCall(call, fixture.log::loseQuorum);
         RecoveryOutcome outcome = fixture.switchTo("db2");
         assertThat(outcome).isNotInstanceOf(RecoveryOutcome.Previewed.class);
 
         resume(fixture, fixture.topology);
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
-        assertThat(fixture.servers.server(primaryAtTheEnd).isWritable()).isTrue();
-        for (String other : List.of("db1", "db2", "db3", "db4")) {
-            if (!other.equals(primaryAtTheEnd)) {
-                assertThat(fixture.sourceOf(other)).as("source of " + other).contains(key(primaryAtTheEnd));
+        assertThat(fixture.servers.server(expectedPrimary).isWritable()).isTrue();
+        for (String host : List.of("db1", "db2", "db3", "db4")) {
+            if (!host.equals(expectedPrimary)) {
+                assertThat(fixture.sourceOf(host)).as("source of " + host).contains(key(expectedPrimary));
             }
         }
         assertThat(fixture.log.state().recoveries().recoveries()).noneMatch(RecoveryRecord::isRunning);
@@ -339,7 +341,7 @@ class TakeoverTest {
                 + db3 gtid=1-9 version=8.0.31
                 """);
         OperationPolicy defaults = OperationPolicy.DEFAULTS;
-        mixedVersions.operations = new OperationPolicy(
+        mixedVersions.operationPolicy = new OperationPolicy(
                 new ReplicationCompatibility(false, Duration.ofSeconds(20), true),
                 defaults.thresholds(),
                 defaults.maxConcurrency(),
@@ -351,7 +353,7 @@ class TakeoverTest {
                 defaults.pseudoGtidSettings(),
                 defaults.ranking(),
                 defaults.movesEvents());
-        mixedVersions.servers.server("db1").before("setReadOnly", mixedVersions.log::loseQuorum);
+        mixedVersions.servers.server("db1").beforeCall("setReadOnly", mixedVersions.log::loseQuorum);
         mixedVersions.switchTo("db2");
         assertThat(mixedVersions.sourceOf("db3")).contains(key("db2"));
 
@@ -361,9 +363,9 @@ class TakeoverTest {
 
     @Test
     void aNodeThatStopsLeavesTheTakeoverToTheNextLeader() {
-        fixture.servers.server("db2").before("stop", fixture.runner()::stop);
+        fixture.servers.server("db2").beforeCall("stop", fixture.runner()::stop);
         assertThat(fixture.switchTo("db2")).isInstanceOf(RecoveryOutcome.Interrupted.class);
-        assertThat(fixture.record().isRunning()).isTrue();
+        assertThat(fixture.latestRecovery().isRunning()).isTrue();
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
@@ -378,20 +380,20 @@ class TakeoverTest {
                     EXECUTOR.execute(task);
                 },
                 InstantSource.system());
-        fixture.servers.server("db2").before("setReadOnly", () -> mustFail.set(true));
+        fixture.servers.server("db2").beforeCall("setReadOnly", () -> mustFail.set(true));
         assertThat(TakeoverFixture.result(fixture.switchTo("db2")).successor()).contains(key("db2"));
         assertThat(fixture.sourceOf("db1")).contains(key("db2"));
     }
 
     /** The node regains its leader lease only after the step that sets the primary read-only was refused. */
     @Test
-    void aForcedFailoverDoesNotSkipReadOnlyWhileTheLeaseIsInDoubt() {
-        fixture.duringHook.put(HookPoint.PRE_FAILOVER, () -> fixture.log.elect(7));
-        fixture.servers.server("db1").before("readLogEnd", fixture.log::confirmLeadership);
-        assertThat(fixture.force("force-master-failover", Optional.empty(), false))
+    void aForcedFailoverIsInterruptedIfALostLeasePreventsSettingThePrimaryReadOnly() {
+        fixture.actionsBeforeHook.put(HookPoint.PRE_FAILOVER, () -> fixture.log.elect(7));
+        fixture.servers.server("db1").beforeCall("readLogEnd", fixture.log::confirmLeadership);
+        assertThat(fixture.forceFailover("force-master-failover", Optional.empty(), false))
                 .isInstanceOf(RecoveryOutcome.Interrupted.class);
         assertThat(fixture.servers.server("db2").isWritable()).isFalse();
-        assertThat(fixture.record().isRunning()).isTrue();
+        assertThat(fixture.latestRecovery().isRunning()).isTrue();
     }
 
     @Test
@@ -405,20 +407,20 @@ class TakeoverTest {
                     EXECUTOR.execute(task);
                 },
                 InstantSource.system());
-        fixture.servers.server("db2").before("setReadOnly", () -> {
+        fixture.servers.server("db2").beforeCall("setReadOnly", () -> {
             fixture.runner().stop();
             isShutDown.set(true);
         });
         assertThat(fixture.switchTo("db2")).isInstanceOf(RecoveryOutcome.Interrupted.class);
-        assertThat(fixture.record().isRunning()).isTrue();
+        assertThat(fixture.latestRecovery().isRunning()).isTrue();
     }
 
-    private static TakeoverFixture twoServers(String primary, String target) {
-        return newFixture("db1 primary gtid=1-9 " + primary + "\n+ db2 gtid=1-9 " + target + "\n");
+    private static TakeoverFixture twoServers(String primaryKeywords, String targetKeywords) {
+        return newFixture("db1 primary gtid=1-9 " + primaryKeywords + "\n+ db2 gtid=1-9 " + targetKeywords + "\n");
     }
 
     @Test
-    void aRollbackEnablesTheEventsAgain() {
+    void aRollbackReEnablesScheduledEventsOnThePrimary() {
         TakeoverFixture twoServers = twoServers("runs-event=job", "has-event=job");
         twoServers.servers.server("db2").failOn("setReadOnly", ProbeFailure.Kind.SERVER_ERROR);
         assertThat(result(twoServers.switchTo("db2")).successor()).isEmpty();
@@ -431,7 +433,7 @@ class TakeoverTest {
     @CsvSource({"db1, setReadOnly, db1", "db2, reset, db2"})
     void theNextLeaderEnablesHandedOverEventsOnThePrimary(String server, String call, String primary) {
         TakeoverFixture twoServers = twoServers("handed-over-event=job has-event=retired", "has-event=job");
-        twoServers.servers.server(server).before(call, twoServers.log::loseQuorum);
+        twoServers.servers.server(server).beforeCall(call, twoServers.log::loseQuorum);
         twoServers.switchTo("db2");
         resume(twoServers, twoServers.topology);
         assertThat(twoServers.servers.server(primary).calls()).contains("enableEvents [app.job]");
@@ -444,8 +446,8 @@ class TakeoverTest {
         "semi-sync-active clients=1, read-only",
         "semi-sync-active clients=1, semi-sync-plugins semi-sync-timeout=3600s"
     })
-    void aTakeoverIsRefusedIfEventsOrSemiSyncCannotMoveToTheTarget(String primary, String target) {
-        TakeoverFixture twoServers = twoServers(primary, target);
+    void aTakeoverIsRefusedIfEventsOrSemiSyncCannotMoveToTheTarget(String primaryKeywords, String targetKeywords) {
+        TakeoverFixture twoServers = twoServers(primaryKeywords, targetKeywords);
         assertThat(twoServers.switchTo("db2"))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
@@ -458,7 +460,7 @@ class TakeoverTest {
         TakeoverFixture cluster = twoServers(
                 "runs-event=job semi-sync-active clients=2 semi-sync-timeout=3600s",
                 "has-event=job semi-sync-replica\n+ db3 gtid=1-9 semi-sync-replica");
-        cluster.force("force-master-takeover", Optional.of("db2"), false);
+        cluster.forceFailover("force-master-takeover", Optional.of("db2"), false);
         assertThat(cluster.servers.server("db2").calls())
                 .contains(
                         "enableEvents [app.job]",
@@ -481,7 +483,7 @@ class TakeoverTest {
     @ValueSource(strings = {TOPOLOGY, "db1 primary gtid=1-905\n+ db2 gtid=1-900\n"})
     void theNextLeaderFindsATargetWhoseReplicationWasReset(String topologyText) {
         TakeoverFixture resetTarget = newFixture(topologyText);
-        resetTarget.servers.server("db2").before("reset", resetTarget.log::loseLeadership);
+        resetTarget.servers.server("db2").beforeCall("reset", resetTarget.log::loseLeadership);
         resetTarget.switchTo("db2");
         assertThat(resetTarget.sourceOf("db2")).isEmpty();
         resume(resetTarget, Topologies.parse("db1 primary gtid=1-905"));
@@ -492,12 +494,13 @@ class TakeoverTest {
 
     @Test
     void theNextLeaderRetriesMakingThePrimaryWritable() {
-        fixture.servers.server("db2").before("awaitExecuted", fixture.log::loseLeadership);
+        fixture.servers.server("db2").beforeCall("awaitExecuted", fixture.log::loseLeadership);
         fixture.switchTo("db2");
         FakeServer primary = fixture.servers.server("db1");
         setReadOnly(primary);
         primary.failOn("setReadOnly", ProbeFailure.Kind.REFUSED);
-        primary.before("setReadOnly", () -> primary.before("setReadOnly", () -> primary.stopFailing("setReadOnly")));
+        primary.beforeCall(
+                "setReadOnly", () -> primary.beforeCall("setReadOnly", () -> primary.stopFailing("setReadOnly")));
         resume(fixture, fixture.topology);
         assertThat(primary.isWritable()).isTrue();
     }
@@ -518,20 +521,20 @@ class TakeoverTest {
     @Test
     void aNodeWhoseLeaseReturnsFinishesTheTakeover() {
         fixture.tasks = new ThreadTasks(EXECUTOR, InstantSource.system());
-        fixture.servers.server("db2").before("stop", () -> {
+        fixture.servers.server("db2").beforeCall("stop", () -> {
             fixture.log.loseLeadership();
             CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS).execute(() -> fixture.log.becomeLeader(7));
         });
         fixture.switchTo("db2");
-        assertThat(fixture.record().isRunning()).isFalse();
-        assertThat(fixture.record().successor()).contains(key("db2"));
+        assertThat(fixture.latestRecovery().isRunning()).isFalse();
+        assertThat(fixture.latestRecovery().successor()).contains(key("db2"));
         assertThat(fixture.sourceOf("db1")).as("%s", fixture.timeline()).contains(key("db2"));
         assertThat(fixture.servers.server("db1").isReplicating()).isTrue();
     }
 
     @Test
-    void aFormerLeaderMakesNoSecondServerWritable() {
-        fixture.servers.server("db1").before("setReadOnly", () -> {
+    void aFormerLeaderKeepsThePrimaryReadOnlyIfTheTargetIsAlreadyWritable() {
+        fixture.servers.server("db1").beforeCall("setReadOnly", () -> {
             fixture.log.loseLeadership();
             try (ServerGateway connection = fixture.servers.forOperations(key("db2"))) {
                 connection.setReadOnly(false, false);
@@ -548,41 +551,43 @@ class TakeoverTest {
     void aRunningTakeoverBlocksOtherRecoveriesEvenIfTheBlockPeriodIsZero() {
         fixture.recoveryPolicy = RecoveryPolicy.DEFAULT.with(
                 new RecoveryPolicy.Scope(ClusterFilter.NONE, ClusterFilter.NONE, Duration.ZERO, Duration.ZERO, false));
-        List<Boolean> blocks = new ArrayList<>();
-        fixture.duringHook.put(
+        List<Boolean> blocksOtherRecoveries = new ArrayList<>();
+        fixture.actionsBeforeHook.put(
                 HookPoint.PRE_FAILOVER,
-                () -> blocks.add(fixture.record().mayBlockAt(Instant.now().plusSeconds(60))));
+                () -> blocksOtherRecoveries.add(
+                        fixture.latestRecovery().mayBlockAt(Instant.now().plusSeconds(60))));
         fixture.switchTo("db2");
-        assertThat(blocks).containsExactly(true);
-        assertThat(fixture.record().mayBlockAt(Instant.now())).isFalse();
+        assertThat(blocksOtherRecoveries).containsExactly(true);
+        assertThat(fixture.latestRecovery().mayBlockAt(Instant.now())).isFalse();
     }
 
     @Test
     void aFormerLeaderStillMakesThePrimaryWritableAgain() {
-        fixture.servers.server("db1").before("setReadOnly", fixture.log::loseLeadership);
+        fixture.servers.server("db1").beforeCall("setReadOnly", fixture.log::loseLeadership);
         assertThat(fixture.switchTo("db2")).isInstanceOf(RecoveryOutcome.Interrupted.class);
         assertThat(fixture.servers.server("db1").isWritable()).isTrue();
         assertThat(fixture.servers.server("db2").isWritable()).isFalse();
-        assertThat(fixture.record().isRunning()).isTrue();
+        assertThat(fixture.latestRecovery().isRunning()).isTrue();
     }
 
     // Forced failovers.
 
     @Test
     void aForcedTakeoverSetsAReachablePrimaryReadOnly() {
-        RecoveryRecord.Result result = result(fixture.force("force-master-takeover", Optional.of("db4"), false));
+        RecoveryRecord.Result result =
+                result(fixture.forceFailover("force-master-takeover", Optional.of("db4"), false));
         assertThat(result.successor()).contains(key("db4"));
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
         assertThat(fixture.servers.server("db4").isWritable()).isTrue();
-        assertThat(fixture.record().failure().commandHint()).isEqualTo("force-master-takeover");
-        assertThat(fixture.record().kind()).isEqualTo(RecoveryKind.PRIMARY);
+        assertThat(fixture.latestRecovery().failure().commandHint()).isEqualTo("force-master-takeover");
+        assertThat(fixture.latestRecovery().kind()).isEqualTo(RecoveryKind.PRIMARY);
     }
 
     /** The group would elect a new primary, which would accept writes at the same time as the promoted replica. */
     @Test
     void aForcedFailoverIsRefusedIfThePrimaryIsInALiveReplicationGroup() {
         TakeoverFixture replicationGroup = new TakeoverFixture(EXECUTOR, "db1 group=g\n+ db2 group=g\n+ db3\n");
-        assertThat(replicationGroup.force("force-master-failover", Optional.empty(), false))
+        assertThat(replicationGroup.forceFailover("force-master-failover", Optional.empty(), false))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles().get(0).reason())
@@ -596,7 +601,7 @@ class TakeoverTest {
         for (String replica : List.of("db2", "db3", "db4")) {
             fixture.servers.server(replica).failOn("stop", ProbeFailure.Kind.SERVER_ERROR);
         }
-        RecoveryRecord.Result result = result(fixture.force("force-master-failover", Optional.empty(), false));
+        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), false));
         assertThat(result.successor()).isEmpty();
         assertThat(fixture.servers.server("db1").isWritable()).isFalse();
         assertThat(result.errors()).last().asString().contains("db1:3306 was set read-only and stays read-only");
@@ -604,14 +609,14 @@ class TakeoverTest {
 
     @Test
     void aForcedFailoverChoosesASuccessorIfNoneIsDesignated() {
-        RecoveryRecord.Result result = result(fixture.force("force-master-failover", Optional.empty(), false));
+        RecoveryRecord.Result result = result(fixture.forceFailover("force-master-failover", Optional.empty(), false));
         assertThat(result.successor()).isPresent();
         assertThat(fixture.servers.countWritableReachableServers()).isEqualTo(1);
     }
 
     @Test
     void theDesignatedServerMustBeADirectReplica() {
-        assertThat(fixture.force("force-master-takeover", Optional.of("db9"), false))
+        assertThat(fixture.forceFailover("force-master-takeover", Optional.of("db9"), false))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused -> assertThat(refused.obstacles().get(0).reason())
@@ -619,23 +624,24 @@ class TakeoverTest {
     }
 
     @Test
-    void aPlanIdRunsOnlyAnUnchangedPlan() {
-        RecoveryOutcome previewed = fixture.force("force-master-takeover", Optional.of("db4"), true);
+    void aRequestWithAPlanIdIsRefusedIfThePlanHasChanged() {
+        RecoveryOutcome previewed = fixture.forceFailover("force-master-takeover", Optional.of("db4"), true);
         String planId = ((RecoveryOutcome.Previewed) previewed).preview().planId();
-        assertThat(fixture.force("force-master-takeover", Optional.of("db3"), false, Optional.of(planId)))
+        assertThat(fixture.forceFailover("force-master-takeover", Optional.of("db3"), false, Optional.of(planId)))
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.Refused.class,
                         refused ->
                                 assertThat(refused.obstacles().get(0).code()).isEqualTo(RefusalCode.TOPOLOGY_CHANGED));
         assertThat(fixture.log.changeTypes()).isEmpty();
-        assertThat(result(fixture.force("force-master-takeover", Optional.of("db4"), false, Optional.of(planId)))
+        assertThat(result(fixture.forceFailover(
+                                "force-master-takeover", Optional.of("db4"), false, Optional.of(planId)))
                         .successor())
                 .contains(key("db4"));
     }
 
     @Test
     void theFailoverOfAHealthyClusterCanBePreviewed() {
-        assertThat(fixture.force("recover", Optional.empty(), true))
+        assertThat(fixture.forceFailover("recover", Optional.empty(), true))
                 .isInstanceOfSatisfying(RecoveryOutcome.Previewed.class, previewed -> {
                     assertThat(previewed.preview().operation())
                             .startsWith("recover of db1:3306 would promote db")

@@ -1,0 +1,87 @@
+package io.quorate.api.v2;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.quorate.api.v2.RecoveryDocument.StepDocument;
+import io.quorate.model.RecoveryRecord;
+import io.quorate.model.nodes.Tally;
+import io.quorate.recovery.plan.readiness.Readiness;
+import io.quorate.recovery.plan.readiness.ReadinessForecast;
+import io.quorate.statemachine.RecoveryHistory;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+@ApiDoc("Why a cluster is, or is not, being recovered.")
+@JsonTypeName("Why")
+public record RecoveryExplanationDocument(
+        String cluster,
+        String alias,
+
+        @ApiDoc("Key facts, such as a recent failover, a read-only primary or an unreachable server.")
+        List<String> remarks,
+
+        @ApiDoc("Current failures with their recovery preconditions.")
+        List<RecoveryForecastDocument> failures,
+
+        @ApiDoc("The prediction for a primary failure; null if the primary is unknown or has already failed.")
+        Optional<RecoveryForecastDocument> primary,
+
+        @ApiDoc("Null if none is recorded.") Optional<RecoveryDocument> lastRecovery,
+
+        @ApiDoc("The recovery's steps, oldest first.") List<StepDocument> steps,
+
+        @ApiDoc("The nodes' votes on the cluster's unreachable sources.")
+        List<VotesDocument.TallyDocument> votes) {
+
+    public RecoveryExplanationDocument withVotes(List<Tally> tallies) {
+        return new RecoveryExplanationDocument(
+                cluster,
+                alias,
+                remarks,
+                failures,
+                primary,
+                lastRecovery,
+                steps,
+                tallies.stream().map(VotesDocument.TallyDocument::of).toList());
+    }
+
+    public static RecoveryExplanationDocument of(
+            Readiness readiness,
+            List<String> remarks,
+            List<ReadinessForecast> currentFailures,
+            RecoveryHistory history) {
+        String name = readiness.topology().name();
+        var latestRecovery = history.recoveries().stream()
+                .filter(r -> belongsToCluster(r, name, readiness.alias()))
+                .max(Comparator.comparingLong(r -> r.id()));
+        return new RecoveryExplanationDocument(
+                name,
+                readiness.alias(),
+                remarks,
+                currentFailures.stream()
+                        .map(readinessForecast -> RecoveryForecastDocument.of(readinessForecast, List.of()))
+                        .toList(),
+                readiness
+                        .primaryForecast()
+                        .filter(ReadinessForecast::isSimulated)
+                        .map(forecast -> RecoveryForecastDocument.of(forecast, List.of())),
+                latestRecovery.map(RecoveryDocument::of),
+                latestRecovery
+                        .map(r -> history.stepsOf(r.uid()).stream()
+                                .map(step -> StepDocument.of(r.startedAt(), step))
+                                .toList())
+                        .orElse(List.of()),
+                List.of());
+    }
+
+    /**
+     * Whether the recovery belongs to the cluster with this name or alias. A failover renames the cluster after its new
+     * primary, so a recovery also matches if the cluster is named after a replica of the failed server.
+     */
+    private static boolean belongsToCluster(RecoveryRecord recovery, String name, String alias) {
+        return recovery.failure().clusterName().equals(name)
+                || recovery.failure().clusterAlias().equals(alias)
+                || recovery.failure().replicas().stream()
+                        .anyMatch(replica -> replica.toString().equals(name));
+    }
+}

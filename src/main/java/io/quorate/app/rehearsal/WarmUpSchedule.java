@@ -1,0 +1,82 @@
+package io.quorate.app.rehearsal;
+
+import io.quorate.app.node.Node;
+import io.quorate.app.process.ErrorText;
+import io.quorate.statemachine.ReplicatedState;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link FailoverWarmUp} once the node knows a server. A real recovery interrupts and postpones it. */
+public final class WarmUpSchedule implements Runnable {
+
+    /** The system property that disables the warm-up when it is {@code false}. */
+    public static final String ENABLED_PROPERTY = "quorate.rehearsal";
+
+    private static final Logger LOG = LoggerFactory.getLogger(WarmUpSchedule.class);
+
+    /**
+     * The number of simulated failovers. The first failover loads the classes. The later failovers trigger JIT
+     * compilation, and are skipped once {@code BUDGET} has passed, as happens on a busy machine.
+     */
+    private static final int FAILOVERS = 8;
+
+    private static final Duration BUDGET = Duration.ofSeconds(3);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
+    private final Supplier<ReplicatedState> state;
+
+    WarmUpSchedule(Supplier<ReplicatedState> state) {
+        this.state = state;
+    }
+
+    /** Returns immediately. Use only for a node that is alone in its process. */
+    public static void start(Node node) {
+        if (!"false".equals(System.getProperty(ENABLED_PROPERTY))) {
+            node.whenStarted(readModel -> {
+                Thread thread = new Thread(new WarmUpSchedule(readModel::state), "failover-rehearsal");
+                thread.setDaemon(true);
+                thread.start();
+            });
+        }
+    }
+
+    @Override
+    public void run() {
+        do {
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        } while (!tryWarmUp());
+    }
+
+    /**
+     * Runs the warm-up. Returns false if it must be tried again later, because no server is known yet or a real
+     * recovery is running.
+     */
+    boolean tryWarmUp() {
+        if (state.get().fleet().known().isEmpty() || isRecovering()) {
+            return false;
+        }
+        long startNanos = System.nanoTime();
+        try {
+            FailoverWarmUp.run(FAILOVERS, BUDGET, this::isRecovering);
+            LOG.info(
+                    "Recovery code warmed up in {} ms",
+                    Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
+        } catch (CancellationException cancelledByRecovery) {
+            return false;
+        } catch (TimeoutException | RuntimeException e) {
+            LOG.warn(
+                    "Failed to warm up the recovery code; the first failover may take a second longer: {}",
+                    ErrorText.of(e));
+        }
+        return true;
+    }
+
+    private boolean isRecovering() {
+        return !state.get().recoveries().running().isEmpty();
+    }
+}

@@ -1,0 +1,139 @@
+package io.quorate.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.RecoveryRecord;
+import io.quorate.readmodel.QuarantinedServer;
+import io.quorate.sandbox.SandboxServer;
+import io.quorate.sandbox.ServerDistribution;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * A primary restarts without its last transactions, as after a power loss without {@code sync_binlog}, and reuses
+ * their GTIDs for new transactions.
+ */
+class ReusedGtidsIT {
+
+    private static final int FIRST_LOST_ROW = 1_000_000;
+    private static final int FIRST_NEW_ROW = 2_000_000;
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_5_7", "MARIADB_11_4"})
+    void reusedGtidsMarkTheReplicasIncompleteAndTheClusterNotReady(
+            ServerDistribution distribution, @TempDir Path folder) throws Exception {
+        HookGate gate = new HookGate(folder);
+        try (FailoverFixture fixture = start(distribution, gate)) {
+            SandboxServer primary = fixture.primary();
+            loseFiveRows(fixture, gate, folder);
+            insert(primary, FIRST_NEW_ROW, 20);
+            gate.open();
+            assertThat(fixture.awaitRecovery().successor()).isEmpty();
+            fixture.awaitDiagnosis(primary, "MasterIdentityChanged", "");
+            awaitNotReady(fixture);
+
+            for (SandboxServer replica : fixture.servers().replicas()) {
+                replica.execute("STOP SLAVE IO_THREAD", "START SLAVE IO_THREAD");
+            }
+
+            for (SandboxServer replica : fixture.servers().replicas()) {
+                FailoverFixture.awaitThat(replica + " receives the last row")
+                        .until(() -> ServerInspector.of(replica).hasRow(FIRST_NEW_ROW + 19));
+                assertThat(ServerInspector.of(replica).hasRow(FIRST_NEW_ROW)).isFalse();
+                fixture.awaitDiagnosis(replica, "IncompleteReplica", "");
+                FailoverFixture.awaitThat("the server is tagged")
+                        .until(() ->
+                                fixture.member(replica).annotations().tags().containsKey("incomplete-data"));
+            }
+            awaitNotReady(fixture);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MYSQL_5_7", "MARIADB_11_4"})
+    void theFailoverContinuesAndTheOldPrimaryCannotRejoinWithReusedGtids(
+            ServerDistribution distribution, @TempDir Path folder) throws Exception {
+        HookGate gate = new HookGate(folder);
+        try (FailoverFixture fixture = start(distribution, gate)) {
+            SandboxServer oldPrimary = fixture.primary();
+            loseFiveRows(fixture, gate, folder);
+            insert(oldPrimary, FIRST_NEW_ROW, 2);
+            gate.open();
+
+            RecoveryRecord recovery = fixture.awaitHooksFinished(fixture.awaitRecovery());
+
+            SandboxServer promotedServer = fixture.server(recovery.successor().orElseThrow());
+            assertThat(ServerInspector.of(promotedServer).hasRow(FIRST_LOST_ROW + 4))
+                    .isTrue();
+            assertThat(fixture.writableServers()).containsExactly(promotedServer);
+            assertRejoinIsRefused(fixture, oldPrimary);
+
+            FailoverFixture.awaitThat("the server is tagged")
+                    .until(() -> fixture.member(oldPrimary).annotations().tags().containsKey("reused-gtids"));
+            oldPrimary.restart();
+            assertRejoinIsRefused(fixture, oldPrimary);
+        }
+    }
+
+    private static FailoverFixture start(ServerDistribution distribution, HookGate gate) {
+        return FailoverFixture.start(
+                distribution, builder -> builder.replicas(2), Map.of("PreFailoverProcesses", List.of(gate.command())));
+    }
+
+    /** On return, the primary has restarted and is writable, and the recovery is still blocked in its hook. */
+    private static void loseFiveRows(FailoverFixture fixture, HookGate gate, Path folder) throws Exception {
+        SandboxServer primary = fixture.primary();
+        Path dataSnapshot = folder.resolve("copy");
+        fixture.load().stop();
+        primary.execute("FLUSH LOCAL ENGINE LOGS");
+        primary.pause();
+        run("cp", "-a", primary.dataFolder().toString(), dataSnapshot.toString());
+        primary.resume();
+        insert(primary, FIRST_LOST_ROW, 5);
+        for (SandboxServer replica : fixture.servers().replicas()) {
+            FailoverFixture.awaitThat(replica + " has the rows")
+                    .until(() -> ServerInspector.of(replica).hasRow(FIRST_LOST_ROW + 4));
+        }
+        primary.kill();
+        run("rm", "-r", primary.dataFolder().toString());
+        run("mv", dataSnapshot.toString(), primary.dataFolder().toString());
+        gate.awaitStarted();
+        primary.start();
+        primary.execute("SET GLOBAL read_only = 0");
+    }
+
+    private static void assertRejoinIsRefused(FailoverFixture fixture, SandboxServer oldPrimary) {
+        FailoverFixture.awaitThat("the old primary is quarantined")
+                .until(() -> QuarantinedServer.of(fixture.node().readModel().view()).stream()
+                        .anyMatch(server -> server.key().equals(oldPrimary.key())));
+        assertThat(fixture.operator()
+                        .read("rejoin/" + oldPrimary.key().host() + "/" + oldPrimary.port())
+                        .path("Code")
+                        .asText())
+                .isEqualTo("ERROR");
+        assertThat(oldPrimary.replication().source()).isEmpty();
+    }
+
+    private static void awaitNotReady(FailoverFixture fixture) {
+        FailoverFixture.awaitThat("the cluster is not ready")
+                .untilAsserted(() -> assertThat(fixture.operator()
+                                .read("v2/clusters/" + fixture.primary().key() + "/readiness")
+                                .findValuesAsText("state"))
+                        .contains("not_ready"));
+    }
+
+    private static void insert(SandboxServer server, int firstId, int count) {
+        for (int id = firstId; id < firstId + count; id++) {
+            server.execute("INSERT INTO " + WriteLoad.TABLE + " VALUES (" + id + ")");
+        }
+    }
+
+    private static void run(String... command) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+    }
+}
