@@ -41,7 +41,7 @@ class StallIT {
     }
 
     @Test
-    @Tag("long") // Twin test in the simulation: sim.cases.StallTest
+    @Tag("long") // Also covered in the simulation by sim.cases.StallTest
     void aPrimaryThatDiesWhileItsReplicasWaitToRetryIsReplaced() {
         try (FailoverFixture fixture = FailoverFixture.start(
                 TestServers.failoverVersions().get(0),
@@ -60,7 +60,7 @@ class StallIT {
     }
 
     @Test
-    @Tag("long") // Twin test in the simulation: sim.cases.StallTest
+    @Tag("long") // Also covered in the simulation by sim.cases.StallTest
     void anAsynchronousPrimaryKeepsItsRoleAfterAShortStall() {
         try (FailoverFixture fixture =
                 FailoverFixture.start(ServerDistribution.MYSQL_8_0, builder -> builder.replicas(2))) {
@@ -69,7 +69,7 @@ class StallIT {
     }
 
     @Test
-    @Tag("long") // Twin test in the simulation: sim.cases.StallTest
+    @Tag("long") // Also covered in the simulation by sim.cases.StallTest
     void semiSyncCommitsContinueAfterAStallWithinTheConfirmationWindow() {
         try (FailoverFixture fixture =
                 startWithSemiSync(ServerDistribution.MYSQL_9, Map.of("FailureConfirmationSeconds", 15))) {

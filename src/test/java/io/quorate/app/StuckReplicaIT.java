@@ -214,7 +214,7 @@ class StuckReplicaIT {
     }
 
     @Test
-    @Tag("long") // Twin test in the simulation: sim.cases.StuckReplicaTest
+    @Tag("long") // Also covered in the simulation by sim.cases.StuckReplicaTest
     void aHungReplicaIsRepointedWhenItResumes() {
         try (FailoverFixture fixture = FailoverFixture.start(MYSQL_8_0, builder -> builder.replicas(2))) {
             SandboxServer hungReplica = fixture.server("replica1");

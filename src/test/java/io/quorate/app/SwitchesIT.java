@@ -21,7 +21,7 @@ class SwitchesIT {
     }
 
     @Test
-    @Tag("long") // Twin test in the simulation: sim.cases.SwitchesTest
+    @Tag("long") // Also covered in the simulation by sim.cases.SwitchesTest
     void aDowntimedPrimaryIsNotRecovered() {
         try (FailoverFixture fixture = start(Map.of())) {
             fixture.operator().beginDowntime(fixture.primary().key(), "upgrade");
@@ -112,7 +112,7 @@ class SwitchesIT {
     }
 
     @Test
-    @Tag("long") // Twin test in the simulation: sim.cases.SwitchesTest
+    @Tag("long") // Also covered in the simulation by sim.cases.SwitchesTest
     void aFailureIsReportedButNotRecoveredWhenNoFilterMatchesTheCluster() {
         try (FailoverFixture fixture = start(Map.of("RecoverMasterClusterFilters", List.of("alias=another")))) {
             fixture.primary().kill();
