@@ -30,9 +30,10 @@ sealed interface Outcome {
     /**
      * The request failed, or its outcome is unknown.
      *
-     * @param isRetryable whether a retry is safe and may succeed
+     * @param why the failure
+     * @param isRepeatable whether a retry is safe and may succeed
      */
-    record Failed(QuorateException exception, boolean isRetryable) implements Outcome {}
+    record Failed(QuorateException why, boolean isRepeatable) implements Outcome {}
 
     /** Classifies a response of any status. */
     static Outcome of(Call call, URI endpoint, Exchange.Reply reply) {

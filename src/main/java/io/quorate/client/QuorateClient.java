@@ -130,12 +130,12 @@ public final class QuorateClient {
             return CompletableFuture.completedFuture(done.answer());
         }
         Outcome.Failed failed = (Outcome.Failed) outcome;
-        if (failed.isRetryable()) {
+        if (failed.isRepeatable()) {
             leaderFinder.invalidate();
         }
         long pause = TimeUnit.MILLISECONDS.toNanos(pauseMillis);
-        if (!failed.isRetryable() || System.nanoTime() + pause - deadline >= 0) {
-            return CompletableFuture.failedFuture(failed.exception());
+        if (!failed.isRepeatable() || System.nanoTime() + pause - deadline >= 0) {
+            return CompletableFuture.failedFuture(failed.why());
         }
         Executor delayedExecutor = CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS);
         long nextPause = Math.min(2 * pauseMillis, MAX_PAUSE_MILLIS);

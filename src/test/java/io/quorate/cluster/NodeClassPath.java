@@ -1,6 +1,6 @@
 package io.quorate.cluster;
 
-import io.quorate.app.rehearsal.WarmUpSchedule;
+import io.quorate.app.warmup.WarmUpSchedule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;

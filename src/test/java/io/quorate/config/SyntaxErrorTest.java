@@ -47,9 +47,9 @@ class SyntaxErrorTest {
 
     @Test
     void explainsAFileThatIsNotAJsonObject() {
-        assertThat(firstError("")).contains("begins with {");
-        assertThat(firstError("[]")).contains("begins with {");
-        assertThat(firstError("\"x\"")).contains("begins with {");
+        assertThat(firstError("")).contains("one JSON object");
+        assertThat(firstError("[]")).contains("one JSON object");
+        assertThat(firstError("\"x\"")).contains("one JSON object");
     }
 
     @Test

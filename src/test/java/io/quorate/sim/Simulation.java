@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.config.Configuration;
-import io.quorate.config.RehearsalConfiguration;
+import io.quorate.config.WarmUpConfiguration;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.PromotionRule;
 import io.quorate.model.RecoveryRecord;
@@ -60,7 +60,7 @@ public final class Simulation {
 
     /** The defaults, with automatic failover of primaries. */
     private static final Configuration CONFIGURATION =
-            RehearsalConfiguration.create().with(RecoveryKeys.FAILURE_AGREEMENT, "leader");
+            WarmUpConfiguration.create().with(RecoveryKeys.FAILURE_AGREEMENT, "leader");
 
     /**
      * What a simulation did.

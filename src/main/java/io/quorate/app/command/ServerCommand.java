@@ -4,7 +4,7 @@ import io.quorate.app.log.AbandonedStoreCheck;
 import io.quorate.app.node.Node;
 import io.quorate.app.process.NodeMode;
 import io.quorate.app.process.Signals;
-import io.quorate.app.rehearsal.WarmUpSchedule;
+import io.quorate.app.warmup.WarmUpSchedule;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.Finding;

@@ -2,7 +2,7 @@ package io.quorate.app.command;
 
 import io.quorate.app.node.Node;
 import io.quorate.app.process.TemporaryFolder;
-import io.quorate.app.rehearsal.FailoverWarmUp;
+import io.quorate.app.warmup.FailoverWarmUp;
 import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;

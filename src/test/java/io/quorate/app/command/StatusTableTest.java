@@ -51,6 +51,6 @@ class StatusTableTest {
                 """));
         assertThat(table.lines().filter(line -> line.contains(" fails ")))
                 .containsExactly("node n1 fails probes_late: late", "node n2 fails log_stalled: a\\nb");
-        assertThat(table.strip()).endsWith("survives: 0");
+        assertThat(table.strip()).endsWith("can tolerate: 0");
     }
 }

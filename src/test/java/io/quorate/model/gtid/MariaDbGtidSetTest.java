@@ -81,7 +81,7 @@ class MariaDbGtidSetTest {
         assertThat(set("0-1-1").union(OracleGtidSet.empty())).isEqualTo(set("0-1-1"));
         assertThat(catchThrowableOfType(
                         IllegalArgumentException.class, () -> set("0-1-1").union(mySqlSet)))
-                .hasMessageContaining("MariaDB and MySQL");
+                .hasMessageContaining("a MariaDB GTID set with a MySQL GTID set");
         assertThat(GtidSet.parse("0-1-1")).isEqualTo(set("0-1-1"));
         assertThat(GtidSet.parse(mySqlSet.toString())).isEqualTo(mySqlSet);
     }

@@ -23,8 +23,8 @@ final class CoreMutants {
             new Mutant.Core(
                     "second vote in a term",
                     "Votes",
-                    ".filter(votedFor -> !votedFor.equals(from)).isEmpty()",
-                    ".filter(votedFor -> false).isEmpty()"),
+                    ".filter(votedFor -> !votedFor.equals(from))",
+                    ".filter(votedFor -> false)"),
             new Mutant.Core(
                     "vote sent before it is durable",
                     "Votes",

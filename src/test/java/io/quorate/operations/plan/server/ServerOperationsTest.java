@@ -181,7 +181,7 @@ class ServerOperationsTest {
                 .singleElement()
                 .asString()
                 .contains("'repl'")
-                .contains("lost");
+                .contains("will be deleted");
         assertThat(steps(plan("db1\n+ db2", new ResetReplica(key("db1"))))).isEmpty();
     }
 

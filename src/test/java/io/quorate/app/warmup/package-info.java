@@ -1,4 +1,4 @@
 @NullMarked
-package io.quorate.app.rehearsal;
+package io.quorate.app.warmup;
 
 import org.jspecify.annotations.NullMarked;

@@ -11,16 +11,16 @@ import io.quorate.model.Topologies;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class StoppedReceiverTest {
+class IoThreadStopReasonTest {
 
     @ParameterizedTest
     @CsvSource({
-        "2003, This was attempt 10/10, STOPPED, RUNNING, GAVE_UP",
-        "2003, This was attempt 10/10, STOPPED, STOPPED, GAVE_UP",
-        "2003, This was attempt 3/10, STOPPED, RUNNING, BY_OPERATOR",
-        "2003, This was attempt 3/0, STOPPED, RUNNING, BY_OPERATOR",
-        "2003, retry-time: 60 retries: 10, STOPPED, RUNNING, MAY_HAVE_GIVEN_UP",
-        "2003, retry-time: 60 retries: 10, STOPPED, STOPPED, BY_OPERATOR",
+        "2003, This was attempt 10/10, STOPPED, RUNNING, RETRIES_EXHAUSTED",
+        "2003, This was attempt 10/10, STOPPED, STOPPED, RETRIES_EXHAUSTED",
+        "2003, This was attempt 3/10, STOPPED, RUNNING, STOPPED_BY_OPERATOR",
+        "2003, This was attempt 3/0, STOPPED, RUNNING, STOPPED_BY_OPERATOR",
+        "2003, retry-time: 60 retries: 10, STOPPED, RUNNING, RETRIES_PROBABLY_EXHAUSTED",
+        "2003, retry-time: 60 retries: 10, STOPPED, STOPPED, STOPPED_BY_OPERATOR",
         "2003, This was attempt 10/10, CONNECTING, RUNNING, NOT_APPLICABLE",
         "1045, This was attempt 10/10, STOPPED, RUNNING, NOT_APPLICABLE"
     })

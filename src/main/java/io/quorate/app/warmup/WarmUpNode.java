@@ -1,4 +1,4 @@
-package io.quorate.app.rehearsal;
+package io.quorate.app.warmup;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -15,7 +15,7 @@ import io.quorate.app.process.ProcessClock;
 import io.quorate.app.process.Version;
 import io.quorate.config.Configuration;
 import io.quorate.config.LiveConfiguration;
-import io.quorate.config.RehearsalConfiguration;
+import io.quorate.config.WarmUpConfiguration;
 import io.quorate.log.ReplicatedLog;
 import io.quorate.log.SingleNodeLog;
 import io.quorate.metrics.Samples;
@@ -69,9 +69,9 @@ final class WarmUpNode implements AutoCloseable {
             quorate.procedures.virtual-threads = off
             """;
 
-    private final String name = "rehearsal-" + UUID.randomUUID();
+    private final String name = "warm-up-" + UUID.randomUUID();
     private final InstantSource clock = ProcessClock.get();
-    private final Configuration configuration = RehearsalConfiguration.create();
+    private final Configuration configuration = WarmUpConfiguration.create();
     private final SimulatedNetwork network = new SimulatedNetwork();
     private final LogProvider provider = new WarmUpLogProvider(name, new SingleNodeLog(name, clock));
     private final ProbeSamples probeSamples = new ProbeSamples(Duration.ofMinutes(1));

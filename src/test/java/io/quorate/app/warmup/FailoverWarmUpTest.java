@@ -1,4 +1,4 @@
-package io.quorate.app.rehearsal;
+package io.quorate.app.warmup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,7 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.quorate.app.LocalNode;
 import io.quorate.app.process.LogSuppressionFilter;
-import io.quorate.config.RehearsalConfiguration;
+import io.quorate.config.WarmUpConfiguration;
 import io.quorate.config.mapping.ToMysql;
 import io.quorate.model.FailureSummary;
 import io.quorate.model.InstanceKey;
@@ -105,9 +105,9 @@ class FailoverWarmUpTest {
                 assertThat(recovery.result().orElseThrow().isSuccessful()).isTrue();
                 assertThat(recovery.result().orElseThrow().errors()).isEmpty();
             });
-            assertThat(logLines).isNotEmpty().noneMatch(line -> line.contains("rehearsal-"));
+            assertThat(logLines).isNotEmpty().noneMatch(line -> line.contains("warm-up-"));
             assertThat(folder).isEmptyDirectory();
-            assertThat(StateCodec.encode(node.readModel().state())).asString().doesNotContain("rehearsal-");
+            assertThat(StateCodec.encode(node.readModel().state())).asString().doesNotContain("warm-up-");
             assertThat(node.readModel().view().clusters()).isEmpty();
             assertThat(counters(node)).isNotEmpty().isEqualTo(countersBefore);
         }
@@ -180,7 +180,7 @@ class FailoverWarmUpTest {
     }
 
     private static JdbcServerGateways gateways(SimulatedNetwork network) {
-        MySqlSettings settings = ToMysql.settings(RehearsalConfiguration.create());
+        MySqlSettings settings = ToMysql.settings(WarmUpConfiguration.create());
         return new JdbcServerGateways(
                 settings,
                 key -> List.of(new Accounts.Account(settings.user(), settings.password())),
@@ -212,6 +212,6 @@ class FailoverWarmUpTest {
     private static void awaitNoWarmUpThreads() {
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                        .noneMatch(thread -> thread.getName().startsWith("rehearsal-")));
+                        .noneMatch(thread -> thread.getName().startsWith("warm-up-")));
     }
 }

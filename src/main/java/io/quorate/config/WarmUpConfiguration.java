@@ -6,17 +6,17 @@ import io.quorate.settings.TopologyKeys;
 import java.util.List;
 
 /**
- * The configuration of the simulated failover ("rehearsal") that warms up the JVM. It is built from the defaults
+ * The configuration of the simulated failover that warms up the JVM. It is built from the defaults
  * and never from the node's files, so it has no hooks, credentials, audit files or key-value stores.
  */
-public final class RehearsalConfiguration {
+public final class WarmUpConfiguration {
 
-    private RehearsalConfiguration() {}
+    private WarmUpConfiguration() {}
 
     public static Configuration create() {
         Configuration config = Configuration.defaults()
                 .with(BackendKeys.BACKEND_DB, "sqlite")
-                .with(TopologyKeys.MYSQL_TOPOLOGY_USER, "rehearsal")
+                .with(TopologyKeys.MYSQL_TOPOLOGY_USER, "warmup")
                 .with(RecoveryKeys.RECOVER_MASTER_CLUSTER_FILTERS, List.of("*"))
                 .with(RecoveryKeys.FAILURE_AGREEMENT, "quorum");
         return Normalization.normalize(config, new Findings(List.of()));

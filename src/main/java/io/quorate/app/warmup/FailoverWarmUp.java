@@ -1,4 +1,4 @@
-package io.quorate.app.rehearsal;
+package io.quorate.app.warmup;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;

@@ -1,4 +1,4 @@
-package io.quorate.app.rehearsal;
+package io.quorate.app.warmup;
 
 import io.quorate.app.node.Node;
 import io.quorate.app.process.ErrorText;
@@ -38,7 +38,7 @@ public final class WarmUpSchedule implements Runnable {
     public static void start(Node node) {
         if (!"false".equals(System.getProperty(ENABLED_PROPERTY))) {
             node.whenStarted(readModel -> {
-                Thread thread = new Thread(new WarmUpSchedule(readModel::state), "failover-rehearsal");
+                Thread thread = new Thread(new WarmUpSchedule(readModel::state), "failover-warm-up");
                 thread.setDaemon(true);
                 thread.start();
             });
