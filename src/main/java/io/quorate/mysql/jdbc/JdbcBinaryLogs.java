@@ -142,11 +142,10 @@ final class JdbcBinaryLogs implements BinaryLogs {
         calls.call(session -> {
             List<Row> readOnlyRows = session.queryAll(List.of(
                             "SET SESSION lock_wait_timeout = " + LOCK_WAIT_SECONDS,
-                            "SELECT @@GLOBAL.read_only AS closed"))
+                            "SELECT @@GLOBAL.read_only AS read_only"))
                     .get(1);
             if (readOnlyRows.stream()
-                    .anyMatch(row ->
-                            row.isYes("closed") || row.textOrEmpty("closed").startsWith("NO_LOCK"))) {
+                    .anyMatch(Row::isReadOnly)) {
                 throw new SQLException("the server is read-only", "HY000", READ_ONLY);
             }
             return session.query(statement);

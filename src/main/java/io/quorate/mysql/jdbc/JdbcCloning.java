@@ -107,8 +107,8 @@ final class JdbcCloning implements Cloning {
         if (isLoaded) {
             return true;
         }
-        boolean isSuperReadOnly = session.query("SELECT @@global.super_read_only AS closed").stream()
-                .anyMatch(row -> row.isYes("closed"));
+        boolean isSuperReadOnly = session.query("SELECT @@global.super_read_only AS is_on").stream()
+                .anyMatch(row -> row.isYes("is_on"));
         if (isSuperReadOnly) {
             session.query("SET GLOBAL super_read_only = 0");
         }

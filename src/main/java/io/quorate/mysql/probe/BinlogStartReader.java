@@ -48,7 +48,7 @@ final class BinlogStartReader {
             throws SQLException {
         Row variables = firstRow(results, ProbeQuery.VARIABLES);
         String file = firstRow(results, ProbeQuery.BINLOG_POSITION).textOrEmpty("file");
-        boolean isReadOnlyReplica = variables.isYes("read_only")
+        boolean isReadOnlyReplica = variables.isReadOnly()
                 && !results.getOrDefault(ProbeQuery.CHANNELS, List.of()).isEmpty();
         if (cachedStart.isPresent() && (isReadOnlyReplica || wasReset(cachedStart.get(), file))) {
             // A former primary is often rebuilt. The cached value would then make later transactions look lost.

@@ -62,7 +62,7 @@ public final class InstanceReader {
                 probe.version(),
                 probe.uptime(),
                 isReadOnly(probe),
-                variables.isYes("super_read_only") || isNoLockNoAdmin(variables),
+                isSuperReadOnly(variables),
                 binaryLog(probe),
                 gtidState(variables).withBinlogStart(probe.binlogStart()),
                 channels,
@@ -162,8 +162,7 @@ public final class InstanceReader {
         return new ReplicationStatus(
                 channels(results.getOrDefault(ProbeQuery.CHANNELS, List.of())),
                 gtidState(variables).executed(),
-                variables.isYes("read_only"),
-                variables.isYes("super_read_only"));
+                variables.isReadOnly(), isSuperReadOnly(variables));
     }
 
     private List<ReplicationChannel> channels(List<Row> rows) {
@@ -175,15 +174,12 @@ public final class InstanceReader {
     }
 
     private static boolean isReadOnly(ProbeRows probe) {
-        Row variables = probe.variables();
-        return probe.version().isBinlogServer()
-                || variables.isYes("read_only")
-                || variables.textOrEmpty("read_only").startsWith("NO_LOCK");
+        return probe.version().isBinlogServer() || probe.variables().isReadOnly();
     }
 
-    /** MariaDB 12 has no {@code super_read_only}; this value of {@code read_only} is the equivalent. */
-    private static boolean isNoLockNoAdmin(Row variables) {
-        return variables.textOrEmpty("read_only").equals("NO_LOCK_NO_ADMIN");
+    /** MariaDB 12 has no {@code super_read_only}; its equivalent is {@code read_only = NO_LOCK_NO_ADMIN}. */
+    private static boolean isSuperReadOnly(Row variables) {
+ return variables.isYes("super_read_only") || variables.textOrEmpty("read_only").equals("NO_LOCK_NO_ADMIN");
     }
 
     private static BinaryLog binaryLog(ProbeRows probe) {

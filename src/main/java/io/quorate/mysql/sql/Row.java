@@ -69,6 +69,11 @@ public final class Row {
                 || parse(text).orElse(0) != 0;
     }
 
+    /** Whether the column {@code read_only} is on. MariaDB 12 adds {@code NO_LOCK} and {@code NO_LOCK_NO_ADMIN}. */
+    public boolean isReadOnly() {
+        return isYes("read_only") || textOrEmpty("read_only").startsWith("NO_LOCK");
+    }
+
     /** The first column, whatever its name; empty for NULL. */
     public Optional<String> first() {
         return values.length == 0 ? Optional.empty() : Optional.ofNullable(values[0]);

@@ -98,6 +98,17 @@ class InstanceReaderTest {
     }
 
     @Test
+    void theReplicationStatusRecognizesTheReadOnlyValuesOfMariaDb12() {
+        var noLock = reader.readStatus(Map.of(ProbeQuery.VARIABLES, List.of(Row.of("read_only", "NO_LOCK"))));
+        var noAdmin = reader.readStatus(Map.of(ProbeQuery.VARIABLES, List.of(Row.of("read_only", "NO_LOCK_NO_ADMIN"))));
+
+        assertThat(noLock.isReadOnly()).isTrue();
+        assertThat(noLock.isSuperReadOnly()).isFalse();
+        assertThat(noAdmin.isReadOnly()).isTrue();
+        assertThat(noAdmin.isSuperReadOnly()).isTrue();
+    }
+
+    @Test
     void readsSemiSyncUnderOldAndNewVariableNames() {
         Row oldNames = Row.of(
                 "rpl_semi_sync_master_enabled",
