@@ -144,8 +144,7 @@ final class JdbcBinaryLogs implements BinaryLogs {
                             "SET SESSION lock_wait_timeout = " + LOCK_WAIT_SECONDS,
                             "SELECT @@GLOBAL.read_only AS read_only"))
                     .get(1);
-            if (readOnlyRows.stream()
-                    .anyMatch(Row::isReadOnly)) {
+            if (readOnlyRows.stream().anyMatch(Row::isReadOnly)) {
                 throw new SQLException("the server is read-only", "HY000", READ_ONLY);
             }
             return session.query(statement);

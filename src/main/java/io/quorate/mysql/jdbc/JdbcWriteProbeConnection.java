@@ -143,7 +143,10 @@ final class JdbcWriteProbeConnection implements WriteProbeConnection {
          * replicates like any other.
          */
         private boolean createTable(ServerConnection connection) throws SQLException {
-            if (connection.query("SELECT @@global.read_only AS read_only").get(0).isReadOnly()) {
+            if (connection
+                    .query("SELECT @@global.read_only AS read_only")
+                    .get(0)
+                    .isReadOnly()) {
                 return false;
             }
             try {

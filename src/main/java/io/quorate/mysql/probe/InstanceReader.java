@@ -162,7 +162,8 @@ public final class InstanceReader {
         return new ReplicationStatus(
                 channels(results.getOrDefault(ProbeQuery.CHANNELS, List.of())),
                 gtidState(variables).executed(),
-                variables.isReadOnly(), isSuperReadOnly(variables));
+                variables.isReadOnly(),
+                isSuperReadOnly(variables));
     }
 
     private List<ReplicationChannel> channels(List<Row> rows) {
@@ -179,7 +180,8 @@ public final class InstanceReader {
 
     /** MariaDB 12 has no {@code super_read_only}; its equivalent is {@code read_only = NO_LOCK_NO_ADMIN}. */
     private static boolean isSuperReadOnly(Row variables) {
- return variables.isYes("super_read_only") || variables.textOrEmpty("read_only").equals("NO_LOCK_NO_ADMIN");
+        return variables.isYes("super_read_only")
+                || variables.textOrEmpty("read_only").equals("NO_LOCK_NO_ADMIN");
     }
 
     private static BinaryLog binaryLog(ProbeRows probe) {

@@ -58,8 +58,7 @@ class JdbcCloningTest {
 
     @Test
     void installsThePluginOnlyIfMissingAndRestoresSuperReadOnlyOnFailure() throws ServerException {
-        session.answers("SELECT @@global.super_read_only", Row.of("is_on", "1"))
-                .fails("INSTALL PLUGIN", 1126);
+        session.answers("SELECT @@global.super_read_only", Row.of("is_on", "1")).fails("INSTALL PLUGIN", 1126);
         assertThatThrownBy(cloning::prepareRecipient).isInstanceOf(ServerException.class);
         assertThat(sentStatements()).last().isEqualTo("SET GLOBAL super_read_only = 1");
 

@@ -66,7 +66,9 @@ final class Mutants {
                     Invariant.COMPLETE_SUCCESSOR,
                     18,
                     new Patch(
-                            "recovery/plan/failover/CatchUp", "obtainableAmount(donor, reachedProgress) > 0", "obtainableAmount(donor, reachedProgress) < 0")),
+                            "recovery/plan/failover/CatchUp",
+                            "obtainableAmount(donor, reachedProgress) > 0",
+                            "obtainableAmount(donor, reachedProgress) < 0")),
             new Mutant(
                     "Readiness ignores that semi-sync can fall back",
                     Invariant.READINESS,
