@@ -27,7 +27,8 @@ public enum DiagnosisCode {
             ServerRole.ANY,
             DETECT,
             null,
-            "running, but refuses all connections, including Quorate's: too many connections"),
+            "running, but has reached its connection limit and refuses all connections, including"
+            + " Quorate's"),
 
     DEAD_PRIMARY_WITHOUT_REPLICAS(
             "DeadMasterWithoutReplicas", CRITICAL, ServerRole.PRIMARY, SHOW, null, "unreachable, and has no replicas"),
@@ -37,7 +38,7 @@ public enum DiagnosisCode {
             ServerRole.PRIMARY,
             RECOVER_IF_CONFIRMED,
             RecoveryKind.PRIMARY,
-            "unreachable; every replica is reachable, none replicates"),
+            "unreachable; all its replicas are reachable, but none of them is replicating"),
     DEAD_PRIMARY_AND_REPLICAS(
             "DeadMasterAndReplicas",
             CRITICAL,
@@ -65,7 +66,7 @@ public enum DiagnosisCode {
             ServerRole.PRIMARY,
             DETECT,
             null,
-            "unreachable from Quorate, but not from some of its replicas"),
+            "unreachable from Quorate, but some of its replicas still reach it"),
 
     PRIMARY_IDENTITY_CHANGED(
             "MasterIdentityChanged",
@@ -73,7 +74,8 @@ public enum DiagnosisCode {
             ServerRole.PRIMARY,
             DETECT,
             null,
-            "reachable, but reinitialized, restored or replaced: it lacks history that its replicas received from it"),
+            "reachable, but reinitialized, restored or replaced: it lacks transactions that its"
+            + " replicas received from it"),
     MULTIPLE_WRITABLE_PRIMARIES(
             "MultipleWriteableMasters",
             CRITICAL,
@@ -95,30 +97,32 @@ public enum DiagnosisCode {
             ServerRole.PRIMARY,
             SHOW,
             null,
-            "too few semi-synchronous replicas; its binary log has not been stalled long enough to"
-                    + " count as locked"),
+            "has too few semi-synchronous replicas, but commits have not been blocked long enough for"
+            + " `LockedSemiSyncMaster`"),
     PRIMARY_WITH_TOO_MANY_SEMI_SYNC_REPLICAS(
             "MasterWithTooManySemiSyncReplicas",
             NOTICE,
             ServerRole.PRIMARY,
             RECOVER,
             RecoveryKind.SEMI_SYNC,
-            "more semi-synchronous replicas than it waits for (only if `EnforceExactSemiSyncReplicas`)"),
+            "has more semi-synchronous replicas than it waits for; reported only if"
+            + " `EnforceExactSemiSyncReplicas` is enabled"),
     NO_WRITABLE_PRIMARY(
             "NoWriteableMasterStructureWarning",
             CRITICAL,
             ServerRole.PRIMARY,
             RECOVER,
             RecoveryKind.WRITABILITY,
-            "read-only (as a diagnosis only if `RecoverNonWriteableMaster`)"),
+            "read-only; reported as a code only if `RecoverNonWriteableMaster` is enabled"),
     PRIMARY_CANNOT_WRITE(
             "MasterCannotWrite",
             CRITICAL,
             ServerRole.PRIMARY,
             DETECT,
             null,
-            "reachable and writable, but commits nothing: its disk is full or stalled, or a session holds"
-                    + " a lock (only with `WriteProbeSeconds`; replaced only if `ReplacePrimaryThatCannotWrite`)"),
+            "reachable and writable, but cannot commit: its disk is full or stalled, or a session holds"
+            + " a lock. Detected only if `WriteProbeSeconds` is set. The primary is replaced only if"
+            + " `ReplacePrimaryThatCannotWrite` is enabled"),
 
     PRIMARY_ROLE_NOT_RESTORED(
             "MasterRoleNotRestored",
@@ -126,8 +130,8 @@ public enum DiagnosisCode {
             ServerRole.PRIMARY,
             RECOVER,
             RecoveryKind.WRITABILITY,
-            "writable after a restart, but without the semi-sync settings or the event scheduler that it had"
-                    + " (restored only if `RecoverNonWriteableMaster`)"),
+            "writable after a restart, but has lost its semi-sync settings or its running event"
+            + " scheduler. Quorate restores them only if `RecoverNonWriteableMaster` is enabled"),
     PRIMARY_SINGLE_REPLICA_NOT_REPLICATING(
             "MasterSingleReplicaNotReplicating",
             WARNING,
@@ -143,7 +147,7 @@ public enum DiagnosisCode {
             ServerRole.PRIMARY,
             DETECT,
             null,
-            "reachable, but no replica replicates"),
+            "reachable, but none of its replicas is replicating"),
     ALL_PRIMARY_REPLICAS_NOT_REPLICATING_OR_DEAD(
             "AllMasterReplicasNotReplicatingOrDead",
             CRITICAL,
@@ -158,7 +162,7 @@ public enum DiagnosisCode {
             ServerRole.CO_PRIMARY,
             RECOVER_IF_CONFIRMED,
             RecoveryKind.CO_PRIMARY,
-            "unreachable; every replica is reachable, none replicates"),
+            "unreachable; all its replicas are reachable, but none of them is replicating"),
     DEAD_CO_PRIMARY_AND_SOME_REPLICAS(
             "DeadCoMasterAndSomeReplicas",
             CRITICAL,
@@ -172,7 +176,7 @@ public enum DiagnosisCode {
             ServerRole.CO_PRIMARY,
             SHOW,
             null,
-            "unreachable from Quorate, but not from some of its replicas"),
+            "unreachable from Quorate, but some of its replicas still reach it"),
     ALL_CO_PRIMARY_REPLICAS_NOT_REPLICATING(
             "AllCoMasterReplicasNotReplicating",
             WARNING,
@@ -194,14 +198,15 @@ public enum DiagnosisCode {
             ServerRole.INTERMEDIATE_SOURCE,
             SHOW,
             null,
-            "unreachable; its only replica does not replicate for another reason"),
+            "unreachable; its only replica is not replicating, for a reason other than a connection"
+            + " error"),
     DEAD_INTERMEDIATE_SOURCE(
             "DeadIntermediateMaster",
             CRITICAL,
             ServerRole.INTERMEDIATE_SOURCE,
             RECOVER_IF_CONFIRMED,
             RecoveryKind.INTERMEDIATE_SOURCE,
-            "unreachable; every replica is reachable, none replicates"),
+            "unreachable; all its replicas are reachable, but none of them is replicating"),
     DEAD_INTERMEDIATE_SOURCE_AND_SOME_REPLICAS(
             "DeadIntermediateMasterAndSomeReplicas",
             CRITICAL,
@@ -229,7 +234,7 @@ public enum DiagnosisCode {
             ServerRole.INTERMEDIATE_SOURCE,
             SHOW,
             null,
-            "unreachable from Quorate, but not from some of its replicas"),
+            "unreachable from Quorate, but some of its replicas still reach it"),
     ALL_INTERMEDIATE_SOURCE_REPLICAS_FAILING_TO_CONNECT_OR_DEAD(
             "AllIntermediateMasterReplicasFailingToConnectOrDead",
             CRITICAL,
@@ -258,15 +263,16 @@ public enum DiagnosisCode {
             ServerRole.REPLICA,
             SHOW,
             null,
-            "a replica of the primary that cannot connect to it"),
+            "a direct replica of the primary that cannot connect to the primary"),
     INCOMPLETE_REPLICA(
             "IncompleteReplica",
             CRITICAL,
             ServerRole.REPLICA,
             SHOW,
             null,
-            "a replica that lacks transactions and will not get them by replicating: they were skipped, purged, or"
-                    + " share their GTIDs with transactions that the primary lost"),
+            "a replica that lacks transactions and will not get them by replicating. The transactions"
+            + " were skipped or purged, or their GTIDs were also used by transactions that the primary"
+            + " lost"),
     REPLICA_AWAITS_SEMI_SYNC(
             "ReplicaWaitsForSemiSync",
             WARNING,
@@ -288,7 +294,7 @@ public enum DiagnosisCode {
             ServerRole.ANY,
             DETECT,
             null,
-            "reachable, but has recently refused clients: too many connections"),
+            "reachable, but has recently refused clients because it reached its connection limit"),
     WRITABLE_REPLICA(
             "WriteableReplica",
             WARNING,
@@ -302,10 +308,10 @@ public enum DiagnosisCode {
             ServerRole.GROUP_MEMBER,
             RECOVER_IF_CONFIRMED,
             RecoveryKind.GROUP_MEMBER,
-            "unreachable member of a replication group; no asynchronous replica of it replicates"),
+            "an unreachable Group Replication member; none of its asynchronous replicas is replicating"),
 
     /** Defined for orchestrator's clients, but never produced. */
-    PRIMARY_WITHOUT_REPLICAS("MasterWithoutReplicas", NONE, ServerRole.PRIMARY, SHOW, null, "never produced");
+    PRIMARY_WITHOUT_REPLICAS("MasterWithoutReplicas", NONE, ServerRole.PRIMARY, SHOW, null, "Quorate never reports this code");
 
     private final String apiName;
     private final Severity severity;

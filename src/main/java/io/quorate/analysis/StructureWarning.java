@@ -22,13 +22,14 @@ public enum StructureWarning {
             "MixedAndRowLoggingReplicasStructureWarning", "a primary's replicas log in MIXED and in ROW format"),
     MULTIPLE_MAJOR_VERSIONS_LOGGING_REPLICAS(
             "MultipleMajorVersionsLoggingReplicasStructureWarning",
-            "a primary's replicas with binary logging run different release series"),
+            "among a primary's replicas that write binary logs, the release series (such as 8.0 and"
+            + " 8.4) differ"),
     DIFFERENT_GTID_MODES("DifferentGTIDModesStructureWarning", "`gtid_mode` differs between a server and its replicas"),
-    ERRANT_GTID("ErrantGTIDStructureWarning", "a replica (not downtimed) of this server has errant transactions"),
+    ERRANT_GTID("ErrantGTIDStructureWarning", "a replica of this server has errant transactions and is not in downtime"),
     NO_WRITABLE_PRIMARY("NoWriteableMasterStructureWarning", "the primary is read-only"),
     NOT_ENOUGH_VALID_SEMI_SYNC_REPLICAS(
             "NotEnoughValidSemiSyncReplicasStructureWarning",
-            "semi-sync on a primary fell back to asynchronous because it has too few replicas");
+            "a primary fell back to asynchronous replication because it has too few semi-sync replicas");
 
     private final String apiName;
     private final String meaning;

@@ -46,7 +46,8 @@ public enum Placeholder {
     COMMAND(
             "command",
             "COMMAND",
-            "empty, or `force-master-failover`, `force-master-takeover`, `graceful-master-takeover`",
+            "`force-master-failover`, `force-master-takeover` or `graceful-master-takeover` if that"
+            + " command started the recovery, otherwise empty",
             HookContext::command),
     FAILED_HOST(
             "failedHost",
@@ -82,17 +83,18 @@ public enum Placeholder {
     IS_DOWNTIMED(
             "isDowntimed",
             "IS_DOWNTIMED",
-            "`true` or `false`: the failed server is in downtime",
+            "`true` if the failed server is in downtime, otherwise `false`",
             context -> context.failure().isDowntimed()),
     AUTO_MASTER_RECOVERY(
             "autoMasterRecovery",
             "AUTO_MASTER_RECOVERY",
-            "`true` or `false`: automatic primary recovery is enabled for this cluster",
+            "`true` if automatic primary recovery is enabled for this cluster, otherwise `false`",
             context -> context.cluster().recoversPrimary()),
     AUTO_INTERMEDIATE_MASTER_RECOVERY(
             "autoIntermediateMasterRecovery",
             "AUTO_INTERMEDIATE_MASTER_RECOVERY",
-            "`true` or `false`: automatic recovery of intermediate sources is enabled for this cluster",
+            "`true` if automatic recovery of intermediate sources is enabled for this cluster,"
+            + " otherwise `false`",
             context -> context.cluster().recoversIntermediateSource()),
     HOST(
             List.of("orchestratorHost"),
@@ -110,7 +112,7 @@ public enum Placeholder {
     IS_SUCCESSFUL(
             "isSuccessful",
             "IS_SUCCESSFUL",
-            "`true` or `false`: a successor is known",
+            "`true` if a successor is known, otherwise `false`",
             context -> context.successor().isPresent()),
     LOST_REPLICAS(
             List.of("lostReplicas", "lostSlaves"),

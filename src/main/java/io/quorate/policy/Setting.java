@@ -38,12 +38,14 @@ public record Setting(
             hostPatternSetting("neverPromote", RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS);
     static final Setting HOOK_SET = namedSetSetting(
             "hookSet",
-            "The hooks for this cluster; empty for the top-level hooks.",
+            "The set of hooks for this cluster. If empty, the hooks at the top level of the"
+            + " configuration apply.",
             HookKeys.HOOK_SETS,
             ClusterPolicy::hookSet);
     static final Setting CREDENTIAL_SET = namedSetSetting(
             "credentialSet",
-            "The account for this cluster's servers. If a server rejects it, MySQLTopologyUser is used.",
+            "The account for this cluster's servers. If a server rejects this account,"
+            + " MySQLTopologyUser is used.",
             TopologyKeys.CREDENTIAL_SETS,
             ClusterPolicy::credentialSet);
 
@@ -58,15 +60,18 @@ public record Setting(
                     RecoveryKeys.RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS),
             twoFlagSetting(
                     "semiSync",
-                    "Which replicas acknowledge commits. all: every eligible replica, with no recovery; enough: enable"
-                            + " more when the primary is blocked; exact: exactly as many as the primary waits for.",
+                    "Which replicas acknowledge commits. With \"all\", every eligible replica does, and no"
+                    + " recovery adjusts semi-sync. With \"enough\", Quorate enables semi-sync on more replicas"
+                    + " when the primary is blocked. With \"exact\", Quorate enables it on exactly as many"
+                    + " replicas as the primary waits for.",
                     List.of("all", "enough", "exact"),
                     RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
                     RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS),
             twoFlagSetting(
                     "relayLogs",
-                    "What to do if the best candidate has unapplied relay logs: wait up to ten minutes, refuse, or"
-                            + " wait up to a day.",
+                    "What to do if the best candidate has unapplied relay logs. With \"wait\", the failover"
+                    + " waits up to ten minutes. With \"refuse\", it is aborted. With \"wait-long\", it waits up"
+                    + " to a day.",
                     List.of("wait", "refuse", "wait-long"),
                     RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE,
                     RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE),
@@ -107,7 +112,7 @@ public record Setting(
             case WORD ->
                 of(
                         key,
-                        "one of " + String.join(", ", key.allowedWords()),
+                        describeChoices(key.allowedWords()),
                         text -> Optional.of(text).filter(key.allowedWords()::contains));
             case INTEGER ->
                 of(
@@ -139,6 +144,10 @@ public record Setting(
                 + (key.min() > 0 || key.max() < Integer.MAX_VALUE ? " " + key.describeRange() : "");
     }
 
+    private static String describeChoices(List<String> choices) {
+    return choices.stream().collect(Collectors.joining("\", \"", "one of \"", "\""));
+    }
+    
     private static Optional<Boolean> parseFlag(String text) {
         return Optional.of(text).filter(List.of("true", "false")::contains).map(Boolean::valueOf);
     }
@@ -164,7 +173,7 @@ public record Setting(
                 label,
                 description,
                 List.of(first, second),
-                "one of " + String.join(", ", choices),
+                describeChoices(choices),
                 text -> Optional.of(choices.indexOf(text))
                         .filter(index -> index >= 0)
                         .map(index -> Map.of(first, index == 1, second, index == 2)),
@@ -178,7 +187,7 @@ public record Setting(
                 label,
                 key.description(),
                 List.of(key),
-                "a regular expression that is searched for in host:port",
+                "a regular expression that matches any part of host:port",
                 text -> {
                     try {
                         return Optional.of(

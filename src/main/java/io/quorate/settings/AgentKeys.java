@@ -34,7 +34,7 @@ public final class AgentKeys {
             .doc("CA certificates that verify agents (PEM).");
     public static final Key<List<String>> AGENT_SSL_VALID_OUS = AREA.textList("AgentSSLValidOUs")
             .unsupported(Status.Unsupported.AGENTS)
-            .doc("Organizational units of agents' certificates.");
+            .doc("Organizational units that an agent's certificate may carry.");
     public static final Key<Integer> AGENT_POLL_MINUTES = AREA.nonNegativeInteger("AgentPollMinutes", 60)
             .unsupported(Status.Unsupported.AGENTS)
             .doc("Poll interval for agents.");
@@ -46,11 +46,12 @@ public final class AgentKeys {
             .doc("A seed (a data copy between agents) that makes no progress fails after this time.");
     public static final Key<Integer> SEED_ACCEPTABLE_BYTES_DIFF = AREA.integer("SeedAcceptableBytesDiff", 8192)
             .noEffect("orchestrator ignores it too.")
-            .doc("Size difference accepted after a seed.");
+            .doc("Accepted size difference, in bytes, between the original data and its copy (the seed).");
     public static final Key<Integer> SEED_WAIT_SECONDS_BEFORE_SEND = AREA.integer("SeedWaitSecondsBeforeSend", 2)
             .withUnit(ChronoUnit.SECONDS)
             .unsupported(Status.Unsupported.AGENTS)
-            .doc("Delay between starting a seed's receiver and its sender.");
+            .doc("Delay between starting the agent that receives a seed and starting the agent that sends"
+            + " it.");
 
     private AgentKeys() {}
 }

@@ -8,7 +8,7 @@ final class AliasKeys {
     static {
         AREA.text("SlaveLagQuery").aliasOf("ReplicationLagQuery");
         AREA.integer("RecoveryPeriodBlockMinutes", 60)
-                .aliasOf("RecoveryPeriodBlockSeconds", "Applies when that key is absent or 0.");
+                .aliasOf("RecoveryPeriodBlockSeconds", "Applies only if `RecoveryPeriodBlockSeconds` is absent or 0.");
         AREA.flag("DetachLostSlavesAfterMasterFailover", true).aliasOf("DetachLostReplicasAfterMasterFailover");
         AREA.flag("MasterFailoverDetachSlaveMasterHost", false).aliasOf("MasterFailoverDetachReplicaMasterHost");
         AREA.nonNegativeInteger("PostponeSlaveRecoveryOnLagMinutes", 0).aliasOf("PostponeReplicaRecoveryOnLagMinutes");

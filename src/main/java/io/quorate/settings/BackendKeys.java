@@ -13,18 +13,23 @@ public final class BackendKeys {
     public static final Key<String> SQLITE3_DATA_FILE = AREA.text("SQLite3DataFile")
             .requiresRestart()
             .doc(
-                    "SQLite file whose table `quorate_backup` holds a backup of the state; orchestrator's tables are untouched."
-                            + " A single node's journal is in the same directory: `NAME-log.db` for `NAME.db`. `:memory:` stores nothing, unless"
-                            + " an earlier release left `quorate-log.db` in the working directory.");
+                    "Path of the SQLite database. Quorate keeps a backup of its state in the table"
+                    + " `quorate_backup` and does not change orchestrator's tables. A single node also writes a"
+                    + " journal (its log of state changes) to the same directory: if the database is `NAME.db`,"
+                    + " the journal is `NAME-log.db`. With the value `:memory:`, nothing is stored on disk. The"
+                    + " exception is a `quorate-log.db` that an earlier release left in the working directory:"
+                    + " that journal stays in use.");
     public static final Key<Boolean> SKIP_ORCHESTRATOR_DATABASE_UPDATE = AREA.flag(
                     "SkipOrchestratorDatabaseUpdate", false)
             .requiresRestart()
-            .doc("Refuse to start instead of creating the MySQL schema or journal. The lease tables are"
-                    + " still added to an existing journal.");
+            .doc("Do not create the MySQL schema or the journal tables; if they are missing, the node"
+            + " refuses to start. If the journal exists, the node still adds the tables for the leader's"
+            + " lease.");
     public static final Key<Boolean> PANIC_IF_DIFFERENT_DATABASE_DEPLOY = AREA.flag(
                     "PanicIfDifferentDatabaseDeploy", false)
             .requiresRestart()
-            .doc("Like `SkipOrchestratorDatabaseUpdate`. Tables of a newer version are always refused.");
+            .doc("Has the same effect as `SkipOrchestratorDatabaseUpdate`. Regardless of this key, a node"
+            + " refuses to use tables that a newer version of Quorate created.");
     public static final Key<String> MYSQL_ORCHESTRATOR_HOST = AREA.text("MySQLOrchestratorHost")
             .requiresRestart()
             .doc("Host of the MySQL backend; empty = this machine.");
@@ -44,8 +49,9 @@ public final class BackendKeys {
     public static final Key<Integer> MYSQL_ORCHESTRATOR_MAX_POOL_CONNECTIONS = AREA.nonNegativeInteger(
                     "MySQLOrchestratorMaxPoolConnections", 128)
             .requiresRestart()
-            .doc("Maximum number of backend connections; 0 = no limit. `LogMode` `shared` uses one; the"
-                    + " other modes need at least three and use up to four.");
+            .doc("Maximum number of backend connections; 0 = no limit. If `LogMode` is `shared`, a node uses"
+            + " one connection. In the other modes, a node needs at least three connections and uses up"
+            + " to four.");
     public static final Key<Integer> MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "MySQLOrchestratorReadTimeoutSeconds", 30)
             .requiresRestart()
@@ -54,7 +60,7 @@ public final class BackendKeys {
                     "MySQLOrchestratorRejectReadOnly", false)
             .requiresRestart()
             .doc("Drop the connection to a backend with `read_only` set, even if the account may write"
-                    + " there. A failed write always drops it.");
+            + " there. After a failed write, the connection is dropped regardless of this key.");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS = AREA.flag(
                     "MySQLOrchestratorUseMutualTLS", false)
             .requiresRestart()
@@ -78,13 +84,13 @@ public final class BackendKeys {
             .atLeast(-1)
             .from(Origin.PERCONA)
             .requiresRestart()
-            .doc("Largest packet to the backend in bytes; values below 1 MiB are raised to 1 MiB; -1 or 0 = the"
-                    + " server's limit.");
+            .doc("Maximum size of a packet sent to the backend, in bytes. Values below 1 MiB are raised to 1"
+            + " MiB. With -1 or 0, the server's limit applies.");
     public static final Key<Boolean> BACKEND_ALLOW_UNSAFE_DURABILITY = AREA.flag("BackendAllowUnsafeDurability", false)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Accept a MySQL backend whose `innodb_flush_log_at_trx_commit` or `sync_binlog` is not 1."
-                    + " A crash of its host can then lose acknowledged changes.");
+            .doc("Accept a MySQL backend whose `innodb_flush_log_at_trx_commit` or `sync_binlog` is not 1. A"
+            + " crash of the backend's host can then lose acknowledged changes.");
     public static final Key<Integer> BACKEND_LEASE_MILLIS = AREA.nonNegativeInteger("BackendLeaseMillis", 2500)
             .between(1000, 60_000)
             .from(Origin.QUORATE)
@@ -93,8 +99,9 @@ public final class BackendKeys {
     public static final Key<Boolean> START_WITH_NEW_STORE = AREA.flag("StartWithNewStore", false)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Create a store although [another mode or backend](../backup.md#changing-the-mode-or-the-backend)"
-                    + " has left state behind. Needed only for the first start after the change.");
+            .doc("Start with a new store even though state from [another log mode or"
+            + " backend](../backup.md#changing-the-mode-or-the-backend) still exists. Needed only for the"
+            + " first start after you change the mode or the backend.");
     public static final Key<Integer> MYSQL_CONNECT_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "MySQLConnectTimeoutSeconds", 2)
             .atLeast(1)
@@ -105,15 +112,15 @@ public final class BackendKeys {
     public static final Key<Integer> INSTANCE_WRITE_BUFFER_SIZE = AREA.integer("InstanceWriteBufferSize", 100)
             .requiresRestart()
             .noEffect("Probe results are kept in memory.")
-            .doc("Batch size of instance writes.");
+            .doc("Number of probe results written to the backend in one batch.");
     public static final Key<Boolean> BUFFER_INSTANCE_WRITES = AREA.flag("BufferInstanceWrites", false)
             .noEffect("See `InstanceWriteBufferSize`.")
-            .doc("Batch instance writes.");
+            .doc("Write probe results to the backend in batches.");
     public static final Key<Integer> INSTANCE_FLUSH_INTERVAL_MILLISECONDS = AREA.integer(
                     "InstanceFlushIntervalMilliseconds", 100)
             .requiresRestart()
             .noEffect("See `InstanceWriteBufferSize`.")
-            .doc("Flush interval of instance writes.");
+            .doc("Interval at which batched probe results are written to the backend.");
 
     private BackendKeys() {}
 }

@@ -14,13 +14,13 @@ public final class DiscoveryKeys {
                     + " sources sooner.");
     public static final Key<Integer> REASONABLE_INSTANCE_CHECK_SECONDS = AREA.nonNegativeInteger(
                     "ReasonableInstanceCheckSeconds", 1)
-            .doc("The last probe result becomes stale when a probe has run for `InstancePollSeconds`"
-                    + " plus this time. The minimum is 1.");
+            .doc("Extra time that a probe may take. If a probe runs for longer than `InstancePollSeconds`"
+            + " plus this time, the previous probe's result counts as stale. The minimum is 1.");
     public static final Key<Integer> STUCK_REPLICA_SECONDS = AREA.nonNegativeInteger("StuckReplicaSeconds", 90)
             .from(Origin.QUORATE)
-            .doc("Report `StuckReplica` when a replica with pending work makes no progress for"
-                    + " this long; 0 = off. The default exceeds `replica_net_timeout`, after which a replica"
-                    + " reconnects automatically.");
+            .doc("Report `StuckReplica` when a replica with pending work makes no progress for this long; 0"
+            + " = off. The default is longer than MySQL's `replica_net_timeout`, so a replica first has a"
+            + " chance to reconnect automatically.");
     public static final Key<Integer> DISCOVERY_MAX_CONCURRENCY = AREA.nonNegativeInteger("DiscoveryMaxConcurrency", 300)
             .atLeast(1)
             .requiresRestart()
@@ -44,7 +44,8 @@ public final class DiscoveryKeys {
             .doc("Servers to discover at start-up, `host:port`. One per topology is enough.");
     public static final Key<Boolean> DISCOVER_BY_SHOW_SLAVE_HOSTS = AREA.flag("DiscoverByShowSlaveHosts", false)
             .noEffect(
-                    "Quorate always runs that statement, and finds replicas without `report_host` in the process list.")
+                    "Quorate always runs that statement. It also searches the process list, to find replicas"
+                    + " that do not set `report_host`.")
             .doc("Find replicas with `SHOW REPLICAS`.");
     public static final Key<List<String>> DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS =
             AREA.hostPatterns("DiscoveryIgnoreReplicaHostnameFilters").doc("Replicas that discovery skips.");
@@ -55,10 +56,10 @@ public final class DiscoveryKeys {
     public static final Key<List<String>> DISCOVERY_IGNORE_REPLICATION_USERNAME_FILTERS = AREA.patterns(
                     "DiscoveryIgnoreReplicationUsernameFilters")
             .from(Origin.PERCONA)
-            .doc("Replicas whose replication user matches are not monitored.");
+            .doc("A replica is not monitored if its replication user matches one of these patterns.");
     public static final Key<Boolean> ENABLE_DISCOVERY_FILTERS_LOGS = AREA.flag("EnableDiscoveryFiltersLogs", true)
             .from(Origin.PERCONA)
-            .doc("Log each server skipped for its replication account.");
+            .doc("Log each server that is skipped because of `DiscoveryIgnoreReplicationUsernameFilters`.");
     public static final Key<Integer> UNSEEN_INSTANCE_FORGET_HOURS = AREA.nonNegativeInteger(
                     "UnseenInstanceForgetHours", 240)
             .doc("A server not seen for this long is forgotten.");
@@ -66,19 +67,19 @@ public final class DiscoveryKeys {
                     "DeadInstancePollSecondsMultiplyFactor", 1)
             .atLeast(1)
             .from(Origin.PERCONA)
-            .doc("Backoff factor for probes of an unreachable server; 1 = none. Sources and fenced"
-                    + " servers are exempt.");
+            .doc("Factor by which the probe interval of an unreachable server grows after each failed probe;"
+            + " 1 = no backoff. Does not apply to sources and fenced servers.");
     public static final Key<Integer> DEAD_INSTANCE_POLL_SECONDS_MAX = AREA.nonNegativeInteger(
                     "DeadInstancePollSecondsMax", 300)
             .withUnit(ChronoUnit.SECONDS)
             .from(Origin.PERCONA)
-            .doc("Maximum backoff interval, at least `InstancePollSeconds`. The default is raised to"
-                    + " `InstancePollSeconds` if that is larger.");
+            .doc("Longest probe interval for an unreachable server. Must be at least `InstancePollSeconds`."
+            + " If this key is unset, it defaults to 300 or `InstancePollSeconds`, whichever is larger.");
     public static final Key<Integer> DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY = AREA.nonNegativeInteger(
                     "DeadInstanceDiscoveryMaxConcurrency", 0)
             .from(Origin.PERCONA)
-            .doc("Maximum concurrent scheduled probes of unreachable servers, except sources and fenced"
-                    + " servers; 0 selects a limit of 150.");
+            .doc("How many scheduled probes of unreachable servers may run at the same time; 0 selects a"
+            + " limit of 150. Probes of sources and fenced servers do not count.");
     public static final Key<Boolean> DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED = AREA.flag(
                     "DeadInstanceDiscoveryLogsEnabled", false)
             .from(Origin.PERCONA)
@@ -87,9 +88,11 @@ public final class DiscoveryKeys {
                     "HostnameResolveMethod", "default", "", "none", "default", "cname", "ip", "addr")
             .requiresRestart()
             .fallbackWord("default")
-            .doc("How host names are normalized: `none` and `default` keep the name, `ip` resolves it"
-                    + " to an address, `cname` takes the name of that address from reverse DNS or the hosts"
-                    + " file, if there is one, and `addr` also does so for a server given by IP address.");
+            .doc("How host names are normalized. `none` and `default` leave the name unchanged. `ip`"
+            + " replaces the name with its IP address. `cname` resolves the name to an IP address, and"
+            + " then looks up that address in reverse DNS or the hosts file; if the lookup finds no name,"
+            + " the original name is kept. `addr` works like `cname`, and also looks up the name of a"
+            + " server that was specified by IP address.");
     public static final Key<String> MYSQL_HOSTNAME_RESOLVE_METHOD = AREA.word(
                     "MySQLHostnameResolveMethod",
                     "@@hostname",
@@ -102,20 +105,21 @@ public final class DiscoveryKeys {
                     "@@report_host")
             .requiresRestart()
             .fallbackWord("none")
-            .doc("Variable that gives a server's name: `hostname` or `report_host`. `none` = the name"
-                    + " used to connect.");
+            .doc("MySQL variable from which Quorate reads a server's name: `hostname` or `report_host`. With"
+            + " `none`, Quorate keeps the name that it used to connect.");
     public static final Key<Boolean> SKIP_BINLOG_SERVER_UNRESOLVE_CHECK = AREA.flag(
                     "SkipBinlogServerUnresolveCheck", true)
-            .doc("Use the name registered for a binlog server (`register-hostname-unresolve`)"
-                    + " without checking that it leads to that server.");
+            .doc("If a name was registered for a binlog server with `register-hostname-unresolve`, use that"
+            + " name without checking that it resolves to the binlog server.");
     public static final Key<Integer> EXPIRY_HOSTNAME_RESOLVES_MINUTES =
             AREA.integer("ExpiryHostnameResolvesMinutes", 60).doc("How long a resolved name is cached; at least 1.");
     public static final Key<String> REJECT_HOSTNAME_RESOLVE_PATTERN = AREA.pattern("RejectHostnameResolvePattern")
-            .doc("Resolved names that match are discarded, and the previous name is kept.");
+            .doc("If a resolved name matches this pattern, Quorate discards it and keeps the previous name.");
     public static final Key<Integer> SNAPSHOT_TOPOLOGIES_INTERVAL_HOURS = AREA.nonNegativeInteger(
                     "SnapshotTopologiesIntervalHours", 0)
             .requiresRestart()
-            .doc("Interval of topology snapshots, which `topology/…?at=` displays; 0 = off.");
+            .doc("Interval at which topology snapshots are saved; 0 = off. The endpoint `topology/…?at=`"
+            + " displays a snapshot.");
 
     private DiscoveryKeys() {}
 }

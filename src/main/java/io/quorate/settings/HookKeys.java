@@ -13,8 +13,8 @@ public final class HookKeys {
     public static final Key<Integer> HOOK_TIMEOUT_SECONDS = AREA.nonNegativeInteger("HookTimeoutSeconds", 60)
             .atLeast(1)
             .from(Origin.QUORATE)
-            .doc("Default timeout of a command or webhook. Each [hook](recovery/hooks.md#objects)"
-                    + " can set its own.");
+            .doc("Default timeout of a command or webhook. Each [hook](recovery/hooks.md#objects) can set"
+            + " its own timeout.");
     public static final Key<List<?>> ON_FAILURE_DETECTION_PROCESSES = AREA.commands("OnFailureDetectionProcesses")
             .doc("Run when a failure is detected, before the decision to recover. A failed hook aborts"
                     + " the recovery.");
@@ -24,16 +24,18 @@ public final class HookKeys {
             .doc("Run before every recovery except a semi-sync adjustment. A failed hook aborts the recovery.");
     public static final Key<List<?>> FENCING_PROCESSES = AREA.commands("FencingProcesses")
             .from(Origin.QUORATE)
-            .doc("Run before the successor becomes writable, to fence the old primary by power,"
-                    + " network or proxy. A failed hook aborts the recovery.");
+            .doc("Run before the new primary becomes writable, to isolate the old primary: for example, to"
+            + " power it off, block its network or remove it from a proxy. A failed hook aborts the"
+            + " recovery.");
     public static final Key<List<?>> POST_MASTER_FAILOVER_PROCESSES =
             AREA.commands("PostMasterFailoverProcesses").doc("Run after a primary is replaced.");
     public static final Key<List<?>> POST_INTERMEDIATE_MASTER_FAILOVER_PROCESSES = AREA.commands(
                     "PostIntermediateMasterFailoverProcesses")
             .doc("Run after an intermediate source or Group Replication member is replaced.");
     public static final Key<List<?>> POST_FAILOVER_PROCESSES = AREA.commands("PostFailoverProcesses")
-            .doc("Run after every recovery that ends with a successor. `PostMasterFailoverProcesses` or"
-                    + " `PostIntermediateMasterFailoverProcesses` run first.");
+            .doc("Run after every recovery that ends with a successor (a server that replaces the failed"
+            + " server). `PostMasterFailoverProcesses` or `PostIntermediateMasterFailoverProcesses` run"
+            + " first.");
     public static final Key<List<?>> POST_UNSUCCESSFUL_FAILOVER_PROCESSES = AREA.commands(
                     "PostUnsuccessfulFailoverProcesses")
             .doc("Run after a recovery that ends without a successor.");
@@ -41,13 +43,12 @@ public final class HookKeys {
             AREA.commands("PostGracefulTakeoverProcesses").doc("Run at the end of a planned takeover.");
     public static final Key<Map<String, ?>> HOOK_SETS = AREA.hookSets("HookSets")
             .from(Origin.QUORATE)
-            .doc("Named sets of hook lists, selected by a cluster's"
-                    + " [policy](../recovery/policies.md). A list that a set omits defaults to the top-level"
-                    + " list.");
+            .doc("Named sets of hooks. A cluster's [policy](../recovery/policies.md) selects a set. If the"
+            + " set omits a key such as `PostFailoverProcesses`, the top-level key of that name applies.");
     public static final Key<List<?>> POST_TAKE_MASTER_PROCESSES = AREA.commands("PostTakeMasterProcesses")
-            .doc("Run after one server replaces another in a recovery, planned takeover or"
-                    + " `take-master`. Receives the promoted and the demoted server as arguments;"
-                    + " placeholders are not expanded.");
+            .doc("Run after one server replaces another in a recovery, planned takeover or `take-master`."
+            + " The hook receives the promoted and the demoted server as arguments; placeholders are not"
+            + " expanded.");
 
     private HookKeys() {}
 }

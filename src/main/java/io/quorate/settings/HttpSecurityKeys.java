@@ -13,26 +13,30 @@ public final class HttpSecurityKeys {
     public static final Key<Boolean> HTTP_MUTATIONS_BY_GET = AREA.flag("HTTPMutationsByGet", true)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Accept changes by GET, which orchestrator's clients use. Otherwise changes require" + " POST.");
+            .doc("Accept GET requests that make changes, as orchestrator's clients send them. Otherwise"
+            + " changes require POST.");
     public static final Key<List<String>> HTTP_ALLOWED_ORIGINS = AREA.textList("HTTPAllowedOrigins")
             .from(Origin.QUORATE)
-            .doc("Other sites whose pages may request changes, as `scheme://host[:port]`; `*` = any site.");
+            .doc("Other origins from which a browser may send requests that make changes, as"
+            + " `scheme://host[:port]`; `*` = any site.");
     public static final Key<String> AUTHENTICATION_METHOD = AREA.word(
                     "AuthenticationMethod", "", "", "none", "basic", "multi", "proxy", "token", "oauth")
             .requiresRestart()
-            .doc("HTTP [authentication](security.md#authentication): `basic` (one account), `multi` (also the user"
-                    + " `readonly`), `proxy` (a header set by a proxy) or `token`; empty = none.");
+            .doc("HTTP [authentication](security.md#authentication): `basic` (one account), `multi` (that"
+            + " account plus the read-only user `readonly`), `proxy` (a proxy passes the user name in a"
+            + " header) or `token`; empty = none.");
     public static final Key<String> HTTP_AUTH_USER = AREA.text("HTTPAuthUser")
             .requiresRestart()
-            .doc("Account for `basic` and `multi`. With `token`, the account that creates access" + " tokens.");
+            .doc("User name for `basic` and `multi` authentication. With `token` authentication, this is the"
+            + " user who creates access tokens.");
     public static final Key<Secret> HTTP_AUTH_PASSWORD =
             AREA.secret("HTTPAuthPassword").requiresRestart().doc("Password of `HTTPAuthUser`.");
     public static final Key<String> AUTH_USER_HEADER = AREA.text("AuthUserHeader", "X-Forwarded-User")
             .doc("Header in which the proxy passes the user name; case-insensitive.");
     public static final Key<List<String>> POWER_AUTH_USERS =
-            AREA.textList("PowerAuthUsers", "*").doc("Users with write access under `proxy`; `*` = all.");
+            AREA.textList("PowerAuthUsers", "*").doc("Users who have write access with `proxy` authentication; `*` = all.");
     public static final Key<List<String>> POWER_AUTH_GROUPS =
-            AREA.textList("PowerAuthGroups").doc("Local Unix groups with write access under `proxy`.");
+            AREA.textList("PowerAuthGroups").doc("Local Unix groups whose members have write access with `proxy` authentication.");
     public static final Key<Integer> ACCESS_TOKEN_USE_EXPIRY_SECONDS = AREA.nonNegativeInteger(
                     "AccessTokenUseExpirySeconds", 60)
             .requiresRestart()
@@ -43,7 +47,8 @@ public final class HttpSecurityKeys {
             .doc("How long a token is valid.");
     public static final Key<Boolean> USE_SSL = AREA.flag("UseSSL", false)
             .requiresRestart()
-            .doc("HTTPS on `ListenAddress`, TLS 1.2 or newer. Renewed files are used for new connections.");
+            .doc("Serve HTTPS (TLS 1.2 or newer) on `ListenAddress`. After the certificate files are"
+            + " renewed, new connections use the new certificate.");
     public static final Key<Boolean> USE_MUTUAL_TLS = AREA.flag("UseMutualTLS", false)
             .requiresRestart()
             .doc("Require client certificates and check their organizational unit.");

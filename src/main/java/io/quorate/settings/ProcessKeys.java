@@ -15,7 +15,8 @@ public final class ProcessKeys {
             .doc("Also send log lines of level INFO and above to the local syslog.");
     public static final Key<String> LISTEN_ADDRESS = AREA.text("ListenAddress", ":3000")
             .requiresRestart()
-            .doc("Listen address of the web UI and API, `[host]:port`; no host = all addresses.");
+            .doc("Listen address of the web UI and API, `[host]:port`. Without a host, the node listens on"
+            + " all addresses.");
     public static final Key<String> LISTEN_SOCKET = AREA.text("ListenSocket")
             .requiresRestart()
             .doc("Unix socket to listen on instead of TCP, without TLS. Members of a Raft cluster need" + " TCP.");
@@ -25,14 +26,16 @@ public final class ProcessKeys {
     public static final Key<String> API_DIALECT = AREA.word("APIDialect", "orchestrator", "orchestrator", "ham4db")
             .from(Origin.QUORATE)
             .doc(
-                    "The [response envelope](api-v1.md#ham4db) of `/api/`. Defaults to `ham4db` if a configuration file has"
-                            + " a ham4db key or a file name that begins with `ham4db`.");
+                    "Selects the [format of responses](api-v1.md#ham4db) under `/api/`. The default changes to"
+                    + " `ham4db` if a configuration file contains a ham4db key, or if the file's name begins with"
+                    + " `ham4db`.");
     public static final Key<List<String>> RELOAD_CONFIG_DIRECTORIES = AREA.textList("ReloadConfigDirectories")
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc(
-                    "Directories under which `reload-configuration?config=FILE` may read. Defaults to the directories of the"
-                            + " loaded files; an empty list allows none.");
+                    "Directories that may contain the file named in `reload-configuration?config=FILE`."
+                    + " Defaults to the directories of the loaded configuration files. With an empty list, no"
+                    + " file is allowed.");
     public static final Key<String> STATUS_ENDPOINT = AREA.text("StatusEndpoint", "/api/status")
             .requiresRestart()
             .doc("Additional path of the status check; `URLPrefix` is not added. `/api/status` stays" + " available.");
@@ -65,13 +68,14 @@ public final class ProcessKeys {
             .doc("Replace dots in `{hostname}` with `_`, so that it stays one path element.");
     public static final Key<Integer> GRAPHITE_POLL_SECONDS = AREA.integer("GraphitePollSeconds", 60)
             .requiresRestart()
-            .doc("Interval of the Graphite export; 0 or less = off. Always 60 s in orchestrator.");
+            .doc("Interval of the Graphite export; 0 or less = off. orchestrator always uses 60 seconds.");
     public static final Key<String> PREPEND_MESSAGES_WITH_ORC_IDENTITY = AREA.word(
                     "PrependMessagesWithOrcIdentity", "", "", "none", "FQDN", "hostname", "custom")
             .fallbackWord("none")
             .from(Origin.PERCONA)
             .requiresRestart()
-            .doc("Node name to put before each API message.");
+            .doc("Prefix each API message with the node's name. The value selects which form of the name is"
+            + " used.");
     public static final Key<String> CUSTOM_ORC_IDENTITY = AREA.text("CustomOrcIdentity")
             .from(Origin.PERCONA)
             .requiresRestart()
@@ -83,7 +87,7 @@ public final class ProcessKeys {
     public static final Key<Boolean> PROMETHEUS_PER_SERVER = AREA.flag("PrometheusPerServer", false)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Add up to four series per server to `/metrics`.");
+            .doc("Add up to four time series per monitored server to `/metrics`.");
     public static final Key<String> JMX_LISTEN_ADDRESS = AREA.text("JmxListenAddress")
             .from(Origin.QUORATE)
             .requiresRestart()

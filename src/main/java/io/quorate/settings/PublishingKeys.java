@@ -26,17 +26,17 @@ public final class PublishingKeys {
     public static final Key<Boolean> CONSUL_SKIP_VERIFY = AREA.flag("ConsulSkipVerify", false)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc("Do not verify Consul's certificate, as in orchestrator.");
+            .doc("Do not verify Consul's certificate. orchestrator never verifies it.");
     public static final Key<Boolean> CONSUL_CROSS_DATA_CENTER_DISTRIBUTION = AREA.flag(
                     "ConsulCrossDataCenterDistribution", false)
             .requiresRestart()
-            .doc("Write the primaries to all data centers that Consul knows.");
+            .doc("Publish the address of each primary in all data centers that Consul knows.");
     public static final Key<String> CONSUL_KV_STORE_PROVIDER = AREA.word(
                     "ConsulKVStoreProvider", "consul", "consul", "consul-txn", "consul_txn")
             .fallbackWord("consul")
             .requiresRestart()
-            .doc("All values behave alike: a cluster's keys are written in one transaction, which is"
-                    + " needed to reject a stale node's write.");
+            .doc("All values have the same effect: Quorate writes a cluster's keys in one transaction, so"
+            + " that Consul can reject a write from a node with outdated information.");
     public static final Key<Integer> CONSUL_MAX_KVS_PER_TRANSACTION = AREA.integer("ConsulMaxKVsPerTransaction", 5)
             .requiresRestart()
             .doc("Keys per transaction, 5 to 64. Has no effect: each cluster uses one transaction of"
@@ -86,7 +86,7 @@ public final class PublishingKeys {
     public static final Key<Integer> PROXYSQL_WRITER_HOSTGROUP = AREA.nonNegativeInteger("ProxySQLWriterHostgroup", 0)
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.PROXYSQL)
-            .doc("Host group of the primary; 0 = leave ProxySQL alone.");
+            .doc("Host group of the primary; 0 = do not update ProxySQL.");
     public static final Key<Integer> PROXYSQL_READER_HOSTGROUP = AREA.nonNegativeInteger("ProxySQLReaderHostgroup", 0)
             .from(Origin.PROXYSQL)
             .unsupported(Status.Unsupported.PROXYSQL)

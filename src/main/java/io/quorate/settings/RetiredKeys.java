@@ -52,7 +52,7 @@ final class RetiredKeys {
                 .doc("Database types to monitor.");
         AREA.flag("AutoDiscover", false)
                 .from(Origin.HAM4DB)
-                .noEffect("Quorate always discovers them; use the ignore filters to exclude servers.")
+                .noEffect("Quorate always discovers sources and replicas; use the ignore filters to exclude servers.")
                 .doc("Discover the sources and replicas of a server.");
         AREA.textList("MonitorType", "Graphite")
                 .from(Origin.HAM4DB)

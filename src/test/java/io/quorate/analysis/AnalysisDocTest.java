@@ -63,7 +63,13 @@ class AnalysisDocTest {
     }
 
     private static String recoveryKindSuffix(RecoveryKind kind) {
-        return " (" + kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + ")";
+        return switch (kind) {
+        case PRIMARY, TAKEOVER -> ": replaces the primary";
+        case CO_PRIMARY -> ": replaces the co-primary";
+        case INTERMEDIATE_SOURCE, GROUP_MEMBER -> ": repoints the server's replicas";
+        case SEMI_SYNC -> ": adjusts the semi-sync replicas";
+        case WRITABILITY -> ": restores the primary's settings";
+        };
     }
 
     private static String warningsTable() {
@@ -87,7 +93,7 @@ class AnalysisDocTest {
         if (replicaEvidence.contradictsFailure()) {
             return "contradicts the failure";
         }
-        return replicaEvidence.isUndecided() ? "undecided; the recovery waits" : "none";
+        return replicaEvidence.isUndecided() ? "undecided; the recovery waits" : "neither confirms nor contradicts";
     }
 
     @Test

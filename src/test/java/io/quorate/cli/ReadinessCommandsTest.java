@@ -93,7 +93,7 @@ class ReadinessCommandsTest {
                            'orders' (RecoverMasterClusterFilters)
                            do: quorate-client policy orders set recoverPrimary=true; or add
                                "orders" to RecoverMasterClusterFilters on every node, and reload
-                               them (SIGHUP)
+                               the nodes (SIGHUP)
                            warning: no promotion candidate is left after db2:3306 (db3:3306: it
                                     has no binary log)
                            warning: db3:3306 does not log replicated transactions: other
@@ -122,7 +122,7 @@ class ReadinessCommandsTest {
                                        remedy quorate-client policy orders set
                                               recoverPrimary=true; or add "orders" to
                                               RecoverMasterClusterFilters on every node, and
-                                              reload them (SIGHUP)
+                                              reload the nodes (SIGHUP)
                 """);
         assertThat(terminal.stdout())
                 .as("checks that pass also name their setting")

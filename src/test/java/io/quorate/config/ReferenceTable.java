@@ -56,7 +56,7 @@ public final class ReferenceTable {
     private static String description(Key<?> key) {
         String text = key.description();
         if (key.type() == KeyType.WORD) {
-            text += " One of "
+            text += " Allowed values: "
                     + key.allowedWords().stream()
                             .map(word -> "`\"" + word + "\"`")
                             .collect(Collectors.joining(", ")) + ".";

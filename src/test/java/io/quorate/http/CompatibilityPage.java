@@ -29,25 +29,31 @@ final class CompatibilityPage {
             This page lists every endpoint and command. Differences that apply to all of them are in [API v1](api-v1.md)
             and [Command-line client](cli.md).
 
-            - *same*: the same path, parameters, response and status, or the same options, output and exit code.
-              The text of [messages](api-v1.md#error-messages) differs, apart from the phrases that identify refusals.
-            - *better*, *less*: available, with the stated difference.
+            - *same*: an endpoint has the same path, parameters, response and status. A command has the same options,
+            output and exit code.
+              The text of [messages](api-v1.md#error-messages) differs, except for the phrases by which clients
+              recognize a refused request.
+            - *better*: available, with the stated improvement.
+            - *less*: available, with the stated limitation.
             - *not yet*, *not offered*: returns 404 or an explanatory error.
 
             `mvn test -Dtest=CompatibilityTest -Dcompatibility.write=true` generates the page. The test checks the
-            orchestrator and ham4db entries against the route table; a command is available if its endpoint exists.
+            orchestrator and ham4db entries against Quorate's HTTP routes. A command is available if its endpoint exists.
+            
+            In the tables, *replicated* means that the change is stored on all Quorate nodes. *The script* is the original
+            `orchestrator-client` shell script.
             """;
 
     private static final String ADDITIONAL_SECTIONS = """
 
             ### ham4db
 
-            The same endpoints are served under [`/ham4db/api/`](api-v1.md#ham4db). Paths with a cluster ID, openGauss and
-            agents are not supported.
+            The same endpoints are served under [`/ham4db/api/`](api-v1.md#ham4db). Quorate does not support openGauss,
+            agents, or paths that contain a cluster ID.
 
             ### Additional endpoints
 
-            These are not counted above. Brackets mark optional parts.
+            Only Quorate serves these endpoints under `/api/`, so the totals above omit them. Brackets mark optional parts.
 
             | Path | Purpose |
             |---|---|
@@ -140,9 +146,9 @@ final class CompatibilityPage {
     private static String summary(Map<String, Integer> countsByState) {
         List<String> parts = new ArrayList<>();
         for (String state : List.of("same", "better", "less", NOT_YET_IMPLEMENTED, "not offered")) {
-            parts.add(countsByState.getOrDefault(state, 0) + " " + state);
+            parts.add(countsByState.getOrDefault(state, 0) + " *" + state + "*");
         }
-        return String.join(", ", parts) + ".";
+        return "Totals by state: " + String.join(", ", parts) + ".";
     }
 
     private void addEndpoints(List<String> rows, Map<String, Integer> countsByState) {

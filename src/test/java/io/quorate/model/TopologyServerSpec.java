@@ -44,8 +44,8 @@ final class TopologyServerSpec {
 
     // Operator annotations.
     Optional<Duration> downtimeLeft = Optional.empty();
-    // "drawn" is a placeholder that marks a value as coming from the topology text. Tests expect this word.
-    String downtimeReason = "drawn";
+    // Tests and the manual quote this default reason.
+    String downtimeReason = "planned upgrade";
     Optional<Duration> clusterDowntimeLeft = Optional.empty();
     boolean inMaintenance;
     Optional<PromotionRule> registeredPromotionRule = Optional.empty();
@@ -165,9 +165,9 @@ final class TopologyServerSpec {
                 downtimeLeft.map(remainingTime -> new Downtime(
                         key, "tester", downtimeReason, now.minus(Duration.ofMinutes(1)), now.plus(remainingTime))),
                 clusterDowntimeLeft.map(remainingTime -> new ClusterDowntime(
-                        "tester", "drawn", now.minus(Duration.ofMinutes(1)), now.plus(remainingTime))),
+                        "tester", "planned upgrade", now.minus(Duration.ofMinutes(1)), now.plus(remainingTime))),
                 inMaintenance
-                        ? Optional.of(new Maintenance(ordinal, key, "tester", "drawn", now, Optional.empty()))
+                        ? Optional.of(new Maintenance(ordinal, key, "tester", "planned upgrade", now, Optional.empty()))
                         : Optional.empty(),
                 registeredPromotionRule,
                 tags,

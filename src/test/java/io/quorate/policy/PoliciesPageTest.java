@@ -20,7 +20,7 @@ class PoliciesPageTest {
 
     @Test
     void thePageListsEachSettingWithItsKeys() throws IOException {
-        StringBuilder table = new StringBuilder("| Setting | Value | Inherited from | What |\n|---|---|---|---|\n");
+        StringBuilder table = new StringBuilder("| Setting | Value | Inherited from | Meaning |\n|---|---|---|---|\n");
         for (Setting setting : Setting.ALL) {
             String keys = setting.keys().stream().map(key -> "`" + key + "`").collect(Collectors.joining(", "));
             table.append("| `" + setting.label() + "` | " + setting.expectation() + " | " + keys + " | "

@@ -41,7 +41,7 @@ final class CoreMutants {
                     ".test(member)) >= majority();",
                     ".test(member)) >= majority() - 1;"),
             new Mutant.Core(
-                    "votes and answers of an incarnation that was not admitted are counted",
+                    "votes and replies counted from an incarnation that is not a member",
                     "Step",
                     ".filter(member -> member.hasIdentity(node, nodeIncarnation))",
                     ""),
@@ -146,7 +146,7 @@ final class CoreMutants {
                     "if (step.state.commitIndex >= leaderState.firstIndex) {",
                     "if (step.state.commitIndex >= 0) {"),
             new Mutant.Core(
-                    "lease outlasts leader stickiness",
+                    "lease lasts longer than the period in which followers refuse to vote",
                     "Heartbeats",
                     "leaseStart.getAsLong() + raftTimeouts.lease()",
                     "leaseStart.getAsLong() + 3 * raftTimeouts.lease()"),

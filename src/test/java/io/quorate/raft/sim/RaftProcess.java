@@ -173,7 +173,7 @@ final class RaftProcess {
         try {
             transition = core.step(before, machine.clock().nanos(), tamperedInput);
         } catch (RuntimeException | AssertionError e) {
-            throw new SimulationFailure("core's own assertions", machine.id() + " at " + input + ": " + e, e);
+            throw new SimulationFailure("no assertion in the core fails", machine.id() + " at " + input + ": " + e, e);
         }
         state = transition.state();
         Output output = world.tampering().output(before, state, tamperedInput, transition.output());

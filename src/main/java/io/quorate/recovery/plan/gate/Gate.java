@@ -9,8 +9,9 @@ import java.util.Locale;
 public enum Gate {
     KIND(
             "Does this diagnosis have a recovery?",
-            "Some diagnoses are only reported, because no automatic recovery would be safe or useful: for"
-                    + " example, when replicas still reach the server, or when this node reaches no server at all."),
+            "Some diagnoses are only reported, because no automatic recovery would be safe or useful."
+            + " For example, the replicas may still reach the server, or this node may be unable to reach"
+            + " any server."),
     EVIDENCE(
             "Is the failure confirmed?",
             "A failed probe is not enough. Replicas must have lost their own connection to the server since"
@@ -20,24 +21,27 @@ public enum Gate {
             "A host that matches an ignore filter is never recovered automatically."),
     RUNNING_RECOVERY(
             "Is the cluster free of running recoveries?",
-            "Concurrent recoveries would conflict. The next one starts automatically when the first has"
-                    + " ended, if it is still needed."),
+            "Concurrent recoveries would conflict. When the running recovery ends, the next recovery"
+            + " starts automatically if it is still needed."),
     KIND_SWITCH(
             "Is this recovery type enabled, and would it change a setting?",
-            "Making a read-only primary writable and adjusting semi-sync replicas must be enabled"
-                    + " explicitly, and run only if a setting would change."),
+            "Two types of recovery must be enabled explicitly: making a read-only primary writable, and"
+            + " adjusting the semi-sync replicas. These recoveries run only if they would change a"
+            + " setting on a server."),
     GLOBAL_SWITCH(
             "Are automatic recoveries allowed at all?",
             "An operator can disable recoveries for all clusters. The setting applies to every node and"
                     + " survives restarts."),
     CLUSTER_FILTER(
             "Does a filter cover the cluster?",
-            "Automatic recovery needs a matching filter entry or a cluster policy that enables it. An empty"
-                    + " list matches nothing."),
+            "Automatic recovery must be enabled for the cluster, either by a matching entry in the list"
+            + " of cluster filters or by the cluster's policy. An empty list of filters matches no"
+            + " cluster."),
     DOWNTIME(
             "Are the server and its cluster out of downtime?",
-            "A downtime suppresses automatic recovery. A server that was lost in a recovery gets a long"
-                    + " downtime; end it if it remains after the server is back in use."),
+            "A downtime suppresses automatic recovery. If a recovery cannot reattach a server, it puts"
+            + " that server in a long downtime. When the server is back in use, end any downtime that"
+            + " remains."),
     MAINTENANCE("Is the server out of maintenance?", "A server in maintenance is neither diagnosed nor recovered."),
     REPLACED(
             "Is the server still the primary?",
@@ -49,17 +53,19 @@ public enum Gate {
     LEADER("Is there a Raft leader?", "Only the leader runs recoveries, and it needs a majority of the nodes."),
     AGREEMENT(
             "Do enough nodes see the failure?",
-            "With quorum agreement, a majority of all voting nodes must fail to reach the server. A node that is"
-                    + " down has no vote. Manual recoveries need no vote."),
+            "If FailureAgreement is \"quorum\", the nodes vote on the failure. A majority of all voting"
+            + " nodes must be unable to reach the server. A node that is down casts no vote. A recovery"
+            + " that an operator starts skips this check."),
     SUCCESSOR(
             "Is there an eligible successor?",
-            "Each replica is checked against the promotion rules, the data center and region constraints,"
-                    + " the lag limits, the ignored hosts and its replication filters. The message lists why each replica was"
-                    + " excluded."),
+            "A replica can be excluded by its promotion rule, a data center or region constraint, a lag"
+            + " limit, the list of ignored hosts, or its replication filters. The message lists why each"
+            + " replica was excluded."),
     PRIVILEGES(
             "Does the topology account have the required privileges?",
-            "Stopping and repointing replicas and making a server writable need privileges. Every probe of"
-                    + " a replica reads the grants; privileges granted through a role are assumed to be sufficient."),
+            "Quorate needs privileges to stop and repoint replicas and to make a server writable. Every"
+            + " probe of a replica reads the account's grants. If the account has privileges through a"
+            + " role, Quorate assumes that they are sufficient."),
     HOOKS("Can the hooks run?", "A pre-failover hook that fails or cannot be started vetoes the failover.");
 
     private final String question;

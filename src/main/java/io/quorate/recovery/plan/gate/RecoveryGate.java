@@ -160,7 +160,7 @@ public final class RecoveryGate {
                         Gate.RUNNING_RECOVERY,
                         describe(r) + " is running",
                         "",
-                        "wait for it to finish; to see its progress: quorate-client recovery-steps " + r.id()))
+                        "wait for that recovery to finish; to see its progress, run: quorate-client recovery-steps " + r.id()))
                 .orElseGet(() -> Check.pass(Gate.RUNNING_RECOVERY, "no other recovery is running", ""));
     }
 
@@ -212,7 +212,7 @@ public final class RecoveryGate {
                         "quorate-client policy " + clusterArgument() + " set " + kindRule.policySettingName()
                                 + "=true; or add \""
                                 + clusterArgument() + "\" to " + kindRule.settingName()
-                                + " on every node, and reload them (SIGHUP)"));
+                                + " on every node, and reload the nodes (SIGHUP)"));
     }
 
     private Check checkDowntime() {
@@ -323,7 +323,7 @@ public final class RecoveryGate {
                                         + " unless it is acknowledged",
                         r.hasShortBlockPeriod() ? "" : "RecoveryPeriodBlockSeconds",
                         "quorate-client ack-cluster-recoveries " + clusterArgument()
-                                + " --reason \"seen\"; otherwise the block ends in "
+                                + " --reason \"seen\"; or wait for the block period to end in "
                                 + Duration.between(now, r.activeUntil()).toSeconds() + " s"))
                 .orElseGet(() -> Check.pass(
                         Gate.EARLIER_RECOVERY, "no earlier recovery blocks this one", "RecoveryPeriodBlockSeconds"));

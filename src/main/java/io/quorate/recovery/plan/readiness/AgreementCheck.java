@@ -41,7 +41,8 @@ final class AgreementCheck {
                         Gate.AGREEMENT,
                         tally.describe(),
                         CONFIG_KEY,
-                        "repair the network or the missing nodes; or fence the server and run: quorate-client recover "
+                        "repair the network or the missing nodes. Alternatively, isolate the server from clients"
+                        + " yourself, then run: quorate-client recover "
                                 + ShellWord.of(tally.server()));
     }
 

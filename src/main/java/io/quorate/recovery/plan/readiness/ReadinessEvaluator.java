@@ -237,7 +237,7 @@ public final class ReadinessEvaluator {
                         code + " has no automatic recovery: " + diagnosis.code().meaning(),
                         "",
                         isDeadPrimary && !diagnosis.facts().replicaKeys().isEmpty()
-                                ? "to override: quorate-client force-master-failover " + ShellWord.of(diagnosis.key())
+                                ? "to fail over anyway, run: quorate-client force-master-failover " + ShellWord.of(diagnosis.key())
                                 : "");
     }
 
@@ -274,7 +274,7 @@ public final class ReadinessEvaluator {
                         configKeys,
                         isSimulated
                                 ? "start its replicas; a stopped replica cannot confirm a failure"
-                                : "to override: quorate-client "
+                                : "to start a recovery anyway, run: quorate-client "
                                         + (diagnosis.code().recovery().isPresent()
                                                 ? "recover "
                                                 : "force-master-failover ")
@@ -302,7 +302,7 @@ public final class ReadinessEvaluator {
                         Gate.IGNORED_HOST,
                         "an entry of " + key + " matches " + diagnosis.key().host(),
                         key,
-                        "remove the entry on every node, and reload them (SIGHUP)")
+                        "remove the entry on every node, and reload the nodes (SIGHUP)")
                 : Check.pass(Gate.IGNORED_HOST, "no ignore filter matches", key);
     }
 
@@ -360,7 +360,7 @@ public final class ReadinessEvaluator {
                         Gate.LEADER,
                         "no leader is known: a majority of the nodes must reach each other",
                         "RaftNodes",
-                        "see which nodes are missing: quorate-client raft-members"));
+                        "to see which nodes are missing, run: quorate-client raft-members"));
     }
 
     private Check checkPrivileges(SuccessorForecast successorForecast) {

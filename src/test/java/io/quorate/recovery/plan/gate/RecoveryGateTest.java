@@ -136,7 +136,7 @@ class RecoveryGateTest {
     @Test
     void downtimeAndMaintenanceStopAutomaticRecoveriesOnly() {
         assertThat(evaluate("db1 primary refused downtime\n+ db2", false).rejectionReason())
-                .hasValueSatisfying(reason -> assertThat(reason).startsWith("db1:3306 is downtimed: drawn, until "));
+                .hasValueSatisfying(reason -> assertThat(reason).startsWith("db1:3306 is downtimed: planned upgrade, until "));
         assertThat(evaluate("db1 primary refused downtime\n+ db2", true).isAllowed())
                 .isTrue();
         assertThat(evaluate("db1 primary refused downtime-over\n+ db2", false).isAllowed())
@@ -160,7 +160,7 @@ class RecoveryGateTest {
             assertThat(check.controllingSetting()).isNotEmpty();
             assertThat(check.remedy()).isNotEmpty();
         });
-        assertThat(checks.get(checks.size() - 1).remedy()).endsWith("otherwise the block ends in 3540 s");
+        assertThat(checks.get(checks.size() - 1).remedy()).endsWith("or wait for the block period to end in 3540 s");
     }
 
     /** A recovery that changed nothing blocks for a fixed 30 s, which no setting controls. */

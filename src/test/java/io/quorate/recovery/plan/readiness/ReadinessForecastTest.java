@@ -120,7 +120,7 @@ class ReadinessForecastTest {
             db1 primary writable; + db2 io-stopped sql-stopped; + db3 io-stopped sql-stopped | EVIDENCE   | No replica confirms the failure: 2 stopped manually
             db1 primary writable; + db2 rule=must_not; + db3 no-binlog                       | SUCCESSOR  | no replica of db1:3306 may be promoted (db2:3306: its promotion rule is must_not; db3:3306: it has no binary log)
             db1 primary writable                                                             | KIND       | DeadMasterWithoutReplicas has no automatic recovery: unreachable, and has no replicas
-            db1 primary writable downtime; + db2                                             | DOWNTIME   | db1:3306 is downtimed: drawn, until 2026-01-01T12:10:00Z
+            db1 primary writable downtime; + db2                                             | DOWNTIME   | db1:3306 is downtimed: planned upgrade, until 2026-01-01T12:10:00Z
             db1 primary writable maintenance; + db2                                          | MAINTENANCE| db1:3306 is in maintenance
             """)
     void reportsTheGateThatWouldBlockARecovery(String topologyText, Gate gate, String message) {
@@ -315,7 +315,7 @@ class ReadinessForecastTest {
     void aDowntimedClusterIsLeftAloneAndTheRemedyEndsTheDowntime() {
         Readiness readiness = readiness("* cluster-downtime=10m\n" + HEALTHY);
         assertThat(readiness.state()).isEqualTo(State.LEFT_ALONE);
-        assertThat(readiness.sentence()).isEqualTo("the whole cluster is downtimed: drawn, until 2026-01-01T12:10:00Z");
+        assertThat(readiness.sentence()).isEqualTo("the whole cluster is downtimed: planned upgrade, until 2026-01-01T12:10:00Z");
         assertThat(readiness
                         .primaryForecast()
                         .flatMap(ReadinessForecast::obstacle)
@@ -394,10 +394,10 @@ class ReadinessForecastTest {
         assertThat(readinessForecast.obstacle().orElseThrow())
                 .isEqualTo(Check.fail(
                         Gate.KIND,
-                        "UnreachableMaster has no automatic recovery: unreachable from Quorate, but not"
-                                + " from some of its replicas",
+                        "UnreachableMaster has no automatic recovery: unreachable from Quorate, but some of its"
+                        + " replicas still reach it",
                         "",
-                        "to override: quorate-client force-master-failover db1:3306"));
+                        "to fail over anyway, run: quorate-client force-master-failover db1:3306"));
         assertThat(readinessForecast.checks().stream()
                         .filter(check -> check.result() == Check.Result.NOT_REACHED)
                         .map(Check::gate))
