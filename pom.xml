@@ -16,7 +16,7 @@
     </license>
   </licenses>
 
-  <!-- Each version's reason stands in docs/internals/dependencies.md. -->
+  <!-- docs/internals/dependencies.md explains the choice of each version. -->
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -51,13 +51,13 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
-    <!-- Processes that run test classes at the same time; 1 for quiet surroundings. -->
+    <!-- The number of JVMs that run test classes in parallel. Use 1 to keep tests from competing for the CPU. -->
     <test.forks>3</test.forks>
     <!-- Holds the data of the servers and nodes that integration tests start. -->
     <test.tmp>${java.io.tmpdir}</test.tmp>
     <!-- On few cores, the optimising compiler and G1 cost a test JVM more time than they save. -->
     <test.options>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -Dquorate.rehearsal=false</test.options>
-    <!-- What runs integration tests, but for those of groups of processes. -->
+    <!-- The JVM that runs integration tests, except the multi-process Raft cluster tests. -->
     <test.jvm>${java.home}/bin/java</test.jvm>
     <!-- JUnit tag expression that selects integration tests; the profiles below widen it. -->
     <test.tags>smoke</test.tags>
@@ -263,7 +263,7 @@
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
       <version>${zookeeper.version}</version>
-      <!-- What its server needs, and its client with another transport than the one that is used. -->
+      <!-- Needed only by the ZooKeeper server, or by a client transport that Quorate does not use. -->
       <exclusions>
         <exclusion>
           <groupId>io.netty</groupId>
@@ -287,7 +287,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- ZooKeeper's client links one class of it, and uses nothing. -->
+    <!-- The ZooKeeper client links against one Netty class but never calls it. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
@@ -373,7 +373,7 @@
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-api</artifactId>
         </exclusion>
-        <!-- Schemas here are JSON. -->
+        <!-- All schemas are JSON, so YAML support is not needed. -->
         <exclusion>
           <groupId>com.fasterxml.jackson.dataformat</groupId>
           <artifactId>jackson-dataformat-yaml</artifactId>
@@ -386,7 +386,7 @@
       <version>${curator.version}</version>
       <scope>test</scope>
       <exclusions>
-        <!-- Another of the tests' libraries brings a newer one. -->
+        <!-- Another test dependency provides a newer Guava. -->
         <exclusion>
           <groupId>com.google.guava</groupId>
           <artifactId>guava</artifactId>
@@ -533,7 +533,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <!-- Most of a test's time is waiting for servers; ports, addresses and folders are each process's own. -->
+              <!-- Tests mostly wait for servers. Each fork has its own ports, addresses and directories. -->
               <forkCount>${test.forks}</forkCount>
               <jvm>${test.jvm}</jvm>
               <excludes>
@@ -545,14 +545,14 @@
               </excludes>
             </configuration>
           </execution>
-          <!-- Groups of processes hold elections within a second: they have the machine to themselves. -->
+          <!-- Multi-process Raft tests run alone, because their elections must finish within a second. -->
           <execution>
             <id>groups</id>
             <goals>
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <!-- .ci/maven.sh repeats a failed test in the execution that its report's folder names. -->
+              <!-- .ci/maven.sh reruns a failed test, using the report directory's name to find its execution. -->
               <reportsDirectory>${project.build.directory}/failsafe-reports/groups</reportsDirectory>
               <includes>
                 <include>**/cluster/*IT.java</include>
@@ -602,7 +602,7 @@
               </includes>
             </configuration>
           </execution>
-          <!-- What bin/quorate-client runs: a small jar is opened faster. -->
+          <!-- The jar for bin/quorate-client. It is separate because a small jar opens faster. -->
           <execution>
             <id>client</id>
             <goals>
@@ -661,7 +661,7 @@
               </artifactItems>
             </configuration>
           </execution>
-          <!-- The old ones, for the integration tests alone. -->
+          <!-- Older server versions, used only by integration tests. -->
           <execution>
             <id>test-servers</id>
             <phase>pre-integration-test</phase>
@@ -742,7 +742,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What the scripts in bin/ build: no tests. The separate folder leaves the classes of a running test alone. -->
+      <!-- Used by the scripts in bin/. Skips tests, and builds in a separate directory so as not to disturb running tests. -->
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
@@ -845,7 +845,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- A test that is named runs whatever its tags. -->
+      <!-- A test that is selected by name runs regardless of its tags. -->
       <id>named-test</id>
       <activation>
         <property>
@@ -858,7 +858,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- A lint that JDK 17 does not know; constructors of final classes that hand out `this` to Akka trip it. -->
+      <!-- Disables a lint that JDK 17 lacks. It flags constructors that pass `this` to Akka. -->
       <id>newer-jdk</id>
       <activation>
         <jdk>[21,)</jdk>

@@ -1,6 +1,6 @@
 <!--
-  One event, one line, on the standard error stream. QUORATE_LOG_LEVEL sets how much (INFO, DEBUG …). A failure is told as
-  a sentence; for its stack trace set QUORATE_LOG_TRACES to %ex.
+  Logs one line per event to standard error. QUORATE_LOG_LEVEL sets the level (INFO, DEBUG …). Stack traces are
+  omitted unless QUORATE_LOG_TRACES is set to %ex.
 -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
@@ -12,10 +12,10 @@
     </encoder>
   </appender>
   <logger name="akka" level="WARN"/>
-  <!-- Each attempt to connect to a node that is not there; that it is not heard is told once, by us. -->
+  <!-- Akka would log every failed attempt to connect to a node. Quorate logs an unreachable node once. -->
   <logger name="akka.stream.Materializer" level="ERROR"/>
   <logger name="com.zaxxer.hikari" level="WARN"/>
-  <!-- What they have to say of a ZooKeeper that is away is told once, by us. -->
+  <!-- These libraries log repeatedly while ZooKeeper is unreachable. Quorate logs the outage once. -->
   <logger name="org.apache.zookeeper" level="OFF"/>
   <logger name="org.apache.curator" level="OFF"/>
   <root level="${QUORATE_LOG_LEVEL:-INFO}">

@@ -1,4 +1,4 @@
-<!-- Tests say what they have to say by failing; a run prints warnings only. -->
+<!-- Tests report problems by failing, so only warnings and errors are logged. -->
 <configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
