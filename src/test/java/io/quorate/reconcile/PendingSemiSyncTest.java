@@ -14,7 +14,7 @@ import io.quorate.model.Topology;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
-import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.OperationRequest;
@@ -99,10 +99,8 @@ class PendingSemiSyncTest {
                         .get(0)
                         .steps())
                 .containsExactly(
-                        new Step.Perform(
-                                key("db1"),
-                                new ServerAction.ConfigureSemiSync(
-                                        new SemiSyncSettings(Duration.ofHours(1), 1, true, true))),
+                        new SettingStep.ConfigureSemiSync(
+                                key("db1"), new SemiSyncSettings(Duration.ofHours(1), 1, true, true)),
                         new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.SOURCE, true));
         assertThat(plan(PRIMARY_WITH_REPLICA + " io-error")).isInstanceOf(PlanningResult.Refusal.class);
     }

@@ -18,8 +18,8 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ServerStatus;
 import io.quorate.model.Topologies;
 import io.quorate.operations.executor.LeaderLease;
+import io.quorate.operations.plan.ClientStep;
 import io.quorate.operations.plan.Plan;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
@@ -71,7 +71,7 @@ class ReconcilerTest {
                     ServerSteps.FailurePolicy.REPORT_ONLY,
                     List.of(
                             new Step.SetReadOnly(DB1, true, true, Duration.ofSeconds(5)),
-                            new Step.Perform(DB1, new ServerAction.DisconnectClients())))));
+                            new ClientStep.DisconnectClients(DB1)))));
 
     private final FakeLog log = new FakeLog();
     private final ManualTasks tasks = new ManualTasks();

@@ -9,8 +9,8 @@ import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.ChannelStep;
 import io.quorate.operations.plan.MissingTransactions;
-import io.quorate.operations.plan.ServerAction;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +35,8 @@ final class CompletenessCheck {
     }
 
     /** Returns why the check failed; empty if it passed. */
-    Optional<String> run(ServerAction.CompareWithSource action) throws ServerException {
-        Deadline deadline = tasks.deadline(action.progressTimeout());
+    Optional<String> run(ChannelStep.CompareWithSource step) throws ServerException {
+        Deadline deadline = tasks.deadline(step.progressTimeout());
         Optional<GtidSet> sourceExecuted = source.readStatus().executed();
         // Read after the GTID set, so that every transaction in that set lies before these coordinates.
         Optional<BinlogCoordinates> logEnd = source.readBinlogEnd();
@@ -44,7 +44,7 @@ final class CompletenessCheck {
         boolean wasAtLogEnd = false;
         while (true) {
             ReplicationStatus status = replica.readStatus();
-            Optional<ReplicationChannel> currentChannel = status.channel(action.channel());
+            Optional<ReplicationChannel> currentChannel = status.channel(step.channel());
             if (sourceExecuted.isEmpty() || status.executed().isEmpty() || currentChannel.isEmpty()) {
                 return Optional.of("its GTIDs cannot be compared with those of " + source.key()
                         + ": a GTID set or its replication channel is missing");
@@ -68,8 +68,7 @@ final class CompletenessCheck {
             initialExecuted = initialExecuted.or(status::executed);
             if (deadline.isExpired()) {
                 boolean hasProgressed = !initialExecuted.get().equals(replicaExecuted);
-                return checkForHiddenGap(sourceExecuted.get())
-                        .or(() -> resultAtTimeout(hasProgressed, missing, action));
+                return checkForHiddenGap(sourceExecuted.get()).or(() -> resultAtTimeout(hasProgressed, missing, step));
             }
             BinlogCoordinates appliedCoordinates = channel.executedCoordinates();
             wasAtLogEnd = !appliedCoordinates.isEmpty()
@@ -97,13 +96,13 @@ final class CompletenessCheck {
     }
 
     private Optional<String> resultAtTimeout(
-            boolean hasProgressed, GtidSet missing, ServerAction.CompareWithSource action) {
+            boolean hasProgressed, GtidSet missing, ChannelStep.CompareWithSource step) {
         if (hasProgressed) {
             LOG.info("{} is still catching up with {}; it lacks {}", replica.key(), source.key(), missing.toLine());
             return Optional.empty();
         }
         return Optional.of(
-                "it has applied nothing for " + action.progressTimeout().toSeconds() + " s and lacks "
+                "it has applied nothing for " + step.progressTimeout().toSeconds() + " s and lacks "
                         + missing.toLine() + "; replication keeps running: check its applier and the binary logs of "
                         + source.key());
     }

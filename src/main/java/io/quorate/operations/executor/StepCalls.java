@@ -14,9 +14,14 @@ import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.SourceChange.Positioning;
 import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.BinlogStep;
+import io.quorate.operations.plan.ChannelStep;
+import io.quorate.operations.plan.ClientStep;
+import io.quorate.operations.plan.CloneStep;
 import io.quorate.operations.plan.Correlate;
 import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.ReturnToSource;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.pseudogtid.Correlation;
 import io.quorate.operations.pseudogtid.LogServer;
@@ -337,11 +342,6 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
     }
 
     @Override
-    public Call perform(Step.Perform step) {
-        return step.action().accept(new ActionCalls(connections, connection, tasks, stateStore));
-    }
-
-    @Override
     public Call correlate(Correlate step) {
         return () -> new Correlation(
                         step,
@@ -386,6 +386,113 @@ final class StepCalls implements Step.Visitor<StepCalls.Call> {
                         + currentChannel.executedCoordinates() + ", and would apply those changes twice below "
                         + step.source()
                         + ", so it is not moved back");
+    }
+
+    @Override
+    public Call setDelay(ChannelStep.SetDelay step) {
+        return statement(() -> connection.channelSettings().setDelay(step.channel(), step.delay()));
+    }
+
+    @Override
+    public Call skip(ChannelStep.SkipTransaction step) {
+        return () -> ChannelCalls.skipTransaction(connection, step);
+    }
+
+    @Override
+    public Call configureSemiSync(SettingStep.ConfigureSemiSync step) {
+        return statement(() -> connection.configureSemiSync(step.settings()));
+    }
+
+    @Override
+    public Call switchEvents(SettingStep.SwitchEvents step) {
+        return statement(
+                step.isEnabled()
+                        ? () -> connection.enableEvents(step.events())
+                        : () -> connection.disableEvents(step.events()));
+    }
+
+    @Override
+    public Call injectEmpty(BinlogStep.InjectEmpty step) {
+        return statement(() -> connection.history().injectEmpty(step.gtid()));
+    }
+
+    @Override
+    public Call removeErrantGtids(BinlogStep.RemoveErrantGtids step) {
+        return () -> historyReset().remove(step.errant());
+    }
+
+    private HistoryReset historyReset() {
+        return new HistoryReset(connection.key(), connection::readStatus, connection.history(), tasks, stateStore);
+    }
+
+    @Override
+    public Call setPurged(BinlogStep.SetPurged step) {
+        return () -> historyReset().restore(step.set());
+    }
+
+    @Override
+    public Call flush(BinlogStep.FlushBinaryLogs step) {
+        return statement(() -> {
+            for (int i = 0; i < step.times(); i++) {
+                connection.binaryLogs().flush();
+            }
+        });
+    }
+
+    @Override
+    public Call purge(BinlogStep.PurgeBinaryLogs step) {
+        return () -> BinlogPurge.run(connection.binaryLogs(), step);
+    }
+
+    @Override
+    public Call killQuery(ClientStep.KillQuery step) {
+        return statement(() -> connection.killQuery(step.connectionId()));
+    }
+
+    @Override
+    public Call setOfflineMode(SettingStep.SetOfflineMode step) {
+        return statement(() -> connection.clients().setOfflineMode(step.isEnabled()));
+    }
+
+    @Override
+    public Call releaseCommits(ClientStep.ReleaseCommits step) {
+        return statement(() -> connection.binaryLogs().writePseudoGtid(ClientStep.ReleaseCommits.STATEMENT));
+    }
+
+    @Override
+    public Call disconnectClients(ClientStep.DisconnectClients step) {
+        return statement(() -> connection.clients().disconnect());
+    }
+
+    @Override
+    public Call prepareCloneDonor(CloneStep.PrepareCloneDonor step) {
+        return () -> CloneRunner.prepareDonor(connections.to(step.donor()).cloning());
+    }
+
+    @Override
+    public Call cloneInstance(CloneStep.CloneInstance step) {
+        return () ->
+                new CloneRunner(connection, tasks, CloneRunner.RESTART_TIMEOUT).cloneFrom(step.donor(), step.timeout());
+    }
+
+    @Override
+    public Call setSlavePosFromBinlog(BinlogStep.SetSlavePosFromBinlog step) {
+        return statement(() -> connection.history().mergeBinlogPosition());
+    }
+
+    @Override
+    public Call setSlavePosFromCoordinates(BinlogStep.SetSlavePosFromCoordinates step) {
+        return () -> MariaDbSlavePos.setFromCoordinates(connection, connections, step);
+    }
+
+    @Override
+    public Call compareWithSource(ChannelStep.CompareWithSource step) {
+        return () -> new CompletenessCheck(connection, connections.to(step.source()), tasks).run(step);
+    }
+
+    @Override
+    public Call renewAccount(ChannelStep.RenewAccount step) {
+        return () -> ChannelCalls.renewAccount(connection, step);
     }
 
     static ReplicationThreads threads(Step.Threads threads) {

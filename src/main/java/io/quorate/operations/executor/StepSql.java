@@ -4,20 +4,27 @@ import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.model.ServerVersion;
+import io.quorate.model.gtid.Gtid;
 import io.quorate.mysql.ReplicationCredentials;
 import io.quorate.mysql.SourceChange;
 import io.quorate.mysql.jdbc.Statements;
+import io.quorate.operations.plan.BinlogStep;
+import io.quorate.operations.plan.ChannelStep;
+import io.quorate.operations.plan.ClientStep;
+import io.quorate.operations.plan.CloneStep;
 import io.quorate.operations.plan.Correlate;
 import io.quorate.operations.plan.Position;
 import io.quorate.operations.plan.ReturnToSource;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** The statements of a step in one server version's dialect, for previews. They contain no secrets. */
+/** The statements of a step in one server version's dialect, for previews. They contain no secrets. Values that are known only at run time appear in angle brackets. */
 final class StepSql implements Step.Visitor<List<String>> {
 
     /**
@@ -137,11 +144,6 @@ final class StepSql implements Step.Visitor<List<String>> {
     }
 
     @Override
-    public List<String> perform(Step.Perform step) {
-        return step.action().accept(new ActionSql(sql));
-    }
-
-    @Override
     public List<String> correlate(Correlate step) {
         return List.of();
     }
@@ -153,5 +155,115 @@ final class StepSql implements Step.Visitor<List<String>> {
                 SourceChange.Positioning.FILE_AND_POSITION,
                 Optional.of(coordinates(step.position())));
         return List.of(withPlaceholder(sql.changeSource(step.channel(), change)));
+    }
+
+    @Override
+    public List<String> setDelay(ChannelStep.SetDelay step) {
+        return List.of(sql.setDelay(step.channel(), step.delay()));
+    }
+
+    /** The GTID is read from the server at run time. */
+    @Override
+    public List<String> skip(ChannelStep.SkipTransaction step) {
+        return step.byGtid() ? emptyTransaction("<GTID of the failing transaction>") : sql.skipNext(step.channel());
+    }
+
+    @Override
+    public List<String> configureSemiSync(SettingStep.ConfigureSemiSync step) {
+        return sql.configureSemiSync(step.settings());
+    }
+
+    @Override
+    public List<String> switchEvents(SettingStep.SwitchEvents step) {
+        return sql.setEventsEnabled(step.events(), step.isEnabled());
+    }
+
+    @Override
+    public List<String> injectEmpty(BinlogStep.InjectEmpty step) {
+        Gtid gtid = step.gtid();
+        return emptyTransaction(gtid.toString());
+    }
+
+    private static List<String> emptyTransaction(String gtid) {
+        return List.of(Statements.setGtidNext(gtid), "BEGIN", "COMMIT", Statements.setGtidNext("AUTOMATIC"));
+    }
+
+    @Override
+    public List<String> removeErrantGtids(BinlogStep.RemoveErrantGtids step) {
+        String remainingGtids = "<gtid_executed without " + step.errant().toLine() + ">";
+        return List.of(sql.resetBinaryLogs(), Statements.setGtidPurged(remainingGtids));
+    }
+
+    @Override
+    public List<String> setPurged(BinlogStep.SetPurged step) {
+        return List.of(Statements.setGtidPurged(step.set().toLine()));
+    }
+
+    @Override
+    public List<String> flush(BinlogStep.FlushBinaryLogs step) {
+        return Collections.nCopies(step.times(), Statements.FLUSH_BINARY_LOGS);
+    }
+
+    @Override
+    public List<String> purge(BinlogStep.PurgeBinaryLogs step) {
+        return List.of(Statements.purgeBinaryLogs(step.file()));
+    }
+
+    @Override
+    public List<String> killQuery(ClientStep.KillQuery step) {
+        return List.of(Statements.killQuery(step.connectionId()));
+    }
+
+    /** The preview shows one placeholder; at run time each client connection gets its own {@code KILL}. */
+    @Override
+    public List<String> disconnectClients(ClientStep.DisconnectClients step) {
+        return List.of("KILL …");
+    }
+
+    @Override
+    public List<String> setOfflineMode(SettingStep.SetOfflineMode step) {
+        return List.of(Statements.setOfflineMode(step.isEnabled()));
+    }
+
+    @Override
+    public List<String> releaseCommits(ClientStep.ReleaseCommits step) {
+        return List.of(ClientStep.ReleaseCommits.STATEMENT);
+    }
+
+    /** Shows no statements, because this step sends its statements to the donor, not to the server of the step. */
+    @Override
+    public List<String> prepareCloneDonor(CloneStep.PrepareCloneDonor step) {
+        return List.of();
+    }
+
+    @Override
+    public List<String> cloneInstance(CloneStep.CloneInstance step) {
+        InstanceKey donor = step.donor();
+        return List.of(
+                Statements.INSTALL_CLONE,
+                Statements.allowDonor(donor),
+                Statements.cloneFrom(donor, "<topology account>", Secret.of("<hidden>")));
+    }
+
+    @Override
+    public List<String> setSlavePosFromBinlog(BinlogStep.SetSlavePosFromBinlog step) {
+        return List.of(Statements.setReplicaPosition("<per domain, the later of gtid_slave_pos and gtid_binlog_pos>"));
+    }
+
+    @Override
+    public List<String> setSlavePosFromCoordinates(BinlogStep.SetSlavePosFromCoordinates step) {
+        return List.of(
+                Statements.setReplicaPosition("<BINLOG_GTID_POS of its applied coordinates on " + step.source() + ">"));
+    }
+
+    @Override
+    public List<String> compareWithSource(ChannelStep.CompareWithSource step) {
+        return List.of();
+    }
+
+    @Override
+    public List<String> renewAccount(ChannelStep.RenewAccount step) {
+        String account = sql.setAccount(step.channel());
+        return step.disablesTls() ? List.of(sql.disableTls(step.channel()), account) : List.of(account);
     }
 }

@@ -126,7 +126,7 @@ public final class EventHandover {
     public static Optional<Step> fenceStep(Instance oldPrimary) {
         return Optional.of(eventsToFence(oldPrimary))
                 .filter(events -> !events.isEmpty())
-                .map(events -> new Step.Perform(oldPrimary.key(), new ServerAction.SwitchEvents(events, false)));
+                .map(events -> new SettingStep.SwitchEvents(oldPrimary.key(), events, false));
     }
 
     /** Returns a plan that enables or disables the events. Its failure is reported but does not abort later stages. */
@@ -138,6 +138,6 @@ public final class EventHandover {
                         ServerSteps.of(
                                 server,
                                 FailurePolicy.REPORT_ONLY,
-                                new Step.Perform(server, new ServerAction.SwitchEvents(events, isEnabled)))));
+                                new SettingStep.SwitchEvents(server, events, isEnabled))));
     }
 }

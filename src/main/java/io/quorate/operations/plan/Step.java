@@ -8,9 +8,30 @@ import java.util.Optional;
 
 /**
  * One action or wait on one server. Channel names are those of {@link io.quorate.model.ReplicationChannel#name()}; the
- * default channel's name is empty.
+ * default channel's name is empty. This file declares the steps that move and promote servers; the sub-interfaces group the other steps by topic.
  */
-public sealed interface Step {
+public sealed interface Step
+        permits Step.StopReplication,
+                Step.StartReplication,
+                Step.AwaitRelayLogsApplied,
+                Step.AwaitExecuted,
+                Step.AwaitReplicating,
+                Step.AwaitSource,
+                Step.ReadPositions,
+                Step.ReadLogEnd,
+                Step.RunUntil,
+                Step.ChangeSource,
+                Step.CopyAccount,
+                Step.DetachSource,
+                Step.ResetReplication,
+                Step.SetReadOnly,
+                Step.SetSemiSync,
+                Step.PseudoGtidStep,
+                BinlogStep,
+                ChannelStep,
+                ClientStep,
+                SettingStep,
+                CloneStep {
 
     /** The default timeout of a step. */
     Duration STATEMENT_TIMEOUT = Duration.ofSeconds(30);
@@ -66,11 +87,47 @@ public sealed interface Step {
 
         T setSemiSync(SetSemiSync step);
 
-        T perform(Perform step);
-
         T correlate(Correlate step);
 
         T returnToSource(ReturnToSource step);
+
+        T flush(BinlogStep.FlushBinaryLogs step);
+
+        T purge(BinlogStep.PurgeBinaryLogs step);
+
+        T injectEmpty(BinlogStep.InjectEmpty step);
+
+        T removeErrantGtids(BinlogStep.RemoveErrantGtids step);
+
+        T setPurged(BinlogStep.SetPurged step);
+
+        T setSlavePosFromBinlog(BinlogStep.SetSlavePosFromBinlog step);
+
+        T setSlavePosFromCoordinates(BinlogStep.SetSlavePosFromCoordinates step);
+
+        T setDelay(ChannelStep.SetDelay step);
+
+        T skip(ChannelStep.SkipTransaction step);
+
+        T renewAccount(ChannelStep.RenewAccount step);
+
+        T compareWithSource(ChannelStep.CompareWithSource step);
+
+        T killQuery(ClientStep.KillQuery step);
+
+        T disconnectClients(ClientStep.DisconnectClients step);
+
+        T releaseCommits(ClientStep.ReleaseCommits step);
+
+        T configureSemiSync(SettingStep.ConfigureSemiSync step);
+
+        T switchEvents(SettingStep.SwitchEvents step);
+
+        T setOfflineMode(SettingStep.SetOfflineMode step);
+
+        T prepareCloneDonor(CloneStep.PrepareCloneDonor step);
+
+        T cloneInstance(CloneStep.CloneInstance step);
     }
 
     /** The steps used to move a replica by Pseudo-GTID. */
@@ -433,24 +490,6 @@ public sealed interface Step {
         @Override
         public <T> T accept(Visitor<T> visitor) {
             return visitor.setSemiSync(this);
-        }
-    }
-
-    /** Runs a {@link ServerAction}. */
-    record Perform(InstanceKey key, ServerAction action) implements Step {
-        @Override
-        public String describe() {
-            return action.describe();
-        }
-
-        @Override
-        public Duration timeout() {
-            return action.timeout();
-        }
-
-        @Override
-        public <T> T accept(Visitor<T> visitor) {
-            return visitor.perform(this);
         }
     }
 

@@ -8,10 +8,10 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.executor.ServerConnections;
+import io.quorate.operations.plan.CloneStep;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.Step;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +44,7 @@ final class DataChecks {
         Map<InstanceKey, InstanceKey> donors = new HashMap<>();
         for (Step step : steps) {
             Optional<Refusal> refusal = Optional.empty();
-            if (step instanceof Step.Perform perform && perform.action() instanceof ServerAction.CloneInstance clone) {
+            if (step instanceof CloneStep.CloneInstance clone) {
                 donors.put(step.key(), clone.donor());
                 refusal = checkEngines(clone.donor());
             } else if (step instanceof Step.ChangeSource change

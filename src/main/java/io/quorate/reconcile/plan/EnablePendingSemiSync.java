@@ -11,7 +11,7 @@ import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import java.util.List;
@@ -65,7 +65,7 @@ record EnablePendingSemiSync(InstanceKey key, SemiSyncSettings settings) impleme
                 "Enable semi-sync on " + key,
                 key,
                 List.of(
-                        new Step.Perform(key, new ServerAction.ConfigureSemiSync(targetSettings)),
+                        new SettingStep.ConfigureSemiSync(key, targetSettings),
                         new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, true)),
                 List.of());
     }

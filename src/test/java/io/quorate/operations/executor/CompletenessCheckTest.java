@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Topologies;
 import io.quorate.mysql.sql.ServerException;
-import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.ChannelStep;
 import io.quorate.operations.run.FakeServers;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,7 +24,7 @@ class CompletenessCheckTest {
     private static Optional<String> check(FakeServers servers, Duration timeout) throws ServerException {
         return new CompletenessCheck(
                         servers.forOperations(key("db2")), servers.forOperations(key("db1")), new ManualTasks())
-                .run(new ServerAction.CompareWithSource("", key("db1"), timeout));
+                .run(new ChannelStep.CompareWithSource(key("db2"), "", key("db1"), timeout));
     }
 
     @Test

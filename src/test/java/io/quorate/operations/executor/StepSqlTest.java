@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ServerVersion;
-import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import java.time.Duration;
 import java.util.List;
@@ -31,10 +31,9 @@ class StepSqlTest {
     @ParameterizedTest
     @CsvSource({"8.0.31, SLAVE", "8.4.0, REPLICA", "11.4.5-MariaDB, SLAVE"})
     void disablesEventsWithTheSyntaxOfTheServerVersion(String version, String keyword) {
-        ServerAction disableEvents =
-                new ServerAction.SwitchEvents(List.of(new ScheduledEvents.Name("shop", "purge")), false);
-        assertThat(dryRun(version, new Step.Perform(SERVER, disableEvents)))
-                .anyMatch(sql -> sql.endsWith("DISABLE ON " + keyword));
+        Step disableEvents =
+                new SettingStep.SwitchEvents(SERVER, List.of(new ScheduledEvents.Name("shop", "purge")), false);
+        assertThat(dryRun(version, disableEvents)).anyMatch(sql -> sql.endsWith("DISABLE ON " + keyword));
     }
 
     @ParameterizedTest

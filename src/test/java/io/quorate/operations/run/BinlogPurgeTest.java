@@ -2,10 +2,11 @@ package io.quorate.operations.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.model.InstanceKey;
 import io.quorate.mysql.BinaryLogFile;
 import io.quorate.mysql.sql.ServerException;
-import io.quorate.operations.executor.ActionCalls;
-import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.executor.BinlogPurge;
+import io.quorate.operations.plan.BinlogStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ class BinlogPurgeTest {
     private final FakeLogs logs = new FakeLogs();
 
     private Optional<String> purge(String file, OptionalInt maxReaders) throws ServerException {
-        return ActionCalls.purge(logs, new ServerAction.PurgeBinaryLogs(file, maxReaders));
+        return BinlogPurge.run(logs, new BinlogStep.PurgeBinaryLogs(new InstanceKey("db1", 3306), file, maxReaders));
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.quorate.model.Topologies;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
-import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import io.quorate.recovery.plan.adjustment.WritabilityAdjustment;
 import java.time.Duration;
@@ -49,13 +49,11 @@ class RoleRestorationTest {
 
         assertThat(steps(RESTARTED_PRIMARY + " read-only after-commit semi-sync-timeout=10s\n+ db2"))
                 .containsExactly(
-                        new Step.Perform(
-                                DB1,
-                                new ServerAction.ConfigureSemiSync(
-                                        new SemiSyncSettings(Duration.ofHours(1), 1, true, true))),
+                        new SettingStep.ConfigureSemiSync(
+                                DB1, new SemiSyncSettings(Duration.ofHours(1), 1, true, true)),
                         new Step.SetSemiSync(DB1, Step.SetSemiSync.Side.SOURCE, true),
                         new Step.SetReadOnly(DB1, false, false, Step.STATEMENT_TIMEOUT),
-                        new Step.Perform(DB1, new ServerAction.SwitchEvents(events, true)));
+                        new SettingStep.SwitchEvents(DB1, events, true));
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.quorate.model.Member;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
@@ -14,7 +15,6 @@ import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import java.util.ArrayList;
@@ -108,10 +108,8 @@ public record EnableGtid(InstanceKey key) implements Operation {
         List<Step> steps = new ArrayList<>();
         steps.add(replica.stopStep());
         if (positioning == Positioning.MARIADB_GTID) {
-            steps.add(new Step.Perform(
-                    key,
-                    new ServerAction.SetSlavePosFromCoordinates(
-                            replica.channel().name(), replica.source())));
+            steps.add(new BinlogStep.SetSlavePosFromCoordinates(
+                    key, replica.channel().name(), replica.source()));
         }
         steps.add(replica.changeSource(replica.source(), positioning));
         steps.addAll(replica.restartSteps());

@@ -6,6 +6,7 @@ import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
@@ -14,7 +15,6 @@ import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
@@ -128,7 +128,7 @@ public record ForgetErrant(InstanceKey key) implements Operation {
         Optional<Threads> runningThreads = replica.runningThreads();
         List<Step> steps = new ArrayList<>();
         runningThreads.ifPresent(threads -> steps.add(replica.stopStep()));
-        steps.add(new Step.Perform(key, new ServerAction.RemoveErrantGtids(errantTransactions.errant())));
+        steps.add(new BinlogStep.RemoveErrantGtids(key, errantTransactions.errant()));
         steps.addAll(replica.restartSteps());
         PlanningResult.Ready ready = SingleServerPlans.ready("Reset the errant GTIDs of " + key, key, steps, List.of());
         return new PlanningResult.Ready(

@@ -5,6 +5,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.Gtid;
+import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.Operation;
@@ -13,7 +14,6 @@ import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ public record InjectErrant(InstanceKey key, int limit) implements Operation {
                     .toGtidList((int) errantTransactions.errant().count())
                     .orElse(List.of());
             List<Step> steps = new ArrayList<>();
-            gtids.forEach(gtid -> steps.add(new Step.Perform(primary.key(), new ServerAction.InjectEmpty(gtid))));
+            gtids.forEach(gtid -> steps.add(new BinlogStep.InjectEmpty(primary.key(), gtid)));
             PlanningResult.Ready ready = SingleServerPlans.ready(
                     "Commit " + gtids.size() + " empty transactions on " + primary.key(),
                     primary.key(),

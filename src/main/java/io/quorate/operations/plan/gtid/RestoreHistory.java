@@ -3,12 +3,12 @@ package io.quorate.operations.plan.gtid;
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.gtid.OracleGtidSet;
+import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
@@ -61,7 +61,7 @@ public record RestoreHistory(InstanceKey key, OracleGtidSet kept) implements Ope
 
     private PlanningResult restore(Instance instance) {
         List<Step> steps = new ArrayList<>();
-        steps.add(new Step.Perform(key, new ServerAction.SetPurged(kept)));
+        steps.add(new BinlogStep.SetPurged(key, kept));
         instance.channel()
                 .ifPresent(channel -> steps.add(new Step.StartReplication(key, channel.name(), Threads.BOTH)));
         return SingleServerPlans.ready("Restore the GTID history of " + key, key, steps, List.of());

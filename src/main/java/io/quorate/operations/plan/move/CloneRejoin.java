@@ -11,6 +11,7 @@ import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
 import io.quorate.operations.plan.Checked;
+import io.quorate.operations.plan.CloneStep;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
@@ -18,7 +19,6 @@ import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.operations.plan.Stage;
@@ -185,9 +185,9 @@ record CloneRejoin(Rejoin rejoin) {
         InstanceKey server = rejoin.server();
         Instance donor = donor(planContext.topology()).orElseThrow();
         List<Step> steps = new ArrayList<>();
-        steps.add(new Step.Perform(server, new ServerAction.PrepareCloneDonor(donor.key())));
+        steps.add(new CloneStep.PrepareCloneDonor(server, donor.key()));
         Replica.of(pair.rejoiningServer()).value().map(Replica::stopStep).ifPresent(steps::add);
-        steps.add(new Step.Perform(server, new ServerAction.CloneInstance(donor.key())));
+        steps.add(new CloneStep.CloneInstance(server, donor.key()));
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of("Replace all data of " + server, new ServerSteps(server, FailurePolicy.ABORT, steps)));
         // After the clone, the server has the donor's channel and the same credentials as the successor. The successor

@@ -11,6 +11,8 @@ import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.UnreplicatedTransactions;
+import io.quorate.operations.plan.BinlogStep;
+import io.quorate.operations.plan.ChannelStep;
 import io.quorate.operations.plan.Checked;
 import io.quorate.operations.plan.MissingTransactions;
 import io.quorate.operations.plan.Operation;
@@ -24,9 +26,9 @@ import io.quorate.operations.plan.PurgedGtidCheck;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
 import io.quorate.operations.plan.SemiSyncRule;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.ServerSteps.FailurePolicy;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.text.ShellWord;
@@ -272,17 +274,17 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         steps.add(new Step.StopReplication(server, channel, Step.Threads.BOTH));
         List<ScheduledEvents.Name> events = eventsToDisable(pair, accountSource, planContext);
         if (!events.isEmpty()) {
-            steps.add(new Step.Perform(server, new ServerAction.SwitchEvents(events, false)));
+            steps.add(new SettingStep.SwitchEvents(server, events, false));
         }
         steps.add(new Step.ReadPositions(server));
         steps.add(new Step.AwaitSource(server, below, planContext.policy().replicaTimeout()));
         accountSource.ifPresent(sibling -> steps.add(new Step.CopyAccount(
                 server, channel, sibling.key(), sibling.channel().name())));
         if (accountSource.isEmpty() && pair.rejoiningServer().replicationCredentialsAvailable()) {
-            steps.add(new Step.Perform(server, new ServerAction.RenewAccount(channel, needsTlsOff(pair))));
+            steps.add(new ChannelStep.RenewAccount(server, channel, needsTlsOff(pair)));
         }
         if (pair.positioning() == Positioning.MARIADB_GTID) {
-            steps.add(new Step.Perform(server, new ServerAction.SetSlavePosFromBinlog()));
+            steps.add(new BinlogStep.SetSlavePosFromBinlog(server));
         }
         if (isCloned || pair.rejoiningServer().semiSync().sourceEnabled()) {
             // With source-side semi-sync enabled, the applier would wait for acknowledgements that no replica sends. A
@@ -302,19 +304,16 @@ public record Rejoin(InstanceKey server, InstanceKey below, boolean isCloned) im
         List<Stage> stages = new ArrayList<>();
         stages.add(Stage.of(
                 "Place " + server + " below " + below, new ServerSteps(server, FailurePolicy.ABORT, steps, rollback)));
-        ServerAction completenessCheck = new ServerAction.CompareWithSource(
-                channel, below, planContext.policy().replicaTimeout());
+        Step completenessCheck = new ChannelStep.CompareWithSource(
+                server, channel, below, planContext.policy().replicaTimeout());
         stages.add(Stage.of(
                 "Check that " + server + " receives all transactions",
-                ServerSteps.of(server, FailurePolicy.ABORT, new Step.Perform(server, completenessCheck))));
+                ServerSteps.of(server, FailurePolicy.ABORT, completenessCheck)));
         if (planContext.offlineModeServers().contains(server)) {
             // This is a separate stage, so that its failure does not run the rollback that stops replication.
             stages.add(Stage.of(
                     "Let clients read from " + server,
-                    ServerSteps.of(
-                            server,
-                            FailurePolicy.REPORT_ONLY,
-                            new Step.Perform(server, new ServerAction.SetOfflineMode(false)))));
+                    ServerSteps.of(server, FailurePolicy.REPORT_ONLY, new SettingStep.SetOfflineMode(server, false))));
         }
         return stages;
     }

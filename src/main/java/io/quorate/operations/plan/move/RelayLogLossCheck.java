@@ -7,11 +7,11 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.ChannelStep;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
 import java.util.List;
@@ -64,8 +64,7 @@ public final class RelayLogLossCheck {
     }
 
     private static boolean changesSourceOptions(Step step) {
-        return step instanceof Step.ChangeSource
-                || (step instanceof Step.Perform perform && perform.action() instanceof ServerAction.SetDelay);
+        return step instanceof Step.ChangeSource || step instanceof ChannelStep.SetDelay;
     }
 
     private static Optional<Refusal> check(Topology topology, Replica replica, InstanceKey newSource, String action) {

@@ -3,12 +3,12 @@ package io.quorate.operations.plan.server;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ThreadState;
 import io.quorate.operations.plan.Cause;
+import io.quorate.operations.plan.ChannelStep;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
@@ -60,7 +60,7 @@ public record DelayReplication(InstanceKey key, Duration delay) implements Opera
         String channel = replica.channel().name();
         List<Step> steps = new ArrayList<>();
         stoppedThreads.ifPresent(threads -> steps.add(new Step.StopReplication(key, channel, threads)));
-        steps.add(new Step.Perform(key, new ServerAction.SetDelay(channel, delay)));
+        steps.add(new ChannelStep.SetDelay(key, channel, delay));
         List<Step> restartSteps = stoppedThreads
                 .map(threads -> List.<Step>of(new Step.StartReplication(key, channel, threads)))
                 .orElse(List.of());

@@ -1,13 +1,12 @@
 package io.quorate.operations.plan.server;
 
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.ClientStep;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
-import io.quorate.operations.plan.Step;
 import java.util.List;
 
 /** Kills a connection's current statement but not the connection. */
@@ -43,9 +42,7 @@ public record EndQuery(InstanceKey key, long connectionId) implements Operation 
                 .requireReachable(key)
                 .plan(instance -> SingleServerPlans.withRisks(
                         SingleServerPlans.ready(
-                                "Kill a query on " + key,
-                                key,
-                                new Step.Perform(key, new ServerAction.KillQuery(connectionId))),
+                                "Kill a query on " + key, key, new ClientStep.KillQuery(key, connectionId)),
                         List.of("The statement that connection " + connectionId
                                 + " is running at that moment is killed; check it with SHOW PROCESSLIST on " + key)));
     }

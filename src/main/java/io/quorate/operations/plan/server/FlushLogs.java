@@ -2,13 +2,12 @@ package io.quorate.operations.plan.server;
 
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
+import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
-import io.quorate.operations.plan.Step;
 import java.util.List;
 
 /**
@@ -58,8 +57,6 @@ public record FlushLogs(InstanceKey key, int times) implements Operation {
         return times == 0
                 ? SingleServerPlans.noChange()
                 : SingleServerPlans.ready(
-                        "Flush the binary logs of " + instance.key(),
-                        key,
-                        new Step.Perform(key, new ServerAction.FlushBinaryLogs(times)));
+                        "Flush the binary logs of " + instance.key(), key, new BinlogStep.FlushBinaryLogs(key, times));
     }
 }

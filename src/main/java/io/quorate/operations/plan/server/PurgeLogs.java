@@ -4,6 +4,7 @@ import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Member;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.Cause;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.OperationScope;
@@ -11,9 +12,7 @@ import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
-import io.quorate.operations.plan.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -101,7 +100,7 @@ public record PurgeLogs(InstanceKey key, Optional<String> file, boolean isForced
                 SingleServerPlans.ready(
                         "Purge the binary logs of " + key,
                         key,
-                        new Step.Perform(key, new ServerAction.PurgeBinaryLogs(firstRetainedFile, maxReaders))),
+                        new BinlogStep.PurgeBinaryLogs(key, firstRetainedFile, maxReaders)),
                 List.of("Replicas that have not read up to " + firstRetainedFile + " can no longer replicate from "
                         + key));
     }

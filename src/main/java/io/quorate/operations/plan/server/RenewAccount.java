@@ -2,15 +2,14 @@ package io.quorate.operations.plan.server;
 
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.plan.Cause;
+import io.quorate.operations.plan.ChannelStep;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
-import io.quorate.operations.plan.Step;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,7 +54,6 @@ public record RenewAccount(InstanceKey key) implements Operation {
         return SingleServerPlans.ready(
                 "Renew the account of " + key,
                 key,
-                new Step.Perform(
-                        key, new ServerAction.RenewAccount(replica.channel().name())));
+                new ChannelStep.RenewAccount(key, replica.channel().name()));
     }
 }

@@ -6,7 +6,7 @@ import io.quorate.model.PrimaryRole;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
-import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,7 @@ record RoleRestoration(List<Step> semiSyncSteps, Plan scheduledEventsPlan) {
         return new RoleRestoration(
                 role.flatMap(previousRole -> previousRole.semiSyncToRestoreOn(server))
                         .map(settings -> List.<Step>of(
-                                new Step.Perform(key, new ServerAction.ConfigureSemiSync(settings)),
+                                new SettingStep.ConfigureSemiSync(key, settings),
                                 new Step.SetSemiSync(key, Step.SetSemiSync.Side.SOURCE, true)))
                         .orElse(List.of()),
                 role.map(previousRole -> EventHandover.switchPlan(key, previousRole.eventsToRunOn(server), true))

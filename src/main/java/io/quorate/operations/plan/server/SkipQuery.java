@@ -3,13 +3,13 @@ package io.quorate.operations.plan.server;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.ThreadState;
 import io.quorate.operations.plan.Cause;
+import io.quorate.operations.plan.ChannelStep;
 import io.quorate.operations.plan.Operation;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.Replica;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.SingleServerPlans;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.Threads;
@@ -81,10 +81,8 @@ public record SkipQuery(InstanceKey key) implements Operation {
         if (isMariaDb && wasIoRunning) {
             steps.add(replica.stopStep());
         }
-        steps.add(new Step.Perform(
-                key,
-                new ServerAction.SkipTransaction(
-                        channel, replica.channel().sqlError().number(), usesGtid)));
+        steps.add(new ChannelStep.SkipTransaction(
+                key, channel, replica.channel().sqlError().number(), usesGtid));
         steps.add(new Step.StartReplication(key, channel, isMariaDb && wasIoRunning ? Threads.BOTH : Threads.SQL));
         if (wasIoRunning) {
             steps.add(Step.AwaitReplicating.withSettleTime(

@@ -7,6 +7,7 @@ import io.quorate.model.Plurals;
 import io.quorate.model.SemiSync;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.AccountCheck;
+import io.quorate.operations.plan.ClientStep;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
@@ -15,7 +16,6 @@ import io.quorate.operations.plan.PlanningResult.Refusal;
 import io.quorate.operations.plan.Prediction;
 import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.plan.SemiSyncRule;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
@@ -63,7 +63,7 @@ public record SemiSyncAdjustment(InstanceKey key, SemiSyncRule rule) implements 
         addStageIfNotEmpty(stages, "Disable source-side semi-sync on replicas", disableSourceSideSteps(planContext));
         addStageIfNotEmpty(stages, "Enable semi-sync on replicas", stepsForChanges(requiredChanges, true, planContext));
         if (balance(planContext).countSemiSyncReplicas(semiSync) < semiSync.waitForReplicas()) {
-            Step releaseStep = new Step.Perform(key, new ServerAction.ReleaseCommits());
+            Step releaseStep = new ClientStep.ReleaseCommits(key);
             stages.add(Stage.of(
                     "Release waiting commits",
                     ServerSteps.of(key, ServerSteps.FailurePolicy.REPORT_ONLY, releaseStep)));

@@ -7,12 +7,13 @@ import io.quorate.model.PrimaryRole;
 import io.quorate.model.ReplicationChannel;
 import io.quorate.model.SemiSync;
 import io.quorate.model.SemiSyncSettings;
+import io.quorate.operations.plan.ClientStep;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Position;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.ServerSteps.FailurePolicy;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -93,7 +94,7 @@ final class PromotionSteps {
                 .filter(oldPrimary -> policy.promotion().isApplied())
                 .flatMap(oldPrimary -> SemiSyncSettings.forNewPrimary(
                         oldPrimary.semiSync(), successor.instance().semiSync(), semiSyncReplicaCount(moves)))
-                .map(settings -> new Step.Perform(successor.key(), new ServerAction.ConfigureSemiSync(settings)));
+                .map(settings -> new SettingStep.ConfigureSemiSync(successor.key(), settings));
     }
 
     private Optional<Step> enableSemiSyncSource(Candidate successor, List<Move> moves) {
@@ -211,7 +212,7 @@ final class PromotionSteps {
     Plan fencing(InstanceKey server) {
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.SetReadOnly(server, true, true, FENCING_TIMEOUT, true));
-        steps.add(new Step.Perform(server, new ServerAction.DisconnectClients()));
+        steps.add(new ClientStep.DisconnectClients(server));
         if (isSemiSyncSource(server)) {
             steps.add(new Step.SetSemiSync(server, Step.SetSemiSync.Side.SOURCE, false));
         }
@@ -271,7 +272,7 @@ final class PromotionSteps {
                 ServerSteps.of(
                         failedPrimary,
                         FailurePolicy.REPORT_ONLY,
-                        new Step.Perform(failedPrimary, new ServerAction.SetOfflineMode(true)))));
+                        new SettingStep.SetOfflineMode(failedPrimary, true))));
     }
 
     /** Undoes {@link #setReadOnly()} and {@link #enableOfflineMode}. Each part runs even if the other fails. */
@@ -289,7 +290,7 @@ final class PromotionSteps {
                     ServerSteps.of(
                             failedPrimary,
                             FailurePolicy.REPORT_ONLY,
-                            new Step.Perform(failedPrimary, new ServerAction.SetOfflineMode(false)))));
+                            new SettingStep.SetOfflineMode(failedPrimary, false))));
         }
         return new Plan(stages);
     }

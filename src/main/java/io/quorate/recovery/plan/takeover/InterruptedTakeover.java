@@ -12,10 +12,10 @@ import io.quorate.model.Restarts;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.ThreadState;
 import io.quorate.model.Topology;
+import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.ServerSteps.FailurePolicy;
 import io.quorate.operations.plan.Stage;
@@ -298,7 +298,7 @@ public final class InterruptedTakeover {
         targetChannel.ifPresent(
                 sourceChannel -> steps.add(new Step.CopyAccount(primary, channel, target, sourceChannel.name())));
         if (positioning.get() == Positioning.MARIADB_GTID) {
-            steps.add(new Step.Perform(primary, new ServerAction.SetSlavePosFromBinlog()));
+            steps.add(new BinlogStep.SetSlavePosFromBinlog(primary));
         }
         steps.add(Step.ChangeSource.byGtid(primary, channel, target, positioning.get()));
         steps.addAll(TakeoverSteps.demoteSemiSync(

@@ -7,12 +7,13 @@ import io.quorate.model.ReplicationChannel;
 import io.quorate.model.ReplicationChannel.Positioning;
 import io.quorate.model.SemiSyncSettings;
 import io.quorate.model.gtid.GtidSet;
+import io.quorate.operations.plan.BinlogStep;
 import io.quorate.operations.plan.EventHandover;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.Position;
-import io.quorate.operations.plan.ServerAction;
 import io.quorate.operations.plan.ServerSteps;
 import io.quorate.operations.plan.ServerSteps.FailurePolicy;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Stage;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.plan.Step.SetSemiSync.Side;
@@ -106,7 +107,7 @@ public final class TakeoverSteps {
     }
 
     private Step configureSemiSync(SemiSyncSettings settings) {
-        return new Step.Perform(target.key(), new ServerAction.ConfigureSemiSync(settings));
+        return new SettingStep.ConfigureSemiSync(target.key(), settings);
     }
 
     /** The target uses semi-sync as a source if it has a semi-sync priority, or if the primary uses it. */
@@ -192,7 +193,7 @@ public final class TakeoverSteps {
         String channel = targetChannel.name();
         List<Step> steps = new ArrayList<>();
         if (targetChannel.gtidMode() == Positioning.MARIADB_GTID) {
-            steps.add(new Step.Perform(key, new ServerAction.SetSlavePosFromBinlog()));
+            steps.add(new BinlogStep.SetSlavePosFromBinlog(key));
         }
         steps.add(
                 targetChannel.usesGtid()

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.ScheduledEvents;
 import io.quorate.model.Topologies;
 import io.quorate.operations.plan.PlanningResult;
-import io.quorate.operations.plan.ServerAction;
+import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -198,9 +198,8 @@ class RejoinTest {
                         .get(0)
                         .steps())
                 .containsSubsequence(
-                        new Step.Perform(
-                                key("db1"),
-                                new ServerAction.SwitchEvents(List.of(new ScheduledEvents.Name("app", "job")), false)),
+                        new SettingStep.SwitchEvents(
+                                key("db1"), List.of(new ScheduledEvents.Name("app", "job")), false),
                         new Step.ReadPositions(key("db1")),
                         new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.SOURCE, false),
                         new Step.SetSemiSync(key("db1"), Step.SetSemiSync.Side.REPLICA, true));

@@ -1,0 +1,56 @@
+package io.quorate.operations.executor;
+
+import io.quorate.mysql.ChannelOption;
+import io.quorate.mysql.FailingTransaction;
+import io.quorate.mysql.ReplicationCredentials;
+import io.quorate.mysql.ServerGateway;
+import io.quorate.mysql.sql.ServerException;
+import io.quorate.operations.plan.ChannelStep;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs the channel steps that depend on the server's current state. Each method returns the reason for a failure, or empty on success. */
+final class ChannelCalls {
+
+    private ChannelCalls() {}
+
+    static Optional<String> skipTransaction(ServerGateway connection, ChannelStep.SkipTransaction step)
+            throws ServerException {
+        Optional<FailingTransaction> transaction = connection.history().failingTransaction(step.channel());
+        return transaction.isEmpty() ? Optional.empty() : skip(connection, step, transaction.get());
+    }
+
+    private static Optional<String> skip(
+            ServerGateway connection, ChannelStep.SkipTransaction step, FailingTransaction transaction)
+            throws ServerException {
+        if (transaction.errorNumber() != step.errorNumber()) {
+            return Optional.of(
+                    "it now fails with a different error, " + transaction.errorNumber() + ": " + transaction.message());
+        }
+        if (transaction.gtid().isPresent()) {
+            connection.history().injectEmpty(transaction.gtid().get());
+            return Optional.empty();
+        }
+        if (step.byGtid()) {
+            return Optional.of("the server does not report the GTID of the failing transaction, which is needed to"
+                    + " skip it with GTID_MODE = ON; check that performance_schema is on");
+        }
+        connection.history().skipNext(step.channel());
+        return Optional.empty();
+    }
+
+    static Optional<String> renewAccount(ServerGateway connection, ChannelStep.RenewAccount step)
+            throws ServerException {
+        Optional<ReplicationCredentials> credentials =
+                connection.channelSettings().readCredentials(step.channel());
+        if (credentials.isEmpty()) {
+            return Optional.of(
+                    "the replication account cannot be read from the server; check ReplicationCredentialsQuery");
+        }
+        if (step.disablesTls()) {
+            connection.channelSettings().copyOptions(step.channel(), Map.of(ChannelOption.SSL, "0"));
+        }
+        connection.channelSettings().setCredentials(step.channel(), credentials.get());
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorate.operations.plan;
+
+import io.quorate.model.InstanceKey;
+import java.time.Duration;
+
+/** A step that adjusts or checks a replication channel without changing its source. */
+public sealed interface ChannelStep extends Step {
+
+    /**
+     * Sets the replication delay; zero removes it. The SQL thread must be stopped, and on MariaDB the I/O thread too.
+     */
+    record SetDelay(InstanceKey key, String channel, Duration delay) implements ChannelStep {
+        @Override
+        public String describe() {
+            return delay.isZero()
+                    ? "remove the replication delay"
+                    : "set the replication delay to " + delay.toSeconds() + " s";
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.setDelay(this);
+        }
+    }
+
+    /**
+     * Skips the transaction that stopped the channel's SQL thread. The transaction is identified at execution time, and
+     * is skipped by GTID if it has one, otherwise with the skip counter. Does nothing if the error is gone.
+     *
+     * @param errorNumber the error seen at planning time; the step fails if the current error differs
+     * @param byGtid whether the server can skip only by GTID ({@code gtid_mode=ON})
+     */
+    record SkipTransaction(InstanceKey key, String channel, int errorNumber, boolean byGtid) implements ChannelStep {
+        @Override
+        public String describe() {
+            return "skip the transaction that fails with error " + errorNumber;
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.skip(this);
+        }
+    }
+
+    /**
+     * Sets the stopped channel's account from the server's {@code ReplicationCredentialsQuery}, or from MySQL's
+     * connection metadata table.
+     *
+     * @param disablesTls whether TLS is disabled first; credentials that name a key enable it again
+     */
+    record RenewAccount(InstanceKey key, String channel, boolean disablesTls) implements ChannelStep {
+
+        public RenewAccount(InstanceKey key, String channel) {
+            this(key, channel, false);
+        }
+
+        @Override
+        public String describe() {
+            return "set the replication account from the credentials on the server"
+                    + (disablesTls ? ", without TLS, which its source does not offer" : "");
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.renewAccount(this);
+        }
+    }
+
+    /** Fails if the replica skips transactions of its source, or applies none of its backlog within the timeout. */
+    record CompareWithSource(InstanceKey key, String channel, InstanceKey source, Duration progressTimeout)
+            implements ChannelStep {
+
+        @Override
+        public String describe() {
+            return "compare its transactions with those of " + source + " (at most " + progressTimeout.toSeconds()
+                    + " s)";
+        }
+
+        @Override
+        public Duration timeout() {
+            return progressTimeout.plus(STATEMENT_TIMEOUT);
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.compareWithSource(this);
+        }
+    }
+}

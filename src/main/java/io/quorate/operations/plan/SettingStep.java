@@ -1,0 +1,61 @@
+package io.quorate.operations.plan;
+
+import io.quorate.model.InstanceKey;
+import io.quorate.model.Plurals;
+import io.quorate.model.ScheduledEvents;
+import io.quorate.model.SemiSyncSettings;
+import java.time.Duration;
+import java.util.List;
+
+/** A step that changes a server-wide setting. */
+public sealed interface SettingStep extends Step {
+
+    /** Sets the source-side semi-sync variables. */
+    record ConfigureSemiSync(InstanceKey key, SemiSyncSettings settings) implements SettingStep {
+        @Override
+        public String describe() {
+            return "set semi-sync to wait " + settings.timeout().toMillis() + " ms for "
+                    + Plurals.of(settings.waitForReplicas(), "replica");
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.configureSemiSync(this);
+        }
+    }
+
+    /** Enables scheduled events on a primary, or disables them on a server that gives up that role. */
+    record SwitchEvents(InstanceKey key, List<ScheduledEvents.Name> events, boolean isEnabled) implements SettingStep {
+        public SwitchEvents {
+            events = List.copyOf(events);
+        }
+
+        @Override
+        public String describe() {
+            return (isEnabled ? "enable" : "disable") + " scheduled events " + events;
+        }
+
+        @Override
+        public Duration timeout() {
+            return STATEMENT_TIMEOUT.plusSeconds(events.size());
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.switchEvents(this);
+        }
+    }
+
+    /** Sets {@code offline_mode}, which disconnects and rejects all clients except administrators. */
+    record SetOfflineMode(InstanceKey key, boolean isEnabled) implements SettingStep {
+        @Override
+        public String describe() {
+            return isEnabled ? "enable offline_mode" : "disable offline_mode";
+        }
+
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.setOfflineMode(this);
+        }
+    }
+}
