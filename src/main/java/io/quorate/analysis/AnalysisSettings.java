@@ -107,51 +107,6 @@ public record AnalysisSettings(
         }
     }
 
-    public AnalysisSettings with(Confirmation newConfirmation) {
-        return with(
-                enforcesExactSemiSync,
-                recoversReadOnlyPrimary,
-                replacesPrimaryThatCannotWrite,
-                refusalTimeout,
-                newConfirmation);
-    }
-
-    public AnalysisSettings withReplacePrimaryThatCannotWrite(boolean isEnabled) {
-        return with(enforcesExactSemiSync, recoversReadOnlyPrimary, isEnabled, refusalTimeout, confirmation);
-    }
-
-    public AnalysisSettings withRecoverReadOnlyPrimary(boolean isEnabled) {
-        return with(enforcesExactSemiSync, isEnabled, replacesPrimaryThatCannotWrite, refusalTimeout, confirmation);
-    }
-
-    public AnalysisSettings withExactSemiSync(boolean isEnabled) {
-        return with(isEnabled, recoversReadOnlyPrimary, replacesPrimaryThatCannotWrite, refusalTimeout, confirmation);
-    }
-
-    /** Copies these settings with new values for those that a cluster can override. */
-    private AnalysisSettings with(
-            boolean exactSemiSync,
-            boolean recoverReadOnlyPrimary,
-            boolean replacePrimaryThatCannotWrite,
-            Duration newRefusalTimeout,
-            Confirmation newConfirmation) {
-        return new AnalysisSettings(
-                pollPeriod,
-                maxProbeDuration,
-                reasonableLag,
-                lockedSemiSyncAfter,
-                exactSemiSync,
-                recoverReadOnlyPrimary,
-                replacePrimaryThatCannotWrite,
-                newRefusalTimeout,
-                skipsHealthyLeafServers,
-                ignoredHosts,
-                newConfirmation,
-                hungAfter,
-                stuckAfter,
-                reconnectTimeout);
-    }
-
     /** Whether the host name, without the port, matches {@code RecoveryIgnoreHostnameFilters}. */
     boolean ignoresHost(String host) {
         for (UserPattern pattern : ignoredHosts) {

@@ -61,12 +61,6 @@ public final class Analyzer {
         return diagnoses;
     }
 
-    /** As {@link #analyze(Topology, AnalysisSettings, AnalysisMemory, Instant)}, with no memory of earlier probes. */
-    public static List<Diagnosis> analyze(Topology topology, AnalysisSettings settings, Instant now) {
-        return analyze(
-                topology, settings, AnalysisMemory.startingAt(Instant.EPOCH).updatedWith(topology), now);
-    }
-
     /** Diagnoses one server, even if it is healthy or in maintenance. For commands that name a server. */
     public static Diagnosis diagnoseServer(
             Member member, Topology topology, AnalysisSettings settings, AnalysisMemory memory, Instant now) {

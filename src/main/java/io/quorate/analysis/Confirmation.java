@@ -47,10 +47,6 @@ public record Confirmation(int attempts, Duration window, int replicas, Duration
         }
     }
 
-    public Confirmation withStallTimeout(Duration value) {
-        return new Confirmation(attempts, window, replicas, value);
-    }
-
     /**
      * The number of consecutive failed attempts required.
      *

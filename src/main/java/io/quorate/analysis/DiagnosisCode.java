@@ -362,11 +362,6 @@ public enum DiagnosisCode {
         return meaning;
     }
 
-    /** Whether any rule produces this code. */
-    public boolean isProduced() {
-        return this != PRIMARY_WITHOUT_REPLICAS;
-    }
-
     /** Looks up a code by {@link #apiName()}, ignoring case. */
     public static Optional<DiagnosisCode> ofApiName(String name) {
         for (DiagnosisCode code : values()) {

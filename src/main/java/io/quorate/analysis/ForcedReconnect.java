@@ -29,10 +29,6 @@ public record ForcedReconnect(
         return new ForcedReconnect(replica, source, now, now, Result.PENDING);
     }
 
-    public ForcedReconnect withResult(Result outcome, Instant now) {
-        return new ForcedReconnect(replica, source, startedAt, now, outcome);
-    }
-
     /**
      * Derives the result of the attempt from the state of the replication channel afterwards.
      *

@@ -3,11 +3,9 @@ package io.quorate.analysis;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Rules sorted by their declared precedence. The first matching rule gives the diagnosis, so the order of the rules in
@@ -59,16 +57,5 @@ final class RuleTable {
 
     List<Rule> orderedRules() {
         return orderedRules;
-    }
-
-    /** Whether the first code takes precedence over the second, directly or transitively. */
-    boolean comesBefore(DiagnosisCode first, DiagnosisCode second) {
-        Set<DiagnosisCode> reachableCodes = EnumSet.of(first);
-        for (Rule rule : orderedRules) {
-            if (reachableCodes.contains(rule.code())) {
-                reachableCodes.addAll(rule.precedes());
-            }
-        }
-        return first != second && reachableCodes.contains(second);
     }
 }

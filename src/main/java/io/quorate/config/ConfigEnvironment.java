@@ -2,7 +2,6 @@ package io.quorate.config;
 
 import io.quorate.dns.NameLookups;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,15 +24,6 @@ public record ConfigEnvironment(
 
     public ConfigEnvironment {
         variables = Map.copyOf(variables);
-    }
-
-    /** An environment in which no host name resolves. */
-    public ConfigEnvironment(Path workingDirectory, Path systemDirectory, Map<String, String> variables) {
-        this(
-                workingDirectory,
-                systemDirectory,
-                variables,
-                host -> CompletableFuture.failedFuture(new UnknownHostException(host)));
     }
 
     /** The environment of this process. */

@@ -60,11 +60,6 @@ public final class HookCommand {
         return asynchronous;
     }
 
-    /** The one-based position in the hook list. */
-    public int position() {
-        return position;
-    }
-
     /** Warnings about likely mistakes in the command. */
     public List<HookWarning> warnings() {
         return List.copyOf(warnings);

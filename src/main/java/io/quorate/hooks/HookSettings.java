@@ -95,10 +95,6 @@ public final class HookSettings {
                 Redaction.of(secrets, System.getenv(), configuredSecrets.variables()));
     }
 
-    public static HookSettings none() {
-        return of(Map.of(), "bash", Duration.ofSeconds(60), Set.of());
-    }
-
     public List<Hook> hooks(HookPoint point) {
         return hooks.getOrDefault(point, List.of());
     }

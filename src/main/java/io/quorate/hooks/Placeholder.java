@@ -218,11 +218,6 @@ public enum Placeholder {
         return variable;
     }
 
-    /** The description for the manual, in Markdown. */
-    public String description() {
-        return description;
-    }
-
     Optional<String> read(HookContext context) {
         // Neither a script nor an environment variable can contain NUL.
         return read.apply(context).map(value -> value.replace("\0", ""));

@@ -139,24 +139,6 @@ public record HttpSettings(
         return policy.forCluster(cluster.settings()).recoversIntermediate(cluster.name(), cluster.alias());
     }
 
-    public HttpSettings with(Transport replacement) {
-        return new HttpSettings(
-                listenHost,
-                listenPort,
-                urlPrefix,
-                statusEndpoint,
-                authentication,
-                thresholds,
-                defaultPort,
-                rediscoveryDelay,
-                filters,
-                policy,
-                registration,
-                replacement,
-                identity,
-                webUi);
-    }
-
     public Services.Options serviceOptions() {
         return new Services.Options(
                 defaultPort, rediscoveryDelay, registration.poolExpiry(), registration.keyPrefix(), policy);
@@ -165,79 +147,6 @@ public record HttpSettings(
     /** The full path of the status check, including any URL prefix. */
     public String statusPath() {
         return statusEndpoint.equals(DEFAULT_STATUS_PATH) ? urlPrefix + DEFAULT_STATUS_PATH : statusEndpoint;
-    }
-
-    public HttpSettings with(Authentication replacement) {
-        return new HttpSettings(
-                listenHost,
-                listenPort,
-                urlPrefix,
-                statusEndpoint,
-                replacement,
-                thresholds,
-                defaultPort,
-                rediscoveryDelay,
-                filters,
-                policy,
-                registration,
-                transport,
-                identity,
-                webUi);
-    }
-
-    public HttpSettings withIdentity(String name) {
-        return new HttpSettings(
-                listenHost,
-                listenPort,
-                urlPrefix,
-                statusEndpoint,
-                authentication,
-                thresholds,
-                defaultPort,
-                rediscoveryDelay,
-                filters,
-                policy,
-                registration,
-                transport,
-                Optional.of(name),
-                webUi);
-    }
-
-    public HttpSettings withUrlPrefix(String prefix) {
-        return new HttpSettings(
-                listenHost,
-                listenPort,
-                prefix,
-                statusEndpoint,
-                authentication,
-                thresholds,
-                defaultPort,
-                rediscoveryDelay,
-                filters,
-                policy,
-                registration,
-                transport,
-                identity,
-                webUi);
-    }
-
-    /** The default settings, listening on this port of the loopback interface. */
-    public static HttpSettings onLoopback(int port) {
-        return new HttpSettings(
-                "127.0.0.1",
-                port,
-                "",
-                DEFAULT_STATUS_PATH,
-                Authentication.NONE,
-                Thresholds.DEFAULTS,
-                InstanceKey.DEFAULT_PORT,
-                Thresholds.DEFAULTS.pollPeriod().multipliedBy(3),
-                Filters.NONE,
-                ConfiguredPolicy.DEFAULT,
-                RegistrationSettings.DEFAULT,
-                Transport.PLAIN,
-                Optional.empty(),
-                new WebUi("", ""));
     }
 
     /**

@@ -22,7 +22,6 @@ import io.quorate.statemachine.HousekeepingChange;
 import io.quorate.statemachine.Outcome;
 import io.quorate.statemachine.ReplicatedState;
 import io.quorate.statemachine.StateCodec;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +39,6 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
 
     private final RaftNode<ReplicatedState> node;
     private final ProposalPipeline pipeline;
-
-    public RaftLog(RaftNodeSettings settings) {
-        this(settings, StoreQuota.configured(0));
-    }
 
     public RaftLog(RaftNodeSettings settings, StoreQuota quota) {
         this.node = new RaftNode<>(settings.withCapabilities(Capabilities.labels(quota)), new ReplicatedStateMachine());
@@ -72,11 +67,6 @@ public final class RaftLog implements ReplicatedLog, NodeCluster {
     /** Completes with the reason if the log stops unexpectedly. */
     public CompletionStage<String> failed() {
         return node.failed();
-    }
-
-    /** Gives up leadership, if this node has it, and starts no election for the given time. */
-    public void suspendCandidacy(Duration duration) {
-        node.abstainFromLeadership(duration);
     }
 
     @Override

@@ -84,11 +84,6 @@ public record Instance(
         return channel().map(ReplicationChannel::isReplicating).orElse(false);
     }
 
-    /** Whether the source's host has the {@code //} prefix of a detached replica. */
-    public boolean isDetached() {
-        return channel().map(c -> c.source().isDetached()).orElse(false);
-    }
-
     public boolean isGroupSecondary() {
         return group.map(GroupMembership::isSecondary).orElse(false);
     }

@@ -52,17 +52,6 @@ public record ServerImpairments(
         return applierWaitState.isEmpty() ? heldLock : Optional.of(Blockage.APPLIER_WAITING);
     }
 
-    public ServerImpairments withMissingPrivileges(List<String> missing) {
-        return new ServerImpairments(
-                refusesClients,
-                applierWaitState,
-                heldLock,
-                missing,
-                queryErrors,
-                channelsWithoutAccount,
-                channelsNeverConnected);
-    }
-
     public ServerImpairments withQueryErrors(Map<String, String> errors) {
         return new ServerImpairments(
                 refusesClients,

@@ -43,28 +43,6 @@ public record MySqlSettings(
         }
     }
 
-    /** The defaults of all settings, with this account. */
-    public static MySqlSettings withAccount(String user, Secret password) {
-        return new MySqlSettings(
-                user, password, TimeLimits.DEFAULT, Tls.DEFAULT, Probing.DEFAULT, NameResolution.DEFAULT);
-    }
-
-    public MySqlSettings with(TimeLimits newLimits) {
-        return new MySqlSettings(user, password, newLimits, tls, probing, names, bindAddress, options);
-    }
-
-    public MySqlSettings with(Tls newTls) {
-        return new MySqlSettings(user, password, limits, newTls, probing, names, bindAddress, options);
-    }
-
-    public MySqlSettings with(Probing newProbing) {
-        return new MySqlSettings(user, password, limits, tls, newProbing, names, bindAddress, options);
-    }
-
-    public MySqlSettings with(NameResolution newNames) {
-        return new MySqlSettings(user, password, limits, tls, probing, newNames, bindAddress, options);
-    }
-
     public MySqlSettings with(Options newOptions) {
         return new MySqlSettings(user, password, limits, tls, probing, names, bindAddress, newOptions);
     }
@@ -169,10 +147,6 @@ public record MySqlSettings(
 
         public Probing {
             queries = Map.copyOf(queries);
-        }
-
-        public Probing with(Map<UserQuery, String> newQueries) {
-            return new Probing(newQueries, skipMaxScaleCheck, dataCenter, region, environment);
         }
     }
 

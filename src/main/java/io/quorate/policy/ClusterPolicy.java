@@ -19,14 +19,6 @@ public record ClusterPolicy(
     public static final ClusterPolicy DEFAULT =
             new ClusterPolicy(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT, "", "", Values.DEFAULTS);
 
-    public ClusterPolicy with(RecoveryPolicy newRecovery) {
-        return new ClusterPolicy(newRecovery, analysis, hookSet, credentialSet, values);
-    }
-
-    public ClusterPolicy with(AnalysisSettings newAnalysis) {
-        return new ClusterPolicy(recovery, newAnalysis, hookSet, credentialSet, values);
-    }
-
     /** Whether a dead primary is replaced automatically. */
     public boolean recoversPrimary(String clusterName, String clusterAlias) {
         return recovery.scope().primaryFilter().matches(clusterName, clusterAlias);

@@ -12,10 +12,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.quorate.model.Observation;
 import io.quorate.mysql.ServerGateway;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -153,24 +150,6 @@ public final class Prober extends AbstractBehavior<Prober.Command> {
         this.calls = new GatewayCalls(gateway, services.queue(), services.clock());
         this.peerResults = new PeerResults(services.sharing(), services.settings());
         this.state = ProberState.ofUnprobed(gateway.key());
-    }
-
-    /**
-     * Creates a prober that probes immediately, and then at the poll interval.
-     *
-     * @param gateway owned by the prober, which closes it when it stops
-     * @param sink receives each observation on the prober's thread; must be quick
-     * @param blockingExecutor runs the calls to the server
-     */
-    public static Behavior<Command> create(
-            ServerGateway gateway,
-            Consumer<Observation> sink,
-            ProbeSettings settings,
-            Executor blockingExecutor,
-            InstantSource clock) {
-        return create(
-                gateway,
-                new ProbeServices(sink, settings, blockingExecutor, blockingExecutor, ProbeSharing.NONE, clock));
     }
 
     static Behavior<Command> create(ServerGateway gateway, ProbeServices services) {

@@ -14,7 +14,6 @@ import io.quorate.mysql.ServerGateways;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,8 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /**
  * Runs one {@link Prober} per monitored server. Each {@link Watch} message carries the whole set of servers, and
@@ -107,23 +104,6 @@ public final class ProberManager extends AbstractBehavior<ProberManager.Command>
         this.gateways = gateways;
         this.services = services;
         this.appliedSettings = services.settings().get();
-    }
-
-    /**
-     * Starts with no servers.
-     *
-     * @param sink receives every observation, on the probers' threads
-     * @param blockingExecutor runs the calls to servers
-     */
-    public static Behavior<Command> create(
-            ServerGateways gateways,
-            Consumer<Observation> sink,
-            ProbeSettings settings,
-            Executor blockingExecutor,
-            InstantSource clock) {
-        return create(
-                gateways,
-                new ProbeServices(sink, settings, blockingExecutor, blockingExecutor, ProbeSharing.NONE, clock));
     }
 
     public static Behavior<Command> create(ServerGateways gateways, ProbeServices services) {

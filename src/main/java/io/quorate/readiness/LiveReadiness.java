@@ -71,17 +71,6 @@ public final class LiveReadiness implements ReadinessQueries {
         }
     }
 
-    /**
-     * Creates an instance that uses no votes from other nodes. The rules and the filters are read again for each query.
-     */
-    public LiveReadiness(
-            ReadModel readModel,
-            Function<ClusterView, ReadinessEvaluator.Rules> rules,
-            Supplier<ConfiguredFilters> filters,
-            InstantSource clock) {
-        this(readModel, rules, filters, () -> NodesReport.NONE, clock);
-    }
-
     public LiveReadiness(
             ReadModel readModel,
             Function<ClusterView, ReadinessEvaluator.Rules> rules,

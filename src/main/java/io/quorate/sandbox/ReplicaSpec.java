@@ -49,10 +49,6 @@ public record ReplicaSpec(
         return withLink(new ReplicationLink(link.account(), Optional.of(delay), link.heartbeat()));
     }
 
-    public ReplicaSpec withHeartbeat(Duration period) {
-        return withLink(new ReplicationLink(link.account(), link.delay(), Optional.of(period)));
-    }
-
     /**
      * Uses a separate replication account, which the topology creates, so that a {@link StallableLink} can single out
      * this replica.

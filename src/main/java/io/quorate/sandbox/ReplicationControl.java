@@ -54,13 +54,6 @@ public final class ReplicationControl {
         return status(sql.channelColumn()).orElse("");
     }
 
-    /** Whether the first channel has the name, account and TLS setting of this link. */
-    public boolean uses(ReplicationLink link) {
-        return channel().equals(link.channel())
-                && status(sql.sourceColumn("User")).equals(Optional.of(link.account()))
-                && isYes(sql.sourceColumn("SSL_Allowed")) == link.usesTls();
-    }
-
     /** Whether both threads run and the source is connected. */
     public boolean isRunning() {
         return isYes(sql.ioRunningColumn()) && isYes(sql.sqlRunningColumn());

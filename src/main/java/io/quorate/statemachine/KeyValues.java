@@ -102,10 +102,6 @@ public final class KeyValues {
         return entry == null ? 0 : Footprint.ofPair(key, entry.value());
     }
 
-    public int size() {
-        return entries.size();
-    }
-
     public Optional<String> get(String key) {
         Entry entry = entries.get(key);
         return entry == null ? Optional.empty() : Optional.of(entry.value());

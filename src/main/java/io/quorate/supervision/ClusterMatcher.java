@@ -80,18 +80,6 @@ public final class ClusterMatcher {
             boolean wasReplaced,
             Set<InstanceKey> multiSourceReplicas) {
 
-        /** Creates a topology that has no multi-source replicas. */
-        public ObservedTopology(
-                String name,
-                String alias,
-                String claimedAlias,
-                PrimaryState primaryState,
-                Set<InstanceKey> members,
-                Set<InstanceKey> reachable,
-                boolean wasReplaced) {
-            this(name, alias, claimedAlias, primaryState, members, reachable, wasReplaced, Set.of());
-        }
-
         private boolean isWritableWithReplica() {
             return primaryState == PrimaryState.WRITABLE && reachable.size() > 1;
         }

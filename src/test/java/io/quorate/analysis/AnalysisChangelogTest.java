@@ -21,7 +21,7 @@ class AnalysisChangelogTest {
         Topology topology = Topologies.parse(topologyText, NOW.plusSeconds(second));
         return changelog.updatedWith(
                 topology,
-                Analyzer.analyze(topology, AnalysisSettings.DEFAULT, NOW.plusSeconds(second)),
+                AnalyzerFixtures.analyze(topology, AnalysisSettings.DEFAULT, NOW.plusSeconds(second)),
                 NOW.plusSeconds(second));
     }
 

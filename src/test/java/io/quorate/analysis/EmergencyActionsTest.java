@@ -1,5 +1,7 @@
 package io.quorate.analysis;
 
+import static io.quorate.analysis.AnalysisSettingsFixtures.withConfirmation;
+import static io.quorate.analysis.ConfirmationFixtures.withStallTimeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Topologies;
@@ -28,9 +30,9 @@ class EmergencyActionsTest {
                     "db1 timeout attempts=5 failing=" + secondsFailing + "s seen=" + (secondsFailing + 1)
                             + "s\n+ db2\n+ db3",
                     now);
-            for (Diagnosis diagnosis : Analyzer.analyze(
+            for (Diagnosis diagnosis : AnalyzerFixtures.analyze(
                     topology,
-                    AnalysisSettings.DEFAULT.with(Confirmation.DEFAULT.withStallTimeout(Duration.ZERO)),
+                    withConfirmation(AnalysisSettings.DEFAULT, withStallTimeout(Confirmation.DEFAULT, Duration.ZERO)),
                     now)) {
                 for (EmergencyAction action : diagnosis.emergencyActions()) {
                     if (action.kind() == EmergencyAction.Kind.RESTART_REPLICA_IO_THREADS) {

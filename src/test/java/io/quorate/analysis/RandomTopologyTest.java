@@ -58,7 +58,7 @@ class RandomTopologyTest {
     void everyTopologyIsDiagnosed() {
         forEachTopology((description, topology) -> {
             try {
-                for (Diagnosis diagnosis : Analyzer.analyze(topology, ALL_RECOVERIES_ENABLED, Topologies.NOW)) {
+                for (Diagnosis diagnosis : AnalyzerFixtures.analyze(topology, ALL_RECOVERIES_ENABLED, Topologies.NOW)) {
                     assertThat(diagnosis.description()).as(description).isNotBlank();
                     assertThat(diagnosis.actionability().reason())
                             .as(description)
@@ -80,7 +80,7 @@ class RandomTopologyTest {
                     .map(Rule::code)
                     .toList();
             for (int i = 0; i + 1 < matchingCodes.size(); i++) {
-                assertThat(Rules.TABLE.comesBefore(matchingCodes.get(i), matchingCodes.get(i + 1)))
+                assertThat(RuleTableFixtures.comesBefore(Rules.TABLE, matchingCodes.get(i), matchingCodes.get(i + 1)))
                         .as(description + matchingCodes.get(i) + " and " + matchingCodes.get(i + 1) + " both match "
                                 + member.key())
                         .isTrue();
@@ -104,7 +104,7 @@ class RandomTopologyTest {
     @Test
     void aFailureIsActionableOnlyIfAReplicaConfirmsItAndNoneContradictsIt() {
         forEachTopology((description, topology) -> {
-            for (Diagnosis diagnosis : Analyzer.analyze(topology, ALL_RECOVERIES_ENABLED, Topologies.NOW)) {
+            for (Diagnosis diagnosis : AnalyzerFixtures.analyze(topology, ALL_RECOVERIES_ENABLED, Topologies.NOW)) {
                 if (diagnosis.isActionable() && diagnosis.code().handling() == Handling.RECOVER_IF_CONFIRMED) {
                     Facts facts = diagnosis.facts();
                     assertThat(facts.isReachable()).as(description).isFalse();
@@ -139,7 +139,7 @@ class RandomTopologyTest {
     @Test
     void randomTopologiesCoverEveryStatelessDiagnosis() {
         List<DiagnosisCode> uncoveredCodes = new ArrayList<>(List.of(DiagnosisCode.values()));
-        uncoveredCodes.removeIf(code -> !code.isProduced());
+        uncoveredCodes.removeIf(code -> !RuleTableFixtures.isProduced(code));
         // This diagnosis needs two probes.
         uncoveredCodes.remove(DiagnosisCode.LOCKED_SEMI_SYNC_PRIMARY);
         // A single random topology cannot produce these diagnoses.
@@ -164,7 +164,7 @@ class RandomTopologyTest {
     }
 
     private static List<String> diagnosisLines(Topology topology) {
-        return Analyzer.analyze(topology, ALL_RECOVERIES_ENABLED, Topologies.NOW).stream()
+        return AnalyzerFixtures.analyze(topology, ALL_RECOVERIES_ENABLED, Topologies.NOW).stream()
                 .map(diagnosis -> diagnosis + " " + diagnosis.evidence() + diagnosis.actionability()
                         + diagnosis.emergencyActions())
                 .toList();

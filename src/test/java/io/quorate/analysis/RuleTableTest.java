@@ -20,8 +20,10 @@ class RuleTableTest {
         RuleTable table = RuleTable.of(List.of(rule(UNREACHABLE_PRIMARY), rule(DEAD_PRIMARY, UNREACHABLE_PRIMARY)));
 
         assertThat(table.orderedRules()).extracting(Rule::code).containsExactly(DEAD_PRIMARY, UNREACHABLE_PRIMARY);
-        assertThat(table.comesBefore(DEAD_PRIMARY, UNREACHABLE_PRIMARY)).isTrue();
-        assertThat(table.comesBefore(UNREACHABLE_PRIMARY, DEAD_PRIMARY)).isFalse();
+        assertThat(RuleTableFixtures.comesBefore(table, DEAD_PRIMARY, UNREACHABLE_PRIMARY))
+                .isTrue();
+        assertThat(RuleTableFixtures.comesBefore(table, UNREACHABLE_PRIMARY, DEAD_PRIMARY))
+                .isFalse();
     }
 
     @Test
@@ -38,7 +40,7 @@ class RuleTableTest {
         assertThat(Rules.all())
                 .extracting(Rule::code)
                 .containsExactlyInAnyOrderElementsOf(Arrays.stream(DiagnosisCode.values())
-                        .filter(code -> code.isProduced() && code != DiagnosisCode.NO_PROBLEM)
+                        .filter(code -> RuleTableFixtures.isProduced(code) && code != DiagnosisCode.NO_PROBLEM)
                         .toList());
     }
 }

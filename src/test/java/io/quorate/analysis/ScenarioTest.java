@@ -132,7 +132,7 @@ class ScenarioTest {
     void eachCodeHasAScenarioAndANearMiss() {
         Set<String> codes = new TreeSet<>();
         Arrays.stream(DiagnosisCode.values())
-                .filter(DiagnosisCode::isProduced)
+                .filter(RuleTableFixtures::isProduced)
                 .forEach(code -> codes.add(code.apiName()));
         Arrays.stream(StructureWarning.values()).forEach(warning -> codes.add(warning.apiName()));
 

@@ -1,14 +1,15 @@
 package io.quorate.app;
 
 import static io.quorate.app.FailoverFixture.awaitThat;
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.model.Secret;
 import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.MySqlSettingsFixtures;
 import io.quorate.mysql.ServerGateway;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.operations.run.PseudoGtidInjector;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
@@ -142,10 +143,10 @@ class ObserveOnlyIT {
                 .hasMessageContaining("ObserveOnly");
         operatorClient.command("force-master-failover/" + path(replica) + "?dryRun=true");
 
-        MySqlSettings settings = MySqlSettings.withAccount("quorate", Secret.of("quorate"))
+        MySqlSettings settings = MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate"))
                 .with(new MySqlSettings.Options(Duration.ZERO, -1, true, true));
         try (ServerGateway gateway =
-                new JdbcServerGateways(settings, InstantSource.system()).forOperations(replica.key())) {
+                singleAccountGateways(settings, InstantSource.system()).forOperations(replica.key())) {
             assertThatThrownBy(() -> gateway.setReadOnly(false, false)).hasMessageContaining("ObserveOnly");
             assertThatThrownBy(() -> gateway.reconnectReplication("", Duration.ofSeconds(1)))
                     .hasMessageContaining("ObserveOnly");

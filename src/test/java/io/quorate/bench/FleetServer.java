@@ -4,7 +4,8 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.analysis.AnalysisChangelog;
-import io.quorate.http.HttpSettings;
+import io.quorate.audit.Audit;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.server.HttpServer;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
@@ -17,7 +18,9 @@ import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.ProbeSamples;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.service.port.DiscoveryCommands;
+import io.quorate.service.port.OperationCommands;
 import io.quorate.service.port.Ports;
+import io.quorate.service.port.Telemetry;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
@@ -66,15 +69,19 @@ public final class FleetServer {
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "bench", ConfigFactory.load());
         HttpServer server = HttpServer.start(
                         system,
-                        HttpSettings.onLoopback(0),
+                        HttpSettingsFixtures.onLoopback(0),
                         new Ports(
                                 readModel,
                                 new FakeLog(),
                                 new NoDiscovery(),
                                 (failed, candidate, skipHooks) ->
                                         CompletableFuture.failedFuture(new UnsupportedOperationException("bench")),
+                                OperationCommands.NONE,
                                 new IdentityHostNames(),
-                                clock))
+                                clock,
+                                Optional.empty(),
+                                Audit.NONE),
+                        Telemetry.NONE)
                 .toCompletableFuture()
                 .get(30, TimeUnit.SECONDS);
         ScheduledExecutorService refreshScheduler = Executors.newSingleThreadScheduledExecutor();

@@ -1,8 +1,11 @@
 package io.quorate.bench;
 
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
+
 import io.quorate.analysis.AnalysisSettings;
+import io.quorate.audit.Audit;
 import io.quorate.cluster.PlainHttp;
-import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
 import io.quorate.log.StoreQuota;
@@ -12,14 +15,15 @@ import io.quorate.metrics.Samples;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.Topology;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.readiness.ConfiguredFilters;
 import io.quorate.readiness.LiveReadiness;
 import io.quorate.readmodel.LiveReadModel;
-import io.quorate.recovery.plan.readiness.ReadinessEvaluator;
 import io.quorate.recovery.plan.readiness.ReadinessFixtures;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
+import io.quorate.service.port.OperationCommands;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;
 import io.quorate.service.port.RecoveryCommands;
@@ -70,12 +74,15 @@ public final class MetricsBench {
                 Samples samples = new Samples();
                 NodeMetrics metrics = new NodeMetrics(
                         new MetricsSettings(
-                                true, isPerServer, StoreQuota.configured(0), HttpSettings.onLoopback(0)::thresholds),
+                                true,
+                                isPerServer,
+                                StoreQuota.configured(0),
+                                HttpSettingsFixtures.onLoopback(0)::thresholds),
                         ports,
                         samples,
                         backgroundExecutor);
-                HttpServer server =
-                        TestNode.await(HttpServer.start(node.system, HttpSettings.onLoopback(0), ports, metrics));
+                HttpServer server = TestNode.await(
+                        HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), ports, metrics));
                 try (PlainHttp http = new PlainHttp(server.address(), Duration.ofSeconds(30))) {
                     runFirstPolls(http, samples, fleet);
                     measureScrapeTime(http, isPerServer ? "with per-server series" : "default");
@@ -93,8 +100,9 @@ public final class MetricsBench {
     private static Ports ports(TestNode node) {
         ReadinessQueries readiness = new LiveReadiness(
                 node.readModel,
-                cluster -> new ReadinessEvaluator.Rules(ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT),
+                cluster -> rules(ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT),
                 () -> new ConfiguredFilters(Map.of(), Map.of(), Map.of()),
+                () -> NodesReport.NONE,
                 node.ports.clock());
         RecoveryCommands recovery = new RecoveryCommands() {
             @Override
@@ -113,8 +121,11 @@ public final class MetricsBench {
                 node.log,
                 node.ports.discovery(),
                 recovery,
+                OperationCommands.NONE,
                 node.ports.hostNames(),
-                InstantSource.system());
+                InstantSource.system(),
+                Optional.empty(),
+                Audit.NONE);
     }
 
     /**

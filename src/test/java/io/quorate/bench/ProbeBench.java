@@ -1,10 +1,14 @@
 package io.quorate.bench;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+
 import com.sun.management.OperatingSystemMXBean;
 import io.quorate.app.LocalNode;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
 import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.MySqlSettingsFixtures;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.mysql.sql.ServerException;
@@ -88,15 +92,16 @@ public final class ProbeBench {
 
     static JdbcServerGateways gateways() {
         MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
-        MySqlSettings settings = MySqlSettings.withAccount("quorate", Secret.of("quorate"))
-                .with(new MySqlSettings.NameResolution(
+        MySqlSettings settings = withNameResolution(
+                MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate")),
+                new MySqlSettings.NameResolution(
                         names.resolve(),
                         MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
                         names.rejectPattern(),
                         names.expiry(),
                         names.dnsTimeout(),
                         names.defaultPort()));
-        return new JdbcServerGateways(settings, InstantSource.system());
+        return singleAccountGateways(settings, InstantSource.system());
     }
 
     /** Probes sequentially on one thread, after a warm-up of the same duration. */

@@ -1,5 +1,7 @@
 package io.quorate.config;
 
+import static io.quorate.config.ConfigEnvironmentFixtures.environmentWithoutDns;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -39,7 +41,7 @@ final class ConfigFiles {
     }
 
     ConfigEnvironment configEnvironment() {
-        return new ConfigEnvironment(directory, directory.resolve("etc"), variables);
+        return environmentWithoutDns(directory, directory.resolve("etc"), variables);
     }
 
     ConfigurationLoader loader() {

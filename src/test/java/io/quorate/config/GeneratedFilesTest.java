@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import static io.quorate.config.ConfigEnvironmentFixtures.environmentWithoutDns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.settings.RaftKeys;
@@ -17,7 +18,7 @@ class GeneratedFilesTest {
     private static final Path REFERENCE_PAGE = Path.of("docs/reference/configuration.md");
     private static final String FIRST_TABLE_HEADING = "### Process, web, logging, audit\n";
 
-    private static final ConfigEnvironment ENVIRONMENT = new ConfigEnvironment(
+    private static final ConfigEnvironment ENVIRONMENT = environmentWithoutDns(
             Path.of(""), Path.of("no-etc"), Map.of("QUORATE_TOPOLOGY_PASSWORD", "x", "QUORATE_AUTH_PASSWORD", "x"));
 
     @Test

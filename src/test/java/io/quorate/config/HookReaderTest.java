@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import static io.quorate.config.ConfigEnvironmentFixtures.environmentWithoutDns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.hooks.HookDefinition;
@@ -87,7 +88,7 @@ class HookReaderTest {
 
     @Test
     void hooksSampleHasNoFindings() {
-        LoadResult result = new ConfigurationLoader(new ConfigEnvironment(
+        LoadResult result = new ConfigurationLoader(environmentWithoutDns(
                         Path.of(""), Path.of("no-etc"), Map.of("EVENTS_TOKEN", "x", "QUORATE_TOPOLOGY_PASSWORD", "x")))
                 .load(Path.of("conf", "quorate-hooks.conf.json"));
 

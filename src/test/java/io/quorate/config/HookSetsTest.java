@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.config.mapping.ToHooks;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookSettings;
+import io.quorate.hooks.HookSettingsFixtures;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,11 +33,11 @@ class HookSetsTest {
                                       "plain": {}}}""").configuration().orElseThrow();
         Map<String, HookSettings> sets = ToHooks.sets(configuration);
         assertThat(sets).containsOnlyKeys("billing", "plain");
-        assertThat(sets.getOrDefault("billing", HookSettings.none()).hooks(HookPoint.PRE_FAILOVER))
+        assertThat(sets.getOrDefault("billing", HookSettingsFixtures.none()).hooks(HookPoint.PRE_FAILOVER))
                 .hasSize(1);
-        assertThat(sets.getOrDefault("billing", HookSettings.none()).hooks(HookPoint.POST_FAILOVER))
+        assertThat(sets.getOrDefault("billing", HookSettingsFixtures.none()).hooks(HookPoint.POST_FAILOVER))
                 .isEmpty();
-        assertThat(sets.getOrDefault("plain", HookSettings.none()).hooks(HookPoint.PRE_FAILOVER))
+        assertThat(sets.getOrDefault("plain", HookSettingsFixtures.none()).hooks(HookPoint.PRE_FAILOVER))
                 .hasSize(2);
     }
 

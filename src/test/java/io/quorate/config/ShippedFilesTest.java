@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import static io.quorate.config.ConfigEnvironmentFixtures.environmentWithoutDns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.settings.DiscoveryKeys;
@@ -35,7 +36,7 @@ class ShippedFilesTest {
     }
 
     private static LoadResult load(Path file, Map<String, String> variables) {
-        return new ConfigurationLoader(new ConfigEnvironment(Path.of(""), Path.of("no-etc"), variables)).load(file);
+        return new ConfigurationLoader(environmentWithoutDns(Path.of(""), Path.of("no-etc"), variables)).load(file);
     }
 
     @ParameterizedTest

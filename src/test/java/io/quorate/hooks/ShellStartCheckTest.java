@@ -37,7 +37,7 @@ class ShellStartCheckTest {
 
     @Test
     void isNotNeededWithoutCommandHooks() {
-        assertThat(ShellStartCheck.isNeeded(HookSettings.none())).isFalse();
+        assertThat(ShellStartCheck.isNeeded(HookSettingsFixtures.none())).isFalse();
         assertThat(ShellStartCheck.isNeeded(settings("sh", "true"))).isTrue();
     }
 }

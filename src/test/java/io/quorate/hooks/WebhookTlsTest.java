@@ -1,5 +1,6 @@
 package io.quorate.hooks;
 
+import static io.quorate.config.ConfigEnvironmentFixtures.environmentWithoutDns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -7,7 +8,6 @@ import com.sun.net.httpserver.HttpsServer;
 import io.quorate.client.ClientTls;
 import io.quorate.cluster.Certificates;
 import io.quorate.cluster.Certificates.IssuedCertificate;
-import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.mapping.ToHooks;
@@ -62,7 +62,7 @@ class WebhookTlsTest {
                 {"BackendDB": "sqlite", "SQLite3DataFile": "q.db", "PreFailoverProcesses": [
                   {"url": "%s", "caFile": "%s", "headers": {"Authorization": "Bearer ${TOKEN}"}}]}""".formatted(url, folder.resolve(caFile)));
         Configuration configuration = new ConfigurationLoader(
-                        new ConfigEnvironment(folder, folder, Map.of("TOKEN", "t0k3n-value")))
+                        environmentWithoutDns(folder, folder, Map.of("TOKEN", "t0k3n-value")))
                 .load(file)
                 .configuration()
                 .orElseThrow();

@@ -1,5 +1,6 @@
 package io.quorate.http;
 
+import static io.quorate.http.HttpSettingsFixtures.withAuthentication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpHeader;
@@ -339,7 +340,7 @@ class ApiV2ChangesTest {
     }
 
     private static HttpSettings settings(Authentication authentication) {
-        return HttpSettings.onLoopback(0).with(authentication);
+        return withAuthentication(HttpSettingsFixtures.onLoopback(0), authentication);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorate.http;
 
+import static io.quorate.http.HttpSettingsFixtures.withIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpMethods;
@@ -175,7 +176,7 @@ class ApiV2RegistrationsTest {
 
     @Test
     void prefixesMessagesWithTheConfiguredNodeIdentity() {
-        try (TestNode namedNode = new TestNode(HttpSettings.onLoopback(0).withIdentity("watch-1"))) {
+        try (TestNode namedNode = new TestNode(withIdentity(HttpSettingsFixtures.onLoopback(0), "watch-1"))) {
             assertThat(namedNode
                             .get("/api/refresh/nobody/3306")
                             .json()

@@ -21,7 +21,7 @@ class CompatibilityTest {
 
     private static CompatibilityPage page() {
         try (TestNode node = new TestNode(FakeNodeCluster.ofThree())) {
-            HttpSettings settings = HttpSettings.onLoopback(0);
+            HttpSettings settings = HttpSettingsFixtures.onLoopback(0);
             return new CompatibilityPage(ApiRoutes.table(
                     node.system, node.ports, settings, SharedResources.of(node.system, settings, node.ports)));
         }

@@ -33,7 +33,7 @@ class CounterpartsTest {
 
     private static List<EndpointTable.Endpoint> servedEndpoints() {
         try (TestNode node = new TestNode(FakeNodeCluster.ofThree())) {
-            HttpSettings settings = HttpSettings.onLoopback(0);
+            HttpSettings settings = HttpSettingsFixtures.onLoopback(0);
             return ApiRoutes.table(
                             node.system, node.ports, settings, SharedResources.of(node.system, settings, node.ports))
                     .endpoints();

@@ -1,5 +1,6 @@
 package io.quorate.http;
 
+import static io.quorate.http.HttpSettingsFixtures.withTransport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpMethods;
@@ -8,6 +9,7 @@ import io.quorate.http.server.ApiRoutes;
 import io.quorate.http.server.HttpServer;
 import io.quorate.http.server.SharedResources;
 import io.quorate.log.FakeNodeCluster;
+import io.quorate.service.port.Telemetry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +24,9 @@ class CrossSiteCheckTest {
 
     private static final String BROWSER_HEADERS =
             "User-Agent: Mozilla/5.0 (X11) Gecko/20100101 Firefox/128.0|Accept-Language: en";
-    private static final HttpSettings SETTINGS = HttpSettings.onLoopback(0)
-            .with(new HttpSettings.Transport(
+    private static final HttpSettings SETTINGS = withTransport(
+            HttpSettingsFixtures.onLoopback(0),
+            new HttpSettings.Transport(
                     Optional.empty(), Optional.empty(), true, List.of("https://Portal.test:443/"), false));
 
     private static TestNode node;
@@ -32,7 +35,7 @@ class CrossSiteCheckTest {
     @BeforeAll
     static void start() {
         node = new TestNode(FakeNodeCluster.ofThree());
-        server = TestNode.await(HttpServer.start(node.system, SETTINGS, node.ports));
+        server = TestNode.await(HttpServer.start(node.system, SETTINGS, node.ports, Telemetry.NONE));
     }
 
     @AfterAll

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.TestSeed;
 import io.quorate.http.server.HttpServer;
+import io.quorate.service.port.Telemetry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -41,8 +42,9 @@ class FuzzIT {
 
     @BeforeEach
     void start() {
-        node = TestNode.audited(HttpSettings.onLoopback(0));
-        server = TestNode.await(HttpServer.start(node.system, HttpSettings.onLoopback(0), node.ports));
+        node = TestNode.audited(HttpSettingsFixtures.onLoopback(0));
+        server = TestNode.await(
+                HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), node.ports, Telemetry.NONE));
     }
 
     @AfterEach

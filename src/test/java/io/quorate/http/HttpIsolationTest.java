@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.http.server.HttpServer;
 import io.quorate.service.port.ConfigReloader;
 import io.quorate.service.port.Ports;
+import io.quorate.service.port.Telemetry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,8 @@ class HttpIsolationTest {
                     nodePorts.localMember(),
                     nodePorts.audit(),
                     blockingReloader);
-            HttpServer server = TestNode.await(HttpServer.start(node.system, HttpSettings.onLoopback(0), ports));
+            HttpServer server = TestNode.await(
+                    HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), ports, Telemetry.NONE));
             for (int i = 0; i < dispatcherThreadCount; i++) {
                 clients.add(new RawClient(server.address())
                         .send("GET /api/reload-configuration HTTP/1.1\r\nHost: x\r\n\r\n"));

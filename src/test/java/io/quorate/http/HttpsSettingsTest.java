@@ -1,10 +1,12 @@
 package io.quorate.http;
 
+import static io.quorate.http.HttpSettingsFixtures.withTransport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.http.server.Certificates;
 import io.quorate.http.server.HttpServer;
+import io.quorate.service.port.Telemetry;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -55,9 +57,10 @@ class HttpsSettingsTest {
     }
 
     private void listen(HttpsSettings httpsSettings) {
-        HttpSettings settings = HttpSettings.onLoopback(0)
-                .with(new HttpSettings.Transport(Optional.empty(), Optional.of(httpsSettings), true));
-        server = Optional.of(TestNode.await(HttpServer.start(node.system, settings, node.ports)));
+        HttpSettings settings = withTransport(
+                HttpSettingsFixtures.onLoopback(0),
+                new HttpSettings.Transport(Optional.empty(), Optional.of(httpsSettings), true));
+        server = Optional.of(TestNode.await(HttpServer.start(node.system, settings, node.ports, Telemetry.NONE)));
     }
 
     /** @param clientCertificateName the name of the client certificate to present; empty for none */
@@ -145,10 +148,12 @@ class HttpsSettingsTest {
         HttpsSettings settingsWithMissingFile = files.httpsSettings("nobody");
         assertThatThrownBy(() -> TestNode.await(HttpServer.start(
                         node.system,
-                        HttpSettings.onLoopback(0)
-                                .with(new HttpSettings.Transport(
+                        withTransport(
+                                HttpSettingsFixtures.onLoopback(0),
+                                new HttpSettings.Transport(
                                         Optional.empty(), Optional.of(settingsWithMissingFile), true)),
-                        node.ports)))
+                        node.ports,
+                        Telemetry.NONE)))
                 .hasStackTraceContaining("nobody.pem");
     }
 }

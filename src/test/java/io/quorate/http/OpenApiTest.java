@@ -40,7 +40,7 @@ class OpenApiTest {
     }
 
     private static Set<String> servedEndpoints() {
-        HttpSettings settings = HttpSettings.onLoopback(0);
+        HttpSettings settings = HttpSettingsFixtures.onLoopback(0);
         EndpointTable table = ApiRoutes.table(
                 node.system, node.ports, settings, SharedResources.of(node.system, settings, node.ports));
         Set<String> endpoints = new TreeSet<>();

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.quorate.audit.Audit;
 import io.quorate.http.server.HttpServer;
 import io.quorate.log.RaftLog;
+import io.quorate.log.StoreQuota;
 import io.quorate.raft.actor.AkkaSettings;
 import io.quorate.raft.actor.Peer;
 import io.quorate.raft.actor.RaftNode;
@@ -21,6 +22,7 @@ import io.quorate.sandbox.FreePort;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.OperationCommands;
 import io.quorate.service.port.Ports;
+import io.quorate.service.port.Telemetry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +94,7 @@ final class RaftNodes implements AutoCloseable {
         int httpPort = FreePort.allocate();
         String uri = "http://127.0.0.1:" + httpPort;
         RaftNodeSettings settings = settings(address, addresses, uri);
-        RaftLog log = new RaftLog(settings);
+        RaftLog log = new RaftLog(settings, StoreQuota.configured(0));
         String file = folder.resolve(address.replace(':', '_') + ".db").toString();
         Config config = ConfigFactory.parseMap(Map.of(
                         "quorate.journal.store.sqlite.file",
@@ -134,7 +136,7 @@ final class RaftNodes implements AutoCloseable {
                 clock,
                 Optional.of(new LocalMember(log, address, address, 10_008, Optional.empty())),
                 Audit.NONE);
-        return HttpServer.start(system, HttpSettings.onLoopback(httpPort), ports);
+        return HttpServer.start(system, HttpSettingsFixtures.onLoopback(httpPort), ports, Telemetry.NONE);
     }
 
     /** Terminates the node's actor system and removes the node from {@link #members()}. */

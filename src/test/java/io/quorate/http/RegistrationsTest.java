@@ -27,7 +27,7 @@ class RegistrationsTest {
 
     @BeforeEach
     void start() {
-        node = TestNode.audited(HttpSettings.onLoopback(0));
+        node = TestNode.audited(HttpSettingsFixtures.onLoopback(0));
     }
 
     @AfterEach

@@ -19,7 +19,7 @@ class ServicesTest {
 
     @Test
     void directCallAppliesDefaultsValidatesInputAndIsAudited() {
-        HttpSettings settings = HttpSettings.onLoopback(0);
+        HttpSettings settings = HttpSettingsFixtures.onLoopback(0);
         InstanceKey key = new InstanceKey("db2", 3306);
         try (TestNode node = TestNode.audited(settings)) {
             Services services = new Services(node.ports, settings.serviceOptions());

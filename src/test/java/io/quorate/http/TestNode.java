@@ -1,5 +1,7 @@
 package io.quorate.http;
 
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
+
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.http.javadsl.model.HttpRequest;
@@ -17,6 +19,7 @@ import io.quorate.model.ClusterFilter;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ProbeFailure;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.query.ServerQueries;
 import io.quorate.operations.run.OperationReport;
@@ -32,7 +35,6 @@ import io.quorate.readmodel.ProbeSamples;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.failover.FailoverRanking;
-import io.quorate.recovery.plan.readiness.ReadinessEvaluator;
 import io.quorate.service.port.DiscoveryCommands;
 import io.quorate.service.port.LocalMember;
 import io.quorate.service.port.OperationCommands;
@@ -40,6 +42,7 @@ import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;
 import io.quorate.service.port.RecoveryCommands;
 import io.quorate.service.port.TakeoverCommands;
+import io.quorate.service.port.Telemetry;
 import io.quorate.statemachine.FleetChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -84,11 +87,12 @@ public final class TestNode implements AutoCloseable {
             InstantSource.fixed(NOW));
     final FakeRecovery recovery = new FakeRecovery(new LiveReadiness(
             readModel,
-            cluster -> new ReadinessEvaluator.Rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT),
+            cluster -> rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT),
             () -> new ConfiguredFilters(
                     Map.of("RecoverMasterClusterFilters", ClusterFilter.of(List.of("alias=shop", "alias=shpo"))),
                     Map.of(),
                     Map.of()),
+            () -> NodesReport.NONE,
             InstantSource.fixed(NOW)));
     public final FakeOperations operations = new FakeOperations();
     public final Ports ports;
@@ -97,7 +101,7 @@ public final class TestNode implements AutoCloseable {
     private volatile Optional<String> healthProblem = Optional.empty();
 
     public TestNode() {
-        this(HttpSettings.onLoopback(0));
+        this(HttpSettingsFixtures.onLoopback(0));
     }
 
     public TestNode(HttpSettings settings) {
@@ -111,7 +115,7 @@ public final class TestNode implements AutoCloseable {
 
     private TestNode(FakeNodeCluster raftCluster, Instant startedAt) {
         this(
-                HttpSettings.onLoopback(0),
+                HttpSettingsFixtures.onLoopback(0),
                 Optional.of(new LocalMember(raftCluster, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
                 false,
                 startedAt);
@@ -129,7 +133,7 @@ public final class TestNode implements AutoCloseable {
 
     public static TestNode audited(FakeNodeCluster raftCluster) {
         return new TestNode(
-                HttpSettings.onLoopback(0),
+                HttpSettingsFixtures.onLoopback(0),
                 Optional.of(new LocalMember(raftCluster, "0.0.0.0:10008", "10.0.0.1:10008", 10008, Optional.empty())),
                 true,
                 DEFAULT_START_TIME);
@@ -158,7 +162,7 @@ public final class TestNode implements AutoCloseable {
                 isAudited ? audit() : Audit.NONE);
         readModel.publish(SampleServers.shop());
         readModel.publish(SampleServers.payments());
-        rootHandler = new RootHandler(system, settings, ports);
+        rootHandler = new RootHandler(system, settings, ports, Telemetry.NONE);
         rootHandler.events().start();
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.http.CertificateFiles;
 import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.HttpsSettings;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.Certificates;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class JmxAgentTest {
 
-    private final HttpSettings settings = HttpSettings.onLoopback(0);
+    private final HttpSettings settings = HttpSettingsFixtures.onLoopback(0);
     private final TestNode node = TestNode.audited(settings);
     private final MBeanServer server = MBeanServerFactory.newMBeanServer();
     private final AtomicBoolean isReadOnly = new AtomicBoolean();

@@ -1,5 +1,6 @@
 package io.quorate.kv;
 
+import static io.quorate.config.ConfigEnvironmentFixtures.environmentWithoutDns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.client.ClientTls;
 import io.quorate.cluster.Certificates;
 import io.quorate.cluster.Certificates.IssuedCertificate;
-import io.quorate.config.ConfigEnvironment;
 import io.quorate.config.Configuration;
 import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.mapping.ToKeyValueStores;
@@ -91,7 +91,7 @@ class StoresWithTlsIT {
                     "geheim");
             assertThatThrownBy(() -> write(settings, certificateAndPasswordSettings, 3))
                     .hasMessageContaining("EtcdCertFile");
-            assertThat(new ConfigurationLoader(new ConfigEnvironment(folder, folder, Map.of()))
+            assertThat(new ConfigurationLoader(environmentWithoutDns(folder, folder, Map.of()))
                             .load(folder.resolve("q.conf.json"))
                             .findings())
                     .anyMatch(finding -> finding.key().equals(Optional.of("EtcdCertFile")));
@@ -114,7 +114,7 @@ class StoresWithTlsIT {
         allSettings.put("SQLite3DataFile", folder.resolve("q.db").toString());
         Path file = folder.resolve("q.conf.json");
         Files.writeString(file, new ObjectMapper().writeValueAsString(allSettings));
-        Configuration configuration = new ConfigurationLoader(new ConfigEnvironment(folder, folder, Map.of()))
+        Configuration configuration = new ConfigurationLoader(environmentWithoutDns(folder, folder, Map.of()))
                 .load(file)
                 .configuration()
                 .orElseThrow();

@@ -11,6 +11,7 @@ import io.quorate.model.RecoveryStep;
 import io.quorate.raft.actor.AkkaSettings;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.raft.actor.RaftNodeSettingsFixtures;
 import io.quorate.sandbox.FreePort;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.Formats;
@@ -52,7 +53,7 @@ class MixedVersionsTest {
     @BeforeEach
     void start() throws IOException {
         int port = FreePort.allocate();
-        RaftNodeSettings settings = RaftNodeSettings.defaults("127.0.0.1", port, List.of("127.0.0.1:" + port))
+        RaftNodeSettings settings = RaftNodeSettingsFixtures.defaults("127.0.0.1", port, List.of("127.0.0.1:" + port))
                 .withVersion("0.1.0");
         log = new RaftLog(settings, StoreQuota.configured(1));
         String file = folder.resolve("log.db").toString();

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.quorate.raft.actor.AkkaSettings;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.raft.actor.RaftNodeSettingsFixtures;
 import io.quorate.sandbox.FreePort;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,8 +29,8 @@ class RaftLogContractTest extends ReplicatedLogContract {
 
     @Override
     protected ReplicatedLog start() {
-        RaftNodeSettings settings = RaftNodeSettings.defaults("127.0.0.1", port, List.of("127.0.0.1:" + port));
-        log = new RaftLog(settings);
+        RaftNodeSettings settings = RaftNodeSettingsFixtures.defaults("127.0.0.1", port, List.of("127.0.0.1:" + port));
+        log = new RaftLog(settings, StoreQuota.configured(0));
         Config akkaSettings = AkkaSettings.of(settings);
         String file = folder.resolve("log.db").toString();
         Config config = ConfigFactory.parseMap(Map.of(

@@ -3,7 +3,7 @@ package io.quorate.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cluster.PlainHttp;
-import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
 import io.quorate.log.StoreQuota;
@@ -46,7 +46,10 @@ class NodeMetricsTest {
     private NodeMetrics metrics(boolean servesPrometheus, boolean isPerServer) {
         return new NodeMetrics(
                 new MetricsSettings(
-                        servesPrometheus, isPerServer, new StoreQuota(1000), HttpSettings.onLoopback(0)::thresholds),
+                        servesPrometheus,
+                        isPerServer,
+                        new StoreQuota(1000),
+                        HttpSettingsFixtures.onLoopback(0)::thresholds),
                 node.ports,
                 samples,
                 Runnable::run);
@@ -87,7 +90,7 @@ class NodeMetricsTest {
     @Test
     void servesOrchestratorsMetricNamesWhilePrometheusIsOff() throws IOException {
         HttpServer server = TestNode.await(
-                HttpServer.start(node.system, HttpSettings.onLoopback(0), node.ports, metrics(false, false)));
+                HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), node.ports, metrics(false, false)));
         try (PlainHttp http = new PlainHttp(server.address(), Duration.ofSeconds(60))) {
             assertThat(http.get("/metrics").status()).isEqualTo(404);
             assertThat(http.get("/debug/metrics").body())

@@ -1,5 +1,7 @@
 package io.quorate.model;
 
+import static io.quorate.model.ServerImpairmentsFixtures.withMissingPrivileges;
+
 import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.MariaDbGtidSet;
 import io.quorate.model.gtid.OracleGtidSet;
@@ -211,7 +213,7 @@ final class TopologyServerSpec {
                 clusterDomain,
                 pseudoGtid,
                 hasReplicationCredentials,
-                new ServerImpairments(refusesClients, applierWaitsFor).withMissingPrivileges(missingPrivileges),
+                withMissingPrivileges(new ServerImpairments(refusesClients, applierWaitsFor), missingPrivileges),
                 new ScheduledEvents(ScheduledEvents.Scheduler.ON, eventAccess, events),
                 new ServerSettings(settings, persistedSettings));
     }

@@ -1,5 +1,9 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
+import static io.quorate.mysql.MySqlSettingsFixtures.withProbing;
+import static io.quorate.mysql.MySqlSettingsFixtures.withQueries;
+import static io.quorate.mysql.MySqlSettingsFixtures.withTls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -189,10 +193,13 @@ class EncryptionIT {
 
     /** Returns the TLS cipher of the probe's connection. Each account's password equals its user name. */
     private String cipher(String user, Tls tls) throws ServerException {
-        MySqlSettings settings = MySqlSettings.withAccount(user, Secret.of(user))
-                .with(MySqlFixture.settings().names())
-                .with(MySqlSettings.Probing.DEFAULT.with(Map.of(UserQuery.INSTANCE_ALIAS, CIPHER_QUERY)))
-                .with(tls);
+        MySqlSettings settings = withTls(
+                withProbing(
+                        withNameResolution(
+                                MySqlSettingsFixtures.withAccount(user, Secret.of(user)),
+                                MySqlFixture.settings().names()),
+                        withQueries(MySqlSettings.Probing.DEFAULT, Map.of(UserQuery.INSTANCE_ALIAS, CIPHER_QUERY))),
+                tls);
         try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             return gateway.probe().alias();
         }

@@ -1,5 +1,8 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withProbing;
+import static io.quorate.mysql.MySqlSettingsFixtures.withQueries;
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,9 +11,9 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.ReplicationLag;
 import io.quorate.model.Secret;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.probing.Prober;
+import io.quorate.probing.ProberFixtures;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.ServerSpec;
@@ -58,7 +61,7 @@ class HarmlessMonitoringIT {
 
     @Test
     void pingingAStalledServerCausesNoAbortedConnectsAndItCanStillBeFenced() throws ServerException {
-        ServerGateways gateways = new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
+        ServerGateways gateways = singleAccountGateways(MySqlFixture.settings(), InstantSource.system());
         long abortedConnectsBefore = globalStatus("Aborted_connects");
         long connectionsBefore = globalStatus("Connections");
         server.pause();
@@ -85,7 +88,7 @@ class HarmlessMonitoringIT {
     void repeatedProbesWithAWrongPasswordCauseFewTlsHandshakes() throws ServerException {
         long sslAcceptsBefore = globalStatus("Ssl_accepts");
         try (ServerGateway gateway = MySqlFixture.probeGateway(
-                server.key(), MySqlSettings.withAccount(MySqlFixture.USER, Secret.of("wrong")))) {
+                server.key(), MySqlSettingsFixtures.withAccount(MySqlFixture.USER, Secret.of("wrong")))) {
             server.execute("SET GLOBAL max_connect_errors = 100");
             for (int i = 0; i < 30; i++) {
                 assertThatThrownBy(gateway::probe).isInstanceOf(ServerException.class);
@@ -189,7 +192,8 @@ class HarmlessMonitoringIT {
     }
 
     private static MySqlSettings withLagQuery(String query) {
-        return MySqlFixture.settings().with(MySqlSettings.Probing.DEFAULT.with(Map.of(UserQuery.LAG, query)));
+        return withProbing(
+                MySqlFixture.settings(), withQueries(MySqlSettings.Probing.DEFAULT, Map.of(UserQuery.LAG, query)));
     }
 
     /** A primary's prober with the default timeouts. */
@@ -206,7 +210,7 @@ class HarmlessMonitoringIT {
                     defaults.pingTimeout(),
                     defaults.probeTimeout(),
                     defaults.fastRetries());
-            kit.spawn(Prober.create(
+            kit.spawn(ProberFixtures.create(
                             MySqlFixture.probeGateway(key, settings),
                             latestObservation::set,
                             frequentProbes,

@@ -1,8 +1,11 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
+import static io.quorate.mysql.MySqlSettingsFixtures.withTimeLimits;
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.sandbox.ClientAddress;
 import io.quorate.sandbox.Sandbox;
 import io.quorate.sandbox.ServerDistribution;
@@ -30,9 +33,9 @@ public final class MySqlFixture implements AutoCloseable {
     /** Keeps server keys as given, because all servers on one machine report the same host name. */
     public static MySqlSettings settings() {
         MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
-        return MySqlSettings.withAccount(USER, Secret.of(PASSWORD))
-                .withBindAddress(ClientAddress.forNodes())
-                .with(new MySqlSettings.NameResolution(
+        return withNameResolution(
+                MySqlSettingsFixtures.withAccount(USER, Secret.of(PASSWORD)).withBindAddress(ClientAddress.forNodes()),
+                new MySqlSettings.NameResolution(
                         names.resolve(),
                         MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
                         names.rejectPattern(),
@@ -42,13 +45,13 @@ public final class MySqlFixture implements AutoCloseable {
     }
 
     static MySqlSettings withTimeouts(Duration connectTimeout, Duration readTimeout, Duration probeTimeout) {
-        return settings()
-                .with(new MySqlSettings.TimeLimits(
-                        connectTimeout, readTimeout, readTimeout, probeTimeout, Duration.ZERO));
+        return withTimeLimits(
+                settings(),
+                new MySqlSettings.TimeLimits(connectTimeout, readTimeout, readTimeout, probeTimeout, Duration.ZERO));
     }
 
     static MySqlSettings withTls(MySqlSettings.Tls tls) {
-        return settings().with(tls);
+        return MySqlSettingsFixtures.withTls(settings(), tls);
     }
 
     public static ServerGateway probeGateway(InstanceKey key) {
@@ -56,11 +59,11 @@ public final class MySqlFixture implements AutoCloseable {
     }
 
     public static ServerGateway probeGateway(InstanceKey key, MySqlSettings settings) {
-        return new JdbcServerGateways(settings, InstantSource.system()).forProbing(key);
+        return singleAccountGateways(settings, InstantSource.system()).forProbing(key);
     }
 
     public static ServerGateway operationsGateway(InstanceKey key) {
-        return new JdbcServerGateways(settings(), InstantSource.system()).forOperations(key);
+        return singleAccountGateways(settings(), InstantSource.system()).forOperations(key);
     }
 
     @Override

@@ -1,9 +1,10 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+
 import io.quorate.model.Instance;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.mysql.sql.ServerException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -18,9 +19,10 @@ final class ProbeCost {
     private ProbeCost() {}
 
     public static void main(String[] args) throws ServerException {
-        MySqlSettings settings = MySqlSettings.withAccount(args[1], Secret.of(args.length > 2 ? args[2] : ""));
+        MySqlSettings settings = MySqlSettingsFixtures.withAccount(args[1], Secret.of(args.length > 2 ? args[2] : ""));
         InstanceKey key = InstanceKey.parse(args[0]).orElseThrow();
-        try (ServerGateway gateway = new JdbcServerGateways(settings, InstantSource.system()).forProbing(key)) {
+        try (ServerGateway gateway =
+                singleAccountGateways(settings, InstantSource.system()).forProbing(key)) {
             Instance instance = gateway.probe();
             System.out.println(instance);
             for (int i = 0; i < WARM_UP_CALLS; i++) {

@@ -1,5 +1,8 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withProbing;
+import static io.quorate.mysql.MySqlSettingsFixtures.withQueries;
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Instance;
@@ -95,8 +98,8 @@ class ProbeIT {
     @EnumSource(names = {"MYSQL_8_0", "MARIADB_11_4"})
     void identifiesServersByTheirOwnHostname(ServerDistribution distribution) throws Exception {
         fixture.assumeAvailable(distribution);
-        MySqlSettings settings = MySqlSettings.withAccount(MySqlFixture.USER, Secret.of(MySqlFixture.PASSWORD));
-        JdbcServerGateways gateways = new JdbcServerGateways(settings, InstantSource.system());
+        MySqlSettings settings = MySqlSettingsFixtures.withAccount(MySqlFixture.USER, Secret.of(MySqlFixture.PASSWORD));
+        JdbcServerGateways gateways = singleAccountGateways(settings, InstantSource.system());
         try (SandboxTopology topology =
                         fixture.sandbox().topology(distribution).replicas(1).start();
                 ServerGateway primaryGateway =
@@ -197,7 +200,8 @@ class ProbeIT {
         }
         queries.put(UserQuery.PROMOTION_RULE, "SELECT 'prefer_not'");
         queries.put(UserQuery.DATA_CENTER, "SELECT 'dc1' -- where it stands");
-        MySqlSettings settings = MySqlFixture.settings().with(MySqlSettings.Probing.DEFAULT.with(queries));
+        MySqlSettings settings =
+                withProbing(MySqlFixture.settings(), withQueries(MySqlSettings.Probing.DEFAULT, queries));
         assertThat(roundTripsPerProbe(server, settings)).isEqualTo(2);
         try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             Instance instance = gateway.probe();

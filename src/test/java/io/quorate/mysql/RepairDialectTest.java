@@ -1,5 +1,6 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.probe.ProbeScriptFixtures.probeScript;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -137,10 +138,10 @@ class RepairDialectTest {
     }
 
     private static TransactionHistory history(FakeSession session) {
-        ProbeScript script = new ProbeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
+        ProbeScript script = probeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
         return new JdbcTransactionHistory(
                 new DirectCalls(session),
-                new ReplicationCommands(script),
+                new ReplicationCommands(script, ""),
                 ignored -> new ReplicationStatus(List.of(), Optional.empty(), false, false));
     }
 

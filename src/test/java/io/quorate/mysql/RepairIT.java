@@ -1,5 +1,6 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -147,7 +148,7 @@ class RepairIT {
                 .isInstanceOfSatisfying(
                         ServerException.class, e -> assertThat(e.errorNumber()).isEqualTo(1227));
         JdbcServerGateways rootGateways =
-                new JdbcServerGateways(MySqlSettings.withAccount("root", Secret.NONE), InstantSource.system());
+                singleAccountGateways(MySqlSettingsFixtures.withAccount("root", Secret.NONE), InstantSource.system());
         try (ServerGateway root = rootGateways.forOperations(replicaServer.key())) {
             root.history().skipNext("");
         }

@@ -1,5 +1,8 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
+import static io.quorate.mysql.MySqlSettingsFixtures.withTimeLimits;
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -7,7 +10,6 @@ import io.quorate.model.Instance;
 import io.quorate.model.ProbeFailure;
 import io.quorate.model.Secret;
 import io.quorate.model.WriteCheckResult;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
@@ -67,7 +69,7 @@ class SessionSetupIT {
             }
 
             UnusualGlobals.applyAll(primary);
-            try (WriteProbeConnection probeConnection = new JdbcServerGateways(
+            try (WriteProbeConnection probeConnection = singleAccountGateways(
                             MySqlFixture.settings(), InstantSource.system())
                     .forWriteProbe(
                             primary.key(), WriteProbeTable.parse("probe.writes").orElseThrow(), TIMEOUT)) {
@@ -123,8 +125,9 @@ class SessionSetupIT {
     private static MySqlSettings createAccount(SandboxServer server, String user, String identifiedClause) {
         server.execute(
                 "CREATE USER `" + user + "` IDENTIFIED " + identifiedClause, "GRANT ALL ON *.* TO `" + user + "`");
-        return MySqlSettings.withAccount(user, Secret.of("secret"))
-                .with(MySqlFixture.settings().names());
+        return withNameResolution(
+                MySqlSettingsFixtures.withAccount(user, Secret.of("secret")),
+                MySqlFixture.settings().names());
     }
 
     private static ProbeFailure probeFailure(SandboxServer server, MySqlSettings settings) {
@@ -133,8 +136,8 @@ class SessionSetupIT {
     }
 
     private static Instance probe(SandboxServer server, MySqlSettings settings) throws ServerException {
-        MySqlSettings withLongTimeouts =
-                settings.with(new MySqlSettings.TimeLimits(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, Duration.ZERO));
+        MySqlSettings withLongTimeouts = withTimeLimits(
+                settings, new MySqlSettings.TimeLimits(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, Duration.ZERO));
         try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), withLongTimeouts)) {
             return gateway.probe();
         }

@@ -1,5 +1,7 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withProbing;
+import static io.quorate.mysql.MySqlSettingsFixtures.withQueries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -80,8 +82,9 @@ class UnresponsiveServerIT {
 
     @Test
     void aSlowQueryEndsAtTheProbeTimeout() throws Exception {
-        MySqlSettings settings = SHORT_TIMEOUTS.with(
-                MySqlSettings.Probing.DEFAULT.with(Map.of(UserQuery.INSTANCE_ALIAS, "SELECT SLEEP(4)")));
+        MySqlSettings settings = withProbing(
+                SHORT_TIMEOUTS,
+                withQueries(MySqlSettings.Probing.DEFAULT, Map.of(UserQuery.INSTANCE_ALIAS, "SELECT SLEEP(4)")));
         try (SandboxServer server = fixture.sandbox().start(distribution);
                 ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             // Retry, because an attempt may time out while it is still connecting.
@@ -135,7 +138,7 @@ class UnresponsiveServerIT {
     void classifiesConnectionFailures() throws Exception {
         try (SandboxServer server = fixture.sandbox().start(distribution);
                 ServerGateway wrongPasswordGateway = MySqlFixture.probeGateway(
-                        server.key(), MySqlSettings.withAccount(MySqlFixture.USER, Secret.of("hunter2")));
+                        server.key(), MySqlSettingsFixtures.withAccount(MySqlFixture.USER, Secret.of("hunter2")));
                 ServerGateway unknownHostGateway =
                         MySqlFixture.probeGateway(new InstanceKey("no-such-host.invalid", 3306), SHORT_TIMEOUTS);
                 ServerGateway closedPortGateway =
@@ -155,7 +158,7 @@ class UnresponsiveServerIT {
     void aMissingPrivilegeIsAPartialFailure() throws Exception {
         try (SandboxServer server = fixture.sandbox().start(distribution)) {
             server.execute("CREATE USER poor@'%' IDENTIFIED BY 'poor'");
-            MySqlSettings settings = MySqlSettings.withAccount("poor", Secret.of("poor"));
+            MySqlSettings settings = MySqlSettingsFixtures.withAccount("poor", Secret.of("poor"));
             try (ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
                 ServerException failure = assertFails(gateway::probe, Kind.ACCESS_DENIED, Duration.ZERO);
                 assertThat(failure.errorNumber()).isEqualTo(1227);
@@ -167,12 +170,16 @@ class UnresponsiveServerIT {
 
     @Test
     void aFailingUserQueryDoesNotAffectTheOthers() throws Exception {
-        MySqlSettings settings = MySqlFixture.settings()
-                .with(MySqlSettings.Probing.DEFAULT.with(Map.of(
-                        UserQuery.DATA_CENTER, "SELECT 'dc1'",
-                        UserQuery.REGION, "SELECT region FROM meta.no_such_table",
-                        UserQuery.ENVIRONMENT, "SELECT NULL",
-                        UserQuery.INSTANCE_ALIAS, "SELECT 'first' UNION SELECT 'x' FROM DUAL WHERE 1 = 0; SELECT 2")));
+        MySqlSettings settings = withProbing(
+                MySqlFixture.settings(),
+                withQueries(
+                        MySqlSettings.Probing.DEFAULT,
+                        Map.of(
+                                UserQuery.DATA_CENTER, "SELECT 'dc1'",
+                                UserQuery.REGION, "SELECT region FROM meta.no_such_table",
+                                UserQuery.ENVIRONMENT, "SELECT NULL",
+                                UserQuery.INSTANCE_ALIAS,
+                                        "SELECT 'first' UNION SELECT 'x' FROM DUAL WHERE 1 = 0; SELECT 2")));
         try (SandboxServer server = fixture.sandbox().start(distribution);
                 ServerGateway gateway = MySqlFixture.probeGateway(server.key(), settings)) {
             for (int i = 0; i < 3; i++) {

@@ -1,5 +1,6 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,7 +46,7 @@ class WaitingCommitsProbeIT {
                 // the binary log's mutex.
                 startCommit(clients, server, 1);
                 startCommit(clients, server, 2);
-                JdbcServerGateways gateways = new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
+                JdbcServerGateways gateways = singleAccountGateways(MySqlFixture.settings(), InstantSource.system());
 
                 assertThatThrownBy(() -> probe(gateways, server)).isInstanceOf(ServerException.class);
                 try (ServerGateway gateway = gateways.withTimeout(server.key(), TIMEOUT)) {

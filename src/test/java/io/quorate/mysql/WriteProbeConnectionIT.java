@@ -1,10 +1,10 @@
 package io.quorate.mysql;
 
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.WriteCheckResult;
 import io.quorate.model.WriteCheckResult.Result;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
@@ -44,7 +44,7 @@ class WriteProbeConnectionIT {
     }
 
     private static WriteProbeConnection openProbeConnection(SandboxServer server) {
-        return new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system())
+        return singleAccountGateways(MySqlFixture.settings(), InstantSource.system())
                 .forWriteProbe(server.key(), TABLE, WRITE_TIMEOUT);
     }
 

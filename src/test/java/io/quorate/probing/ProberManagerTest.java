@@ -106,7 +106,7 @@ class ProberManagerTest {
 
     @Test
     void aCrashedProberResumesPingingOverANewConnection() {
-        ActorRef<ProberManager.Command> manager = KIT.spawn(ProberManager.create(
+        ActorRef<ProberManager.Command> manager = KIT.spawn(ProberManagerFixtures.create(
                 gateways(), this::onObservation, FAST_SETTINGS, Runnable::run, InstantSource.system()));
         manager.tell(new ProberManager.Watch(Set.of(DB1)));
         manager.tell(new ProberManager.SetSource(DB1, true));

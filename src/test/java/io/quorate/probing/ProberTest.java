@@ -59,7 +59,7 @@ class ProberTest {
 
     @BeforeEach
     void startProber() {
-        Behavior<Prober.Command> behavior = Prober.create(
+        Behavior<Prober.Command> behavior = ProberFixtures.create(
                 server, observations::add, SETTINGS, SAME_THREAD, () -> Instant.parse("2026-03-01T10:00:00Z"));
         prober = kit.spawn(behavior, CALLING_THREAD_DISPATCHER);
         assertThat(observations.remove().isLastCheckValid()).isTrue();
@@ -127,7 +127,7 @@ class ProberTest {
         server.replyWait = Optional.of(SETTINGS.probeTimeout());
         Deque<Observation> newProberObservations = new ConcurrentLinkedDeque<>();
         kit.spawn(
-                Prober.create(
+                ProberFixtures.create(
                         server,
                         newProberObservations::add,
                         SETTINGS,
@@ -154,7 +154,7 @@ class ProberTest {
             }
         };
         ActorRef<Prober.Command> promotedServerProber = kit.spawn(
-                Prober.create(
+                ProberFixtures.create(
                         server,
                         observations::add,
                         SETTINGS,

@@ -1,6 +1,7 @@
 package io.quorate.readiness;
 
 import static io.quorate.readmodel.SampleServers.key;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisSettings;
@@ -42,9 +43,10 @@ class LiveReadinessTest {
             readModel,
             cluster -> {
                 evaluations.incrementAndGet();
-                return new ReadinessEvaluator.Rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT);
+                return rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT);
             },
             () -> ConfiguredFilters.NONE,
+            () -> NodesReport.NONE,
             () -> Instant.ofEpochSecond(seconds.incrementAndGet()));
 
     @Test
@@ -90,7 +92,7 @@ class LiveReadinessTest {
         List<NodesReport.Entry> entries = Stream.of(
                         PeerNode.voter("n", Optional.of("north"), true),
                         PeerNode.voter("o", Optional.of(nodeDataCenter), isActive))
-                .map(node -> new NodesReport.Entry(node, Optional.empty(), false))
+                .map(node -> new NodesReport.Entry(node, Optional.empty(), false, Optional.empty(), false))
                 .toList();
         NodesReport nodes =
                 new NodesReport("n", Optional.of("n"), Set.of(), false, 3, entries, List.of(), 0, 0, false, Set.of());
@@ -115,7 +117,7 @@ class LiveReadinessTest {
                 0,
                 false,
                 Set.of(key(unreachableServer)));
-        return summary(new ReadinessEvaluator.Rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT), nodes)
+        return summary(rules(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT), nodes)
                 .successor();
     }
 

@@ -20,7 +20,7 @@ import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.ServerGateways;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.StatusWriter;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -87,11 +87,12 @@ class FenceRepairTest {
                 log,
                 currentServers,
                 (point, values, listener) -> HookResult.of(point, List.of()),
-                Policies.uniform(RecoveryPolicy.DEFAULT),
+                PoliciesFixtures.uniform(RecoveryPolicy.DEFAULT),
                 "",
                 new ThreadTasks(Runnable::run, () -> now),
                 Runnable::run,
-                new RecoveryActivity());
+                new RecoveryActivity((phase, duration) -> {}),
+                failure -> Optional.empty());
         return new Reconciler(
                 services,
                 new Reconciler.Settings(fenceEnforcementPeriod, false),

@@ -18,7 +18,7 @@ import io.quorate.operations.plan.SettingStep;
 import io.quorate.operations.plan.Step;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.RecoveryActivity;
@@ -51,11 +51,12 @@ class PendingSemiSyncTest {
                     log,
                     FakeServers.of(topology),
                     (point, values, listener) -> HookResult.of(point, List.of()),
-                    Policies.uniform(RecoveryPolicy.DEFAULT),
+                    PoliciesFixtures.uniform(RecoveryPolicy.DEFAULT),
                     "",
                     new ThreadTasks(Runnable::run, () -> NOW),
                     Runnable::run,
-                    new RecoveryActivity()),
+                    new RecoveryActivity((phase, duration) -> {}),
+                    failure -> Optional.empty()),
             key -> Optional.of(topology),
             requests);
 

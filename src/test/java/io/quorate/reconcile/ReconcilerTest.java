@@ -2,6 +2,10 @@ package io.quorate.reconcile;
 
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withLostServers;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRejoinMode;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withWritableReplicaRecovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.ForcedReconnect;
@@ -27,7 +31,7 @@ import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
 import io.quorate.operations.run.StatusWriter;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.reconcile.plan.ClusterLookup;
@@ -75,7 +79,7 @@ class ReconcilerTest {
 
     private final FakeLog log = new FakeLog();
     private final ManualTasks tasks = new ManualTasks();
-    private final RecoveryActivity activity = new RecoveryActivity();
+    private final RecoveryActivity activity = new RecoveryActivity((phase, duration) -> {});
     private final List<String> timeline = new ArrayList<>();
     private final List<OperationRequest> requests = new ArrayList<>();
     private Function<OperationRequest, CompletionStage<OperationReport>> operationRunner =
@@ -191,7 +195,8 @@ class ReconcilerTest {
 
     @Test
     void aFenceDoesNotWaitForARunningRejoinButOtherRepairsDo() {
-        policy = policy.with(RecoveryPolicy.LostServers.DEFAULT.with(RecoveryPolicy.RejoinMode.ATTACH));
+        policy = withLostServers(
+                policy, withRejoinMode(RecoveryPolicy.LostServers.DEFAULT, RecoveryPolicy.RejoinMode.ATTACH));
         start(OLD_PRIMARY_WRITABLE);
         new PastRecoveries(log).addCompleted("db1", "db2");
         CompletableFuture<OperationReport> rejoin = new CompletableFuture<>();
@@ -216,7 +221,7 @@ class ReconcilerTest {
 
     @Test
     void aRepairThatKeepsFailingDoesNotStarveOtherRepairs() {
-        policy = policy.with(RecoveryPolicy.OtherFailures.DEFAULT.withWritableReplicaRecovery(true));
+        policy = withOtherFailures(policy, withWritableReplicaRecovery(RecoveryPolicy.OtherFailures.DEFAULT, true));
         start(HEALTHY + " writable");
         servers.server("db2").failOn("restoreNetTimeout", ProbeFailure.Kind.SERVER_ERROR);
         log.propose(new MetadataChange.PutTag(DB2, ReconnectIntent.TAG, DB1 + " 47"));
@@ -342,11 +347,12 @@ class ReconcilerTest {
                 log,
                 servers,
                 (point, values, listener) -> HookResult.of(point, List.of()),
-                Policies.uniform(policy),
+                PoliciesFixtures.uniform(policy),
                 "",
                 tasks,
                 Runnable::run,
-                activity);
+                activity,
+                failure -> Optional.empty());
     }
 
     private Reconciler newReconciler() {

@@ -1,5 +1,7 @@
 package io.quorate.reconcile;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withLostServers;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRejoinMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.concurrent.ThreadTasks;
@@ -18,7 +20,7 @@ import io.quorate.operations.plan.RefusalCode;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.OperationReport;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.recovery.plan.RecoveryPolicy;
@@ -66,11 +68,13 @@ class RejoinRepairTest {
                 log,
                 FakeServers.of(topology),
                 (point, values, listener) -> HookResult.of(point, List.of()),
-                Policies.uniform(RecoveryPolicy.DEFAULT.with(RecoveryPolicy.LostServers.DEFAULT.with(onReturn))),
+                PoliciesFixtures.uniform(withLostServers(
+                        RecoveryPolicy.DEFAULT, withRejoinMode(RecoveryPolicy.LostServers.DEFAULT, onReturn))),
                 "",
                 new ThreadTasks(Runnable::run, () -> now),
                 Runnable::run,
-                new RecoveryActivity());
+                new RecoveryActivity((phase, duration) -> {}),
+                failure -> Optional.empty());
         return Reconcilers.of(services, key -> Optional.of(topology), request -> {
             requestedOperations.add(request.operation().describe());
             return CompletableFuture.completedFuture(operationResult.apply(request));

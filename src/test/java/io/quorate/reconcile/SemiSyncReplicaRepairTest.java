@@ -2,6 +2,7 @@ package io.quorate.reconcile;
 
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.concurrent.ThreadTasks;
@@ -14,7 +15,7 @@ import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.RecoveryActivity;
@@ -44,16 +45,19 @@ class SemiSyncReplicaRepairTest {
                 log,
                 FakeServers.of(topology),
                 (point, values, listener) -> HookResult.of(point, List.of()),
-                Policies.uniform(RecoveryPolicy.DEFAULT.with(new RecoveryPolicy.Scope(
-                        clusterFilter,
-                        ClusterFilter.NONE,
-                        defaults.recoveryBlockPeriod(),
-                        defaults.detectionBlockPeriod(),
-                        isObserveOnly))),
+                PoliciesFixtures.uniform(withScope(
+                        RecoveryPolicy.DEFAULT,
+                        new RecoveryPolicy.Scope(
+                                clusterFilter,
+                                ClusterFilter.NONE,
+                                defaults.recoveryBlockPeriod(),
+                                defaults.detectionBlockPeriod(),
+                                isObserveOnly))),
                 "",
                 new ThreadTasks(Runnable::run, () -> NOW),
                 Runnable::run,
-                new RecoveryActivity());
+                new RecoveryActivity((phase, duration) -> {}),
+                failure -> Optional.empty());
         List<OperationRequest> requests = new ArrayList<>();
         Reconciler reconciler = Reconcilers.recordingRequests(services, key -> Optional.of(topology), requests);
         topology.members().forEach(member -> reconciler.observe(member.observation()));

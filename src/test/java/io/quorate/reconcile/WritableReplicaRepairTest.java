@@ -2,6 +2,8 @@ package io.quorate.reconcile;
 
 import static io.quorate.model.Topologies.NOW;
 import static io.quorate.model.Topologies.key;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withWritableReplicaRecovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.concurrent.ThreadTasks;
@@ -13,7 +15,7 @@ import io.quorate.operations.plan.PlanContext;
 import io.quorate.operations.plan.PlanningResult;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.operations.run.OperationRequest;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.RecoveryActivity;
@@ -39,12 +41,14 @@ class WritableReplicaRepairTest {
                 log,
                 FakeServers.of(topology),
                 (point, values, listener) -> HookResult.of(point, List.of()),
-                Policies.uniform(RecoveryPolicy.DEFAULT.with(
-                        RecoveryPolicy.OtherFailures.DEFAULT.withWritableReplicaRecovery(isEnabled))),
+                PoliciesFixtures.uniform(withOtherFailures(
+                        RecoveryPolicy.DEFAULT,
+                        withWritableReplicaRecovery(RecoveryPolicy.OtherFailures.DEFAULT, isEnabled))),
                 "",
                 new ThreadTasks(Runnable::run, () -> NOW),
                 Runnable::run,
-                new RecoveryActivity());
+                new RecoveryActivity((phase, duration) -> {}),
+                failure -> Optional.empty());
         List<OperationRequest> requests = new ArrayList<>();
         Reconciler reconciler = Reconcilers.recordingRequests(services, key -> Optional.of(topology), requests);
         topology.members().forEach(member -> reconciler.observe(member.observation()));

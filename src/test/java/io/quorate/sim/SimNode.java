@@ -1,5 +1,7 @@
 package io.quorate.sim;
 
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
+
 import io.quorate.api.v2.ReadinessDocument;
 import io.quorate.api.v2.ReadinessDocument.ReadinessSummary;
 import io.quorate.app.control.ControlPlane;
@@ -12,6 +14,7 @@ import io.quorate.log.Leadership;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.LastKnownServer;
 import io.quorate.model.Observation;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.policy.ClusterPolicy;
 import io.quorate.policy.ConfiguredPolicy;
 import io.quorate.policy.Policies;
@@ -24,7 +27,6 @@ import io.quorate.readmodel.FleetView;
 import io.quorate.readmodel.LiveReadModel;
 import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.ProbeSamples;
-import io.quorate.recovery.plan.readiness.ReadinessEvaluator;
 import io.quorate.recovery.run.RecoveryActivity;
 import io.quorate.recovery.run.RecoveryServices;
 import io.quorate.settings.PublishingKeys;
@@ -77,7 +79,7 @@ public final class SimNode {
                 configuration.get(PublishingKeys.KV_CLUSTER_MASTER_PREFIX),
                 tasks,
                 tasks,
-                new RecoveryActivity(),
+                new RecoveryActivity((phase, duration) -> {}),
                 failure -> peers.flatMap(votingPeers -> votingPeers.refutation(failure)));
         this.controlPlane = new ControlPlane(new ControlPlane.Dependencies(
                 services,
@@ -154,8 +156,9 @@ public final class SimNode {
         ClusterPolicy policy = policies.of(cluster.name());
         return new LiveReadiness(
                         readModel,
-                        ignored -> new ReadinessEvaluator.Rules(policy.recovery(), policy.analysis()),
+                        ignored -> rules(policy.recovery(), policy.analysis()),
                         () -> ConfiguredFilters.NONE,
+                        () -> NodesReport.NONE,
                         tasks)
                 .readiness(cluster)
                 .map(ReadinessDocument::summary)

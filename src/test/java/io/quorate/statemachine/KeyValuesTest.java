@@ -176,7 +176,7 @@ class KeyValuesTest {
             earlierStates.add(state);
         }
         for (int i = 0; i < 100; i++) {
-            assertThat(earlierStates.get(i).keyValues().size()).isEqualTo(i + 1);
+            assertThat(earlierStates.get(i).keyValues().pairs()).hasSize(i + 1);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.supervision;
 
+import static io.quorate.analysis.AnalysisSettingsFixtures.withRecoverReadOnlyPrimary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisMemory;
@@ -49,7 +50,7 @@ class ClusterContextsTest {
         return Analyzer.diagnoseServer(
                 topology.member(DB1).orElseThrow(),
                 topology,
-                AnalysisSettings.DEFAULT.withRecoverReadOnlyPrimary(true),
+                withRecoverReadOnlyPrimary(AnalysisSettings.DEFAULT, true),
                 memory,
                 Topologies.NOW);
     }

@@ -49,7 +49,8 @@ class ClusterMatcherTest {
                 primaryState,
                 keys(members.replace("-", "")),
                 keys(members.replaceAll("-\\w+", "")),
-                false);
+                false,
+                Set.of());
     }
 
     private static Set<InstanceKey> keys(String names) {

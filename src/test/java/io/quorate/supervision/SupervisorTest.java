@@ -1,5 +1,11 @@
 package io.quorate.supervision;
 
+import static io.quorate.analysis.AnalysisSettingsFixtures.withExactSemiSync;
+import static io.quorate.policy.ClusterPolicyFixtures.withAnalysisSettings;
+import static io.quorate.policy.ClusterPolicyFixtures.withRecovery;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -101,13 +107,16 @@ class SupervisorTest {
         if (policyFailures.getAndUpdate(remaining -> Math.max(0, remaining - 1)) > 0) {
             throw new IllegalStateException("injected failure");
         }
-        RecoveryPolicy recovery =
-                RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL));
+        RecoveryPolicy recovery = withScope(
+                RecoveryPolicy.DEFAULT, withIntermediateSources(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         return enforcesExactSemiSync
-                ? ClusterPolicy.DEFAULT
-                        .with(recovery.with(new RecoveryPolicy.OtherFailures(true, false, exactSemiSync())))
-                        .with(AnalysisSettings.DEFAULT.withExactSemiSync(true))
-                : ClusterPolicy.DEFAULT.with(recovery);
+                ? withAnalysisSettings(
+                        withRecovery(
+                                ClusterPolicy.DEFAULT,
+                                withOtherFailures(
+                                        recovery, new RecoveryPolicy.OtherFailures(true, false, exactSemiSync()))),
+                        withExactSemiSync(AnalysisSettings.DEFAULT, true))
+                : withRecovery(ClusterPolicy.DEFAULT, recovery);
     }
 
     private static OperationPolicy exactSemiSync() {
@@ -162,7 +171,8 @@ class SupervisorTest {
                 "",
                 new ThreadTasks(EXECUTOR, clock),
                 EXECUTOR,
-                new RecoveryActivity());
+                new RecoveryActivity((phase, duration) -> {}),
+                failure -> Optional.empty());
         return SupervisionFixtures.of(services, probers, agreement);
     }
 

@@ -68,11 +68,6 @@ public final class HttpServer {
         }
     }
 
-    /** Binds the listener. Fails if the address is in use or unknown, or if the certificates cannot be used. */
-    public static CompletionStage<HttpServer> start(ActorSystem<?> system, HttpSettings settings, Ports ports) {
-        return start(system, settings, ports, Telemetry.NONE);
-    }
-
     public static CompletionStage<HttpServer> start(
             ActorSystem<?> system, HttpSettings settings, Ports ports, Telemetry telemetry) {
         try {

@@ -53,11 +53,7 @@ public final class RootHandler {
     private final HealthRoutes healthRoutes;
     private final MetricsPages metrics;
 
-    public RootHandler(ActorSystem<?> system, HttpSettings settings, Ports ports) {
-        this(system, settings, ports, Telemetry.NONE);
-    }
-
-    RootHandler(ActorSystem<?> system, HttpSettings settings, Ports ports, Telemetry telemetry) {
+    public RootHandler(ActorSystem<?> system, HttpSettings settings, Ports ports, Telemetry telemetry) {
         this(system, settings, ports, SharedResources.of(system, settings, ports), telemetry);
     }
 

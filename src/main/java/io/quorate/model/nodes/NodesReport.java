@@ -59,11 +59,6 @@ public record NodesReport(
         /** Well above the error with which clock skew is measured. */
         private static final Duration SKEW_WARNING_THRESHOLD = Duration.ofSeconds(5);
 
-        /** A node whose clocks are unknown. */
-        public Entry(PeerNode node, Optional<Integer> probedServerCount, boolean isImpaired) {
-            this(node, probedServerCount, isImpaired, Optional.empty(), false);
-        }
-
         /** Whether its wall clock differs from this node's by enough for a warning. */
         public boolean isSkewed() {
             return clockSkew

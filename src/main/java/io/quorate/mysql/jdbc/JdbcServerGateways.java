@@ -26,7 +26,6 @@ import io.quorate.mysql.sql.ServerException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -50,11 +49,6 @@ public final class JdbcServerGateways implements ServerGateways {
     private final Watchdog watchdog = new Watchdog();
     private final Map<InstanceKey, NetTimeoutOverride.TimeoutChange> unrestoredNetTimeouts = new ConcurrentHashMap<>();
     private final Map<InstanceKey, Long> startTimes = new ConcurrentHashMap<>();
-
-    /** Uses the account of the settings for all servers. */
-    public JdbcServerGateways(MySqlSettings settings, InstantSource clock) {
-        this(settings, key -> List.of(new Accounts.Account(settings.user(), settings.password())), clock);
-    }
 
     /**
      * @param accounts overrides the account of the settings

@@ -42,15 +42,11 @@ public final class ReplicationCommands {
     private final UnstoredAccounts unstoredAccounts;
     private @Nullable Dialect dialect;
 
-    public ReplicationCommands(ProbeScript script) {
-        this(script, "");
-    }
-
     /**
      * @param script supplies the server's profile
      * @param credentialsQuery {@code ReplicationCredentialsQuery}; empty when not configured
      */
-    ReplicationCommands(ProbeScript script, String credentialsQuery) {
+    public ReplicationCommands(ProbeScript script, String credentialsQuery) {
         this.script = script;
         this.unstoredAccounts = new UnstoredAccounts(this, credentialsQuery);
     }

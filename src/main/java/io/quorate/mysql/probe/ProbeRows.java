@@ -27,16 +27,6 @@ public record ProbeRows(
         Optional<BinlogStart> binlogStart,
         Map<String, String> errors) {
 
-    /** Creates results that have no errors and no {@code binlogStart}. */
-    public ProbeRows(
-            ServerVersion version,
-            Map<ProbeQuery, List<Row>> results,
-            Map<UserQuery, String> userResults,
-            Duration uptime,
-            boolean refusesClients) {
-        this(version, results, userResults, uptime, refusesClients, Optional.empty(), Map.of());
-    }
-
     Row variables() {
         return rows(ProbeQuery.VARIABLES).stream().findFirst().orElseGet(Row::of);
     }

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,11 +67,6 @@ public final class ProbeScript {
     private volatile boolean hasRoles;
     private boolean refusesClients;
     private OptionalLong refusedConnectionCount = OptionalLong.empty();
-
-    /** @param key used only in messages */
-    public ProbeScript(InstanceKey key, MySqlSettings.Probing settings) {
-        this(key, settings, new ServerUptime(key, new HashMap<>()));
-    }
 
     public ProbeScript(InstanceKey key, MySqlSettings.Probing settings, ServerUptime uptime) {
         this.key = key;

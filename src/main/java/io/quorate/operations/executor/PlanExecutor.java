@@ -37,11 +37,7 @@ public final class PlanExecutor {
         this(connections, tasks, Timeouts.DEFAULT, stateStore);
     }
 
-    PlanExecutor(ServerConnections connections, Tasks tasks, Timeouts timeouts) {
-        this(connections, tasks, timeouts, StepStateStore.NONE);
-    }
-
-    private PlanExecutor(ServerConnections connections, Tasks tasks, Timeouts timeouts, StepStateStore stateStore) {
+    PlanExecutor(ServerConnections connections, Tasks tasks, Timeouts timeouts, StepStateStore stateStore) {
         this.connections = connections;
         this.tasks = tasks;
         this.timeouts = timeouts;

@@ -20,10 +20,6 @@ public record ServerStepsReport(ServerSteps serverSteps, List<StepReport> steps,
         rollback = List.copyOf(rollback);
     }
 
-    public ServerStepsReport(ServerSteps serverSteps, List<StepReport> steps) {
-        this(serverSteps, steps, List.of());
-    }
-
     public InstanceKey key() {
         return serverSteps.key();
     }

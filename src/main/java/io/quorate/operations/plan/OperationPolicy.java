@@ -114,10 +114,6 @@ public record OperationPolicy(
         return copy(semiSync, pseudoGtidSettings, newRanking, movesEvents);
     }
 
-    public OperationPolicy withPseudoGtid(PseudoGtidSettings newSettings) {
-        return copy(semiSync, newSettings, ranking, movesEvents);
-    }
-
     public OperationPolicy withMovesEvents(Predicate<InstanceKey> newMovesEvents) {
         return copy(semiSync, pseudoGtidSettings, ranking, newMovesEvents);
     }

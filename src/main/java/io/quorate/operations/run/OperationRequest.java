@@ -21,8 +21,4 @@ public record OperationRequest(
     public static OperationRequest of(Operation operation, String owner) {
         return new OperationRequest(operation, owner, false, Optional.empty());
     }
-
-    public OperationRequest withRequestId(String id) {
-        return new OperationRequest(operation, owner, isDryRun, planId, Optional.of(id));
-    }
 }

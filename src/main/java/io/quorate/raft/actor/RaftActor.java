@@ -49,9 +49,6 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
 
     record TakeSnapshot(CompletableFuture<Long> answer) implements Command {}
 
-    /** Gives up leadership and starts no election for the given time. */
-    record Abstain(Duration duration) implements Command {}
-
     /** Names the members to avoid when choosing the next leader. Replaces the previous set. */
     record AvoidAsLeader(Set<NodeId> nodes) implements Command {}
 
@@ -120,7 +117,6 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
                 .onMessage(FromSnapshotWriter.class, message -> onSnapshotWriterAnswer(message.answer()))
                 .onMessage(
                         FromSnapshotLoader.class, fromSnapshotLoader -> onSnapshotLoaded(fromSnapshotLoader.answer()))
-                .onMessage(Abstain.class, this::onAbstain)
                 .onMessage(AvoidAsLeader.class, this::onAvoidAsLeader)
                 .onMessage(ChildStopped.class, stopped -> fail("The " + stopped.name() + " has stopped"))
                 .onSignal(PostStop.class, stop -> onStop())
@@ -180,11 +176,6 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> {
     private Behavior<Command> onTakeSnapshot(TakeSnapshot request) {
         driver.takeSnapshot(Optional.of(request.answer()));
         return this;
-    }
-
-    private Behavior<Command> onAbstain(Abstain abstain) {
-        driver.step(new Input.Abstain(abstain.duration().toNanos()));
-        return continueUnlessFailed();
     }
 
     private Behavior<Command> onAvoidAsLeader(AvoidAsLeader request) {

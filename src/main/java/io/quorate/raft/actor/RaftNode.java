@@ -13,7 +13,6 @@ import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
 import io.quorate.raft.core.membership.MembershipChange;
 import io.quorate.raft.core.membership.NodeId;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -191,11 +190,6 @@ public final class RaftNode<S> {
     /** Stores a snapshot of the current state and completes with its index. */
     public CompletableFuture<Long> takeSnapshot() {
         return ask(RaftActor.TakeSnapshot::new);
-    }
-
-    /** Gives up leadership, if this node has it, and starts no election for the given time. */
-    public void abstainFromLeadership(Duration duration) {
-        actor.ifPresent(ref -> ref.tell(new RaftActor.Abstain(duration)));
     }
 
     /**

@@ -90,32 +90,6 @@ public record RaftNodeSettings(
         }
     }
 
-    /** Default settings for a node whose ID is its address. */
-    public static RaftNodeSettings defaults(String host, int port, List<String> nodes) {
-        return new RaftNodeSettings(
-                new NodeId(host + ":" + port),
-                host,
-                port,
-                host,
-                port,
-                Optional.empty(),
-                Optional.empty(),
-                nodes.stream().map(Peer::of).toList(),
-                false,
-                RaftSettings.of(Duration.ofSeconds(1)),
-                Duration.ofSeconds(10),
-                "quorate",
-                "quorate.journal",
-                "quorate.snapshot-store",
-                Optional.empty(),
-                20L * 1024 * 1024,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                Map.of());
-    }
-
     /** The {@code host:port} at which other nodes reach this node. */
     public String address() {
         return advertisedHost + ":" + advertisedPort;

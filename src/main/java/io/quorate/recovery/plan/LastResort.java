@@ -10,12 +10,4 @@ package io.quorate.recovery.plan;
 public record LastResort(boolean isPrevented, boolean allowsFilteredReplicas) {
 
     public static final LastResort DEFAULT = new LastResort(false, false);
-
-    public LastResort withPrevented(boolean isEnabled) {
-        return new LastResort(isEnabled, allowsFilteredReplicas);
-    }
-
-    public LastResort withFilteredAllowed(boolean isEnabled) {
-        return new LastResort(isPrevented, isEnabled);
-    }
 }

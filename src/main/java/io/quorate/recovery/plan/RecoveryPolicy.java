@@ -131,11 +131,6 @@ public record RecoveryPolicy(
         return relayLogTimeout.isZero() ? lostServers.repointTimeout() : relayLogTimeout;
     }
 
-    public RecoveryPolicy with(Scope newScope) {
-        return new RecoveryPolicy(
-                newScope, constraints, promotion, lostServers, compatibility, otherFailures, failsOnHookFailure);
-    }
-
     public RecoveryPolicy with(Constraints newConstraints) {
         return new RecoveryPolicy(
                 scope, newConstraints, promotion, lostServers, compatibility, otherFailures, failsOnHookFailure);
@@ -144,20 +139,6 @@ public record RecoveryPolicy(
     public RecoveryPolicy with(Promotion newPromotion) {
         return new RecoveryPolicy(
                 scope, constraints, newPromotion, lostServers, compatibility, otherFailures, failsOnHookFailure);
-    }
-
-    public RecoveryPolicy with(LostServers newLostServers) {
-        return new RecoveryPolicy(
-                scope, constraints, promotion, newLostServers, compatibility, otherFailures, failsOnHookFailure);
-    }
-
-    public RecoveryPolicy with(OtherFailures newOtherFailures) {
-        return new RecoveryPolicy(
-                scope, constraints, promotion, lostServers, compatibility, newOtherFailures, failsOnHookFailure);
-    }
-
-    public RecoveryPolicy withFailOnHookFailure(boolean isEnabled) {
-        return new RecoveryPolicy(scope, constraints, promotion, lostServers, compatibility, otherFailures, isEnabled);
     }
 
     /**
@@ -177,15 +158,6 @@ public record RecoveryPolicy(
 
         public static final Scope DEFAULT =
                 new Scope(ClusterFilter.NONE, ClusterFilter.NONE, Duration.ofHours(1), Duration.ofHours(1), false);
-
-        public Scope withPrimaries(ClusterFilter filters) {
-            return new Scope(
-                    filters, intermediateSourceFilter, recoveryBlockPeriod, detectionBlockPeriod, isObserveOnly);
-        }
-
-        public Scope withIntermediateSources(ClusterFilter filters) {
-            return new Scope(primaryFilter, filters, recoveryBlockPeriod, detectionBlockPeriod, isObserveOnly);
-        }
     }
 
     /**
@@ -265,30 +237,6 @@ public record RecoveryPolicy(
                     rule,
                     ignoredHosts,
                     refusesKnownLoss,
-                    lastResort,
-                    overrides);
-        }
-
-        public Constraints withIgnoredHosts(List<UserPattern> patterns) {
-            return new Constraints(
-                    requiresSameDataCenter,
-                    requiresSameRegion,
-                    lagLimit,
-                    relayLogPolicy,
-                    patterns,
-                    refusesKnownLoss,
-                    lastResort,
-                    overrides);
-        }
-
-        public Constraints withRefusalOfKnownLoss(boolean isEnabled) {
-            return new Constraints(
-                    requiresSameDataCenter,
-                    requiresSameRegion,
-                    lagLimit,
-                    relayLogPolicy,
-                    ignoredHosts,
-                    isEnabled,
                     lastResort,
                     overrides);
         }
@@ -394,11 +342,6 @@ public record RecoveryPolicy(
         public static final LostServers DEFAULT =
                 new LostServers(true, Duration.ofDays(365), "quorate", Duration.ofSeconds(10), Optional.empty());
 
-        public LostServers with(RejoinMode newRejoinMode) {
-            return new LostServers(
-                    detachesLostReplicas, downtime, owner, repointTimeout, postponeLagThreshold, newRejoinMode);
-        }
-
         /**
          * Whether the replica is repointed after all others, because its lag or configured delay exceeds
          * {@code postponeLagThreshold}. If the lag is unknown, only the delay is compared.
@@ -456,14 +399,5 @@ public record RecoveryPolicy(
         }
 
         public static final OtherFailures DEFAULT = new OtherFailures(true, false, OperationPolicy.DEFAULTS);
-
-        public OtherFailures withWritableReplicaRecovery(boolean isEnabled) {
-            return new OtherFailures(
-                    mustPromoteOtherCoPrimary,
-                    makesPrimaryWritable,
-                    reconnectsStuckReplicas,
-                    isEnabled,
-                    operationPolicy);
-        }
     }
 }

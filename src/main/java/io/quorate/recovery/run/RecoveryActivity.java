@@ -19,10 +19,6 @@ public final class RecoveryActivity {
     private final FenceAttempts fences = new FenceAttempts();
     private final BiConsumer<String, Duration> phaseDurationListener;
 
-    public RecoveryActivity() {
-        this((phase, duration) -> {});
-    }
-
     /** @param phaseDurationListener receives the duration of each phase of a failover; must not block */
     public RecoveryActivity(BiConsumer<String, Duration> phaseDurationListener) {
         this.phaseDurationListener = phaseDurationListener;

@@ -261,11 +261,6 @@ public final class RecoveryContext implements AutoCloseable {
         journal.record(message + ", " + elapsed.toMillis() + " ms after the decision");
     }
 
-    /** Completes when the steps recorded so far have been written or lost. */
-    public CompletionStage<Void> journalFlushed() {
-        return journal.flushed();
-    }
-
     /** Proposes the changes and returns at once. The recovery waits for them only at its end, in {@link #allCommitted}. */
     public void propose(List<Change> changes) {
         for (Change change : changes) {

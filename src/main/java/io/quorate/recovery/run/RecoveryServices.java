@@ -37,30 +37,6 @@ public record RecoveryServices(
         RecoveryActivity activity,
         Function<FailureSummary, Optional<String>> failureRefutation) {
 
-    /** Creates services in which no vote of other nodes ever refutes a failure. */
-    public RecoveryServices(
-            String node,
-            ReplicatedLog log,
-            ServerGateways gateways,
-            Hooks hooks,
-            Policies policies,
-            String keyValuePrefix,
-            Tasks tasks,
-            Executor hookExecutor,
-            RecoveryActivity activity) {
-        this(
-                node,
-                log,
-                gateways,
-                hooks,
-                policies,
-                keyValuePrefix,
-                tasks,
-                hookExecutor,
-                activity,
-                failure -> Optional.empty());
-    }
-
     public InstantSource clock() {
         return tasks;
     }

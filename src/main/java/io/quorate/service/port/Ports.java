@@ -52,24 +52,4 @@ public record Ports(
                 audit,
                 ConfigReloader.NONE);
     }
-
-    /** For a single node without operations or an audit log. */
-    public Ports(
-            ReadModel readModel,
-            ReplicatedLog log,
-            DiscoveryCommands discovery,
-            RecoveryCommands recovery,
-            HostNames hostNames,
-            InstantSource clock) {
-        this(
-                readModel,
-                log,
-                discovery,
-                recovery,
-                OperationCommands.NONE,
-                hostNames,
-                clock,
-                Optional.empty(),
-                Audit.NONE);
-    }
 }

@@ -12,6 +12,7 @@ import io.quorate.config.ConfigurationLoader;
 import io.quorate.config.mapping.ToJournal;
 import io.quorate.config.mapping.ToRaft;
 import io.quorate.log.RaftLog;
+import io.quorate.log.StoreQuota;
 import io.quorate.raft.actor.AkkaSettings;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
@@ -147,7 +148,7 @@ class SkipEntryIT {
 
     private <T> T withRunningLog(Function<RaftLog, CompletionStage<T>> action) {
         RaftNodeSettings settings = ToRaft.settings(configuration);
-        RaftLog log = new RaftLog(settings);
+        RaftLog log = new RaftLog(settings, StoreQuota.configured(0));
         CompletableFuture<T> result = action.apply(log).toCompletableFuture();
         ActorSystem<Void> system = ActorSystem.create(
                 Behaviors.setup(context -> {

@@ -1,11 +1,17 @@
 package io.quorate.dashboard.web;
 
+import static io.quorate.http.HttpSettingsFixtures.withAuthentication;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
+
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.analysis.AnalysisSettings;
+import io.quorate.audit.Audit;
 import io.quorate.http.Authentication;
-import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.server.HttpServer;
 import io.quorate.model.BinlogCoordinates;
 import io.quorate.model.ClusterFilter;
@@ -14,6 +20,7 @@ import io.quorate.model.InstanceKey;
 import io.quorate.model.Observation;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.publishing.HostNames;
 import io.quorate.readiness.ConfiguredFilters;
 import io.quorate.readiness.LiveReadiness;
@@ -24,11 +31,12 @@ import io.quorate.readmodel.NodeFacts;
 import io.quorate.readmodel.ProbeSamples;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.recovery.plan.RecoveryPolicy;
-import io.quorate.recovery.plan.readiness.ReadinessEvaluator;
 import io.quorate.service.port.DiscoveryCommands;
+import io.quorate.service.port.OperationCommands;
 import io.quorate.service.port.Ports;
 import io.quorate.service.port.ReadinessQueries;
 import io.quorate.service.port.RecoveryCommands;
+import io.quorate.service.port.Telemetry;
 import io.quorate.statemachine.Change;
 import io.quorate.statemachine.RecoveryChange;
 import java.net.InetAddress;
@@ -67,13 +75,20 @@ final class WebUiNode implements AutoCloseable {
             log,
             new StubDiscovery(),
             new StubRecovery(readiness()),
+            OperationCommands.NONE,
             new StubHostNames(),
-            InstantSource.fixed(NOW));
+            InstantSource.fixed(NOW),
+            Optional.empty(),
+            Audit.NONE);
     private Authentication authentication = Authentication.NONE;
     private HttpServer server = start(0);
 
     private HttpServer start(int port) {
-        return await(HttpServer.start(system, HttpSettings.onLoopback(port).with(authentication), ports));
+        return await(HttpServer.start(
+                system,
+                withAuthentication(HttpSettingsFixtures.onLoopback(port), authentication),
+                ports,
+                Telemetry.NONE));
     }
 
     String address() {
@@ -169,11 +184,12 @@ final class WebUiNode implements AutoCloseable {
     /** Automatic recovery is enabled only for the cluster {@code shop}. */
     private ReadinessQueries readiness() {
         ClusterFilter shop = ClusterFilter.of(List.of("alias=shop"));
-        RecoveryPolicy policy = RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(shop));
+        RecoveryPolicy policy = withScope(RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, shop));
         return new LiveReadiness(
                 readModel,
-                cluster -> new ReadinessEvaluator.Rules(policy, AnalysisSettings.DEFAULT),
+                cluster -> rules(policy, AnalysisSettings.DEFAULT),
                 () -> ConfiguredFilters.NONE,
+                () -> NodesReport.NONE,
                 InstantSource.fixed(NOW));
     }
 

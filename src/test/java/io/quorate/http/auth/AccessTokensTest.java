@@ -1,5 +1,6 @@
 package io.quorate.http.auth;
 
+import static io.quorate.http.HttpSettingsFixtures.withAuthentication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpHeader;
@@ -8,7 +9,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import io.quorate.http.Authentication;
-import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
 import io.quorate.statemachine.RegistrationChange.GenerateAccessToken;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +33,7 @@ class AccessTokensTest {
 
     @BeforeEach
     void start() {
-        node = TestNode.audited(HttpSettings.onLoopback(0).with(TOKEN_AUTHENTICATION));
+        node = TestNode.audited(withAuthentication(HttpSettingsFixtures.onLoopback(0), TOKEN_AUTHENTICATION));
     }
 
     @AfterEach
@@ -154,7 +155,7 @@ class AccessTokensTest {
     void oauthMethodRefusesWrites() {
         Authentication oauth =
                 new Authentication(Authentication.Method.of("oauth"), false, "dba", "secret", "", List.of(), List.of());
-        try (TestNode oauthNode = new TestNode(HttpSettings.onLoopback(0).with(oauth))) {
+        try (TestNode oauthNode = new TestNode(withAuthentication(HttpSettingsFixtures.onLoopback(0), oauth))) {
             assertThat(oauthNode.send(asOperator(WRITE_PATH)).status()).isEqualTo(500);
             assertThat(oauthNode.get("/api/clusters").status()).isEqualTo(200);
         }

@@ -1,5 +1,7 @@
 package io.quorate.http.auth;
 
+import static io.quorate.http.HttpSettingsFixtures.withAuthentication;
+import static io.quorate.http.HttpSettingsFixtures.withUrlPrefix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpHeader;
@@ -10,6 +12,7 @@ import io.quorate.audit.Audit;
 import io.quorate.http.Authentication;
 import io.quorate.http.Caller;
 import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
 import io.quorate.readmodel.FakeLog;
 import java.io.IOException;
@@ -49,7 +52,7 @@ public class AuthenticatorTest {
                         InstantSource.fixed(TestNode.NOW),
                         Audit.NONE,
                         Optional.empty(),
-                        HttpSettings.onLoopback(0)));
+                        HttpSettingsFixtures.onLoopback(0)));
     }
 
     private Authenticator authenticator(Authentication.Method method) {
@@ -128,7 +131,7 @@ public class AuthenticatorTest {
         for (Authentication.Method method : List.of(Authentication.Method.BASIC, Authentication.Method.MULTI)) {
             Authentication authentication =
                     new Authentication(method, false, "dba", "secret", "", List.of(), List.of());
-            try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(authentication))) {
+            try (TestNode node = new TestNode(withAuthentication(HttpSettingsFixtures.onLoopback(0), authentication))) {
                 for (String path : List.of(
                         "/", "/web/css/base.css", "/debug/vars", "/hraftd/key/x", "/api/lb-check", "/nothing")) {
                     HttpResponse response = node.sendRaw(HttpRequest.GET(path));
@@ -149,7 +152,8 @@ public class AuthenticatorTest {
     void multiMethodRefusesWritesByTheReadonlyUser() {
         Authentication multiAuthentication =
                 new Authentication(Authentication.Method.MULTI, false, "dba", "secret", "", List.of(), List.of());
-        try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(multiAuthentication))) {
+        try (TestNode node =
+                new TestNode(withAuthentication(HttpSettingsFixtures.onLoopback(0), multiAuthentication))) {
             HttpRequest readerRequest = withBasicAuth("readonly", "anything");
             assertThat(node.send(readerRequest).status()).isEqualTo(200);
             assertThat(node.send(readerRequest.withUri("/api/tag/db1/3306?tag=x"))
@@ -166,7 +170,8 @@ public class AuthenticatorTest {
     void readonlyUserCannotReadBinlogContents() {
         Authentication multiAuthentication =
                 new Authentication(Authentication.Method.MULTI, false, "dba", "secret", "", List.of(), List.of());
-        try (TestNode node = new TestNode(HttpSettings.onLoopback(0).with(multiAuthentication))) {
+        try (TestNode node =
+                new TestNode(withAuthentication(HttpSettingsFixtures.onLoopback(0), multiAuthentication))) {
             for (String resource : List.of("own-transactions", "last-executed-event", "log-event?text=x")) {
                 HttpRequest readerRequest =
                         withBasicAuth("readonly", "anything").withUri("/api/v2/instances/db1:3306/" + resource);
@@ -199,8 +204,9 @@ public class AuthenticatorTest {
     }
 
     public static HttpSettings readOnlySettings() {
-        return HttpSettings.onLoopback(0)
-                .with(new Authentication(Authentication.Method.NONE, true, "", "", "", List.of(), List.of()));
+        return withAuthentication(
+                HttpSettingsFixtures.onLoopback(0),
+                new Authentication(Authentication.Method.NONE, true, "", "", "", List.of(), List.of()));
     }
 
     @Test
@@ -208,7 +214,7 @@ public class AuthenticatorTest {
         Authentication basicAuthentication =
                 new Authentication(Authentication.Method.BASIC, true, "dba", "secret", "", List.of(), List.of());
         HttpSettings settings =
-                HttpSettings.onLoopback(0).with(basicAuthentication).withUrlPrefix("/orc");
+                withUrlPrefix(withAuthentication(HttpSettingsFixtures.onLoopback(0), basicAuthentication), "/orc");
         try (TestNode node = new TestNode(settings)) {
             TestNode.Response anonymousResponse = node.get("/orc/api/clusters");
             assertThat(anonymousResponse.status()).isEqualTo(401);

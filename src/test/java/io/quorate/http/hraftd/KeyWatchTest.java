@@ -3,10 +3,11 @@ package io.quorate.http.hraftd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpRequest;
-import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.RawClient;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
+import io.quorate.service.port.Telemetry;
 import io.quorate.statemachine.KeyValueChange.PutKeyValues;
 import java.time.Duration;
 import java.util.Map;
@@ -23,7 +24,8 @@ class KeyWatchTest {
     @BeforeAll
     static void start() {
         node = new TestNode();
-        server = TestNode.await(HttpServer.start(node.system, HttpSettings.onLoopback(0), node.ports));
+        server = TestNode.await(
+                HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), node.ports, Telemetry.NONE));
     }
 
     @AfterAll

@@ -1,5 +1,6 @@
 package io.quorate.http.routing;
 
+import static io.quorate.http.HttpSettingsFixtures.withTransport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.http.javadsl.model.HttpMethods;
@@ -7,6 +8,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -123,8 +125,9 @@ class ApiHandlerTest {
 
     @Test
     void requiresPostForChangesWhenConfigured() {
-        HttpSettings settings =
-                HttpSettings.onLoopback(0).with(new HttpSettings.Transport(Optional.empty(), Optional.empty(), false));
+        HttpSettings settings = withTransport(
+                HttpSettingsFixtures.onLoopback(0),
+                new HttpSettings.Transport(Optional.empty(), Optional.empty(), false));
         try (TestNode postOnlyNode = new TestNode(settings)) {
             HttpRequest tagRequest = HttpRequest.GET("/api/tag/db1/3306?tag=x");
             HttpResponse refusedResponse = postOnlyNode.sendRaw(tagRequest);

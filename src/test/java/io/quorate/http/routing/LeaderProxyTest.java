@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
-import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.RawClient;
 import io.quorate.http.TestNode;
 import io.quorate.http.server.HttpServer;
@@ -14,6 +14,7 @@ import io.quorate.log.Leadership;
 import io.quorate.model.InstanceKey;
 import io.quorate.readmodel.SampleServers;
 import io.quorate.sandbox.FreePort;
+import io.quorate.service.port.Telemetry;
 import io.quorate.statemachine.FleetChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,8 +45,10 @@ class LeaderProxyTest {
     static void start() {
         leader = new TestNode(LEADER_RAFT_VIEW);
         follower = new TestNode(FOLLOWER_RAFT_VIEW);
-        leaderServer = TestNode.await(HttpServer.start(leader.system, HttpSettings.onLoopback(0), leader.ports));
-        followerServer = TestNode.await(HttpServer.start(follower.system, HttpSettings.onLoopback(0), follower.ports));
+        leaderServer = TestNode.await(
+                HttpServer.start(leader.system, HttpSettingsFixtures.onLoopback(0), leader.ports, Telemetry.NONE));
+        followerServer = TestNode.await(
+                HttpServer.start(follower.system, HttpSettingsFixtures.onLoopback(0), follower.ports, Telemetry.NONE));
     }
 
     @AfterAll

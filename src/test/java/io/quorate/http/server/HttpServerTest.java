@@ -7,7 +7,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.stream.javadsl.Sink;
 import io.quorate.http.HostileRequests;
-import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.RawClient;
 import io.quorate.http.TestNode;
 import io.quorate.model.Downtime;
@@ -15,6 +15,7 @@ import io.quorate.model.FailureSummary;
 import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.readmodel.SampleServers;
+import io.quorate.service.port.Telemetry;
 import io.quorate.statemachine.MetadataChange;
 import io.quorate.statemachine.RecoveryChange;
 import java.time.Duration;
@@ -33,7 +34,8 @@ class HttpServerTest {
     @BeforeAll
     static void start() {
         node = new TestNode();
-        server = TestNode.await(HttpServer.start(node.system, HttpSettings.onLoopback(0), node.ports));
+        server = TestNode.await(
+                HttpServer.start(node.system, HttpSettingsFixtures.onLoopback(0), node.ports, Telemetry.NONE));
     }
 
     @AfterAll

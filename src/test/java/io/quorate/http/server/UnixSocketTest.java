@@ -1,5 +1,6 @@
 package io.quorate.http.server;
 
+import static io.quorate.http.HttpSettingsFixtures.withTransport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +10,9 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.ServerKey;
 import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
+import io.quorate.service.port.Telemetry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -54,9 +57,10 @@ class UnixSocketTest {
     }
 
     private void startServer() {
-        HttpSettings settings = HttpSettings.onLoopback(0)
-                .with(new HttpSettings.Transport(Optional.of(socketPath()), Optional.empty(), true));
-        server = Optional.of(TestNode.await(HttpServer.start(node.system, settings, node.ports)));
+        HttpSettings settings = withTransport(
+                HttpSettingsFixtures.onLoopback(0),
+                new HttpSettings.Transport(Optional.of(socketPath()), Optional.empty(), true));
+        server = Optional.of(TestNode.await(HttpServer.start(node.system, settings, node.ports, Telemetry.NONE)));
     }
 
     @Test
@@ -189,10 +193,11 @@ class UnixSocketTest {
     void refusesASocketThatIsInUse() throws IOException {
         try (ServerSocketChannel otherListener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             otherListener.bind(UnixDomainSocketAddress.of(socketPath()));
-            HttpSettings settings = HttpSettings.onLoopback(0)
-                    .with(new HttpSettings.Transport(Optional.of(socketPath()), Optional.empty(), true));
+            HttpSettings settings = withTransport(
+                    HttpSettingsFixtures.onLoopback(0),
+                    new HttpSettings.Transport(Optional.of(socketPath()), Optional.empty(), true));
 
-            assertThat(HttpServer.start(node.system, settings, node.ports))
+            assertThat(HttpServer.start(node.system, settings, node.ports, Telemetry.NONE))
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()
                     .withRootCauseInstanceOf(IOException.class)

@@ -1,9 +1,11 @@
 package io.quorate.http.v1;
 
+import static io.quorate.http.HttpSettingsFixtures.withTransport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
 import java.util.List;
 import java.util.Optional;
@@ -62,8 +64,9 @@ class Ham4dbDialectTest {
         assertThat(node.get("/api/mysql/topology/shop").json().fieldNames())
                 .toIterable()
                 .containsExactly("Code", "Message", "Details");
-        try (TestNode ham4dbNode = new TestNode(HttpSettings.onLoopback(0)
-                .with(new HttpSettings.Transport(Optional.empty(), Optional.empty(), true, List.of(), true)))) {
+        try (TestNode ham4dbNode = new TestNode(withTransport(
+                HttpSettingsFixtures.onLoopback(0),
+                new HttpSettings.Transport(Optional.empty(), Optional.empty(), true, List.of(), true)))) {
             JsonNode response = ham4dbNode.get("/api/topology/shop").json();
             assertThat(response.path("Detail").asText())
                     .contains("db2:3306")

@@ -1,5 +1,6 @@
 package io.quorate.mysql.connection;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withTimeLimits;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -35,8 +36,9 @@ class UnsupportedAuthenticationTest {
             Thread server = new Thread(() -> serve(listener, plugin));
             server.setDaemon(true);
             server.start();
-            MySqlSettings settings = MySqlFixture.settings()
-                    .with(new MySqlSettings.TimeLimits(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, Duration.ZERO));
+            MySqlSettings settings = withTimeLimits(
+                    MySqlFixture.settings(),
+                    new MySqlSettings.TimeLimits(TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, Duration.ZERO));
             try (ServerGateway gateway =
                     MySqlFixture.probeGateway(new InstanceKey("127.0.0.1", listener.getLocalPort()), settings)) {
                 ProbeFailure failure = catchThrowableOfType(ServerException.class, gateway::probe)

@@ -1,5 +1,6 @@
 package io.quorate.mysql.jdbc;
 
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -7,6 +8,7 @@ import io.quorate.model.Secret;
 import io.quorate.mysql.Accounts;
 import io.quorate.mysql.MySqlFixture;
 import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.MySqlSettingsFixtures;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.connection.ConnectionFactory;
@@ -144,7 +146,7 @@ class ReconnectionIT {
 
     @Test
     void aProbeRestoresTheNetTimeoutAfterAnInterruptedCall() throws Exception {
-        JdbcServerGateways gateways = new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
+        JdbcServerGateways gateways = singleAccountGateways(MySqlFixture.settings(), InstantSource.system());
         try (SandboxTopology servers = startTopology(ServerDistribution.MARIADB_11_4)) {
             SandboxServer replica = servers.server("replica1");
             String netTimeoutQuery = "SELECT @@global.slave_net_timeout";
@@ -171,7 +173,7 @@ class ReconnectionIT {
     }
 
     private static ServerGateway gatewayAs(String user, InstanceKey key) {
-        return new JdbcServerGateways(MySqlSettings.withAccount(user, Secret.of(user)), InstantSource.system())
+        return singleAccountGateways(MySqlSettingsFixtures.withAccount(user, Secret.of(user)), InstantSource.system())
                 .forOperations(key);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.mysql.jdbc;
 
+import static io.quorate.mysql.probe.ProbeScriptFixtures.probeScript;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.BinlogCoordinates;
@@ -16,8 +17,8 @@ class RelayLogBacklogTest {
 
     private static final BinlogCoordinates EXECUTED_COORDINATES = BinlogCoordinates.relay("relay-bin.000003", 400);
 
-    private final ProbeScript script = new ProbeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
-    private final RelayLogBacklog backlog = new RelayLogBacklog(new ReplicationCommands(script), "");
+    private final ProbeScript script = probeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
+    private final RelayLogBacklog backlog = new RelayLogBacklog(new ReplicationCommands(script, ""), "");
     private final FakeSession session = FakeSession.of("8.0.31");
 
     /** Each event is given as its type, a space and its text. */

@@ -1,5 +1,6 @@
 package io.quorate.mysql.jdbc;
 
+import static io.quorate.mysql.probe.ProbeScriptFixtures.probeScript;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,8 +23,8 @@ class ReplicationCommandsTest {
 
     private static final GtidSet GTIDS = GtidSet.parse("230ea8ea-81e3-11e4-972a-e25ec4bd140a:1-5");
 
-    private final ProbeScript script = new ProbeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
-    private final ReplicationCommands commands = new ReplicationCommands(script);
+    private final ProbeScript script = probeScript(new InstanceKey("db1", 3306), MySqlSettings.Probing.DEFAULT);
+    private final ReplicationCommands commands = new ReplicationCommands(script, "");
 
     private static List<String> lastBatch(FakeSession session) {
         return session.sentBatches.get(session.sentBatches.size() - 1);

@@ -33,7 +33,8 @@ class InstanceReaderTest {
 
     private static ProbeRows probeRows(
             ServerVersion version, Map<ProbeQuery, List<Row>> rowsByQuery, Map<UserQuery, String> userQueryResults) {
-        return new ProbeRows(version, rowsByQuery, userQueryResults, Duration.ofSeconds(9), false);
+        return new ProbeRows(
+                version, rowsByQuery, userQueryResults, Duration.ofSeconds(9), false, Optional.empty(), Map.of());
     }
 
     private Instance read(ServerVersion version, Row variables) {

@@ -1,5 +1,7 @@
 package io.quorate.mysql.probe;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withQueries;
+import static io.quorate.mysql.probe.ProbeScriptFixtures.probeScript;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +26,7 @@ class ProbeScriptTest {
 
     private static final InstanceKey KEY = new InstanceKey("db1", 3306);
 
-    private final ProbeScript script = new ProbeScript(KEY, MySqlSettings.Probing.DEFAULT);
+    private final ProbeScript script = probeScript(KEY, MySqlSettings.Probing.DEFAULT);
     private final FakeSession session = FakeSession.of("8.0.31", "server_id", "gtid_executed")
             .answers("SELECT @@global.server_id", Row.of("server_id", "7"));
 
@@ -152,7 +154,7 @@ class ProbeScriptTest {
                 .answers(
                         "SHOW VARIABLES LIKE 'maxscale%'",
                         Row.of("Variable_name", "MAXSCALE_VERSION", "Value", "1.4.3"));
-        assertThat(new ProbeScript(KEY, settingsWithDetection)
+        assertThat(probeScript(KEY, settingsWithDetection)
                         .run(binlogServer)
                         .version()
                         .isBinlogServer())
@@ -188,7 +190,8 @@ class ProbeScriptTest {
         session.blockedStatements.add("CALL lag()");
         session.answers("SELECT 'dc1'", Row.of("dc", "dc1"));
         Map<UserQuery, String> queries = Map.of(UserQuery.LAG, "CALL lag()", UserQuery.DATA_CENTER, "SELECT 'dc1'");
-        ProbeRows rows = new ProbeScript(KEY, MySqlSettings.Probing.DEFAULT.with(queries)).run(session);
+        ProbeRows rows = probeScript(KEY, withQueries(MySqlSettings.Probing.DEFAULT, queries))
+                .run(session);
         assertThat(rows.userResults()).containsOnlyKeys(UserQuery.DATA_CENTER);
         assertThat(session.sentBatches).noneMatch(batch -> batch.contains("CALL lag()"));
     }

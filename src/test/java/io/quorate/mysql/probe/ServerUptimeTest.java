@@ -1,5 +1,6 @@
 package io.quorate.mysql.probe;
 
+import static io.quorate.mysql.probe.ProbeScriptFixtures.probeScript;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -57,9 +58,7 @@ class ServerUptimeTest {
                 .answers("SELECT @@global.server_id", Row.of("server_id", "7"))
                 .answers("SHOW GLOBAL STATUS LIKE 'Uptime", Row.of("variable_name", "Uptime", "value", reportedUptime));
 
-        assertThat(new ProbeScript(KEY, MySqlSettings.Probing.DEFAULT)
-                        .run(session)
-                        .uptime())
+        assertThat(probeScript(KEY, MySqlSettings.Probing.DEFAULT).run(session).uptime())
                 .isBetween(Duration.ZERO, TOLERANCE);
     }
 }

@@ -329,7 +329,11 @@ class PlanExecutorTest {
 
     private PlanReport run(Plan plan, StepGuard guard) {
         ServerConnections connections = new ServerConnections(servers);
-        return new PlanExecutor(connections, new ThreadTasks(threads, InstantSource.system()), SHORT_TIMEOUTS)
+        return new PlanExecutor(
+                        connections,
+                        new ThreadTasks(threads, InstantSource.system()),
+                        SHORT_TIMEOUTS,
+                        StepStateStore.NONE)
                 .run(plan, guard, step -> progressLines.add(step.describe()));
     }
 

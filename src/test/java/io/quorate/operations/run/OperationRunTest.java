@@ -307,7 +307,7 @@ class OperationRunTest {
     // ---- repeated requests
 
     private OperationRequest withRequestId(Operation operation) {
-        return OperationRequest.of(operation, "ann").withRequestId("r1");
+        return OperationRequestFixtures.withRequestId(OperationRequest.of(operation, "ann"), "r1");
     }
 
     private long changeSourceCount(String server) {

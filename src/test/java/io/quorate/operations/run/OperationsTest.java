@@ -1,6 +1,7 @@
 package io.quorate.operations.run;
 
 import static io.quorate.model.Topologies.key;
+import static io.quorate.operations.run.OperationRequestFixtures.withRequestId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Topologies;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class OperationsTest {
 
     private static final OperationRequest RELOCATE =
-            OperationRequest.of(new Relocate(key("db2"), key("db3")), "ann").withRequestId("r1");
+            withRequestId(OperationRequest.of(new Relocate(key("db2"), key("db3")), "ann"), "r1");
 
     private final Topology topology = Topologies.parse("""
             db1 primary gtid=1-900
@@ -62,7 +63,7 @@ class OperationsTest {
     void aRequestRepeatedWhileItRunsGetsTheSameReport() {
         List<CompletionStage<OperationReport>> concurrentReports = new ArrayList<>();
         OperationRequest requestWithSameId =
-                OperationRequest.of(new Relocate(key("db3"), key("db2")), "ann").withRequestId("r1");
+                withRequestId(OperationRequest.of(new Relocate(key("db3"), key("db2")), "ann"), "r1");
         replica.beforeCall(
                 "changeSource",
                 () -> concurrentReports.addAll(List.of(operations.run(RELOCATE), operations.run(requestWithSameId))));

@@ -58,7 +58,8 @@ class CoreDriverSnapshotTest {
     }
 
     private CoreDriver coreDriver() {
-        RaftNodeSettings settings = RaftNodeSettings.defaults("127.0.0.1", 1, List.of(SELF.text(), LEADER.text()));
+        RaftNodeSettings settings =
+                RaftNodeSettingsFixtures.defaults("127.0.0.1", 1, List.of(SELF.text(), LEADER.text()));
         RaftCore core = new RaftCore(settings.raft(), SELF, INCARNATION);
         return new CoreDriver(
                 settings,

@@ -72,7 +72,7 @@ class EarlyMessagesTest {
     }
 
     private static RaftNodeSettings settings() {
-        return RaftNodeSettings.defaults("127.0.0.1", FreePort.allocate(), List.of());
+        return RaftNodeSettingsFixtures.defaults("127.0.0.1", FreePort.allocate(), List.of());
     }
 
     private static ActorSystem<StartTransport> system(RaftNodeSettings settings) {

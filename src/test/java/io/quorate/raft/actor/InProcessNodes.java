@@ -55,7 +55,7 @@ final class InProcessNodes implements AutoCloseable {
 
     RaftNodeSettings settings(String address) {
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-        return RaftNodeSettings.defaults("127.0.0.1", port, addresses).withRaft(FAST_SETTINGS);
+        return RaftNodeSettingsFixtures.defaults("127.0.0.1", port, addresses).withRaft(FAST_SETTINGS);
     }
 
     Path database(String address) {

@@ -1,8 +1,8 @@
 package io.quorate.raft.actor;
 
+import static io.quorate.raft.actor.transport.PayloadFixtures.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.raft.actor.transport.Payload;
 import io.quorate.raft.actor.transport.WireMessage;
 import io.quorate.raft.core.Input;
 import io.quorate.raft.core.RaftCore;
@@ -36,7 +36,7 @@ class MembershipPlannerTest {
     private static final RaftClusterId CLUSTER_ID = new RaftClusterId(new UUID(9, 9));
     private static final long NOW = 1;
 
-    private final RaftNodeSettings settings = RaftNodeSettings.defaults("127.0.0.1", 1, NEW_NODE_LIST);
+    private final RaftNodeSettings settings = RaftNodeSettingsFixtures.defaults("127.0.0.1", 1, NEW_NODE_LIST);
     private final MembershipPlanner membershipPlanner = new MembershipPlanner(settings, incarnation(SELF));
 
     @Test
@@ -139,7 +139,7 @@ class MembershipPlannerTest {
         WireMessage.Header header = new WireMessage.Header(
                 clusterId, new NodeId(node), incarnation(node), node, Optional.of(new NodeId(SELF)), 1, 1, now);
         List<String> nodes = NEW_NODE_LIST.stream().sorted().toList();
-        membershipPlanner.onHello(header, new Payload.Hello(false, isMember, nodes, labels(node)), now);
+        membershipPlanner.onHello(header, hello(false, isMember, nodes, labels(node)), now);
     }
 
     private RaftCore core() {

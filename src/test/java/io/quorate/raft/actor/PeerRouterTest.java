@@ -1,5 +1,6 @@
 package io.quorate.raft.actor;
 
+import static io.quorate.raft.actor.transport.PayloadFixtures.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
@@ -47,14 +48,14 @@ class PeerRouterTest {
     private static final RaftClusterId OWN_CLUSTER = new RaftClusterId(new UUID(3, 3));
     private static final RaftClusterId OTHER_CLUSTER = new RaftClusterId(new UUID(4, 4));
 
-    private static final Payload HELLO = new Payload.Hello(true, true, List.of(), Map.of());
+    private static final Payload HELLO = hello(true, true, List.of(), Map.of());
     private static final Payload APPEND_REQUEST = new Payload.Protocol(new AppendRequest(2, 1, 2, List.of(), 1, 1));
     private static final Payload APPEND_RESPONSE = new Payload.Protocol(new AppendResponse(2, true, 1, 0, 1));
     private static final Payload VOTE_REQUEST =
             new Payload.Protocol(new VoteRequest(2, false, 1, 2, OptionalLong.empty()));
 
-    private final RaftNodeSettings settings =
-            RaftNodeSettings.defaults("127.0.0.1", 1, List.of(SELF.text(), BOUND_VOTER.text(), UNBOUND_VOTER.text()));
+    private final RaftNodeSettings settings = RaftNodeSettingsFixtures.defaults(
+            "127.0.0.1", 1, List.of(SELF.text(), BOUND_VOTER.text(), UNBOUND_VOTER.text()));
     private final List<WireMessage> sentMessages = new ArrayList<>();
     private final PeerRouter router = new PeerRouter(settings, INCARNATION, recordingTransport(), 1);
     private long sequence;

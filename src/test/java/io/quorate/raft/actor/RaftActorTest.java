@@ -1,5 +1,6 @@
 package io.quorate.raft.actor;
 
+import static io.quorate.raft.actor.transport.PayloadFixtures.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,7 +64,7 @@ class RaftActorTest {
     private final List<WireMessage> sentMessages = new ArrayList<>();
     private final PublishedState<List<String>> publishedState = new PublishedState<>(List.of());
     private final BehaviorTestKit<RaftActor.Command> actor = BehaviorTestKit.create(Behaviors.setup(context -> {
-        RaftNodeSettings settings = RaftNodeSettings.defaults("127.0.0.1", 1, List.of(SELF, OTHER, THIRD))
+        RaftNodeSettings settings = RaftNodeSettingsFixtures.defaults("127.0.0.1", 1, List.of(SELF, OTHER, THIRD))
                 .withRaft(InProcessNodes.FAST_SETTINGS);
         RaftCore core = new RaftCore(settings.raft(), settings.node(), INCARNATION);
         CoreDriver.Children children = new CoreDriver.Children(
@@ -109,9 +110,8 @@ class RaftActorTest {
                         new MembershipChange.Remove(new NodeId(OTHER)), new CompletableFuture<>()),
                 new RaftActor.TransferLeadership(Optional.empty(), new CompletableFuture<>()),
                 new RaftActor.TakeSnapshot(new CompletableFuture<>()),
-                new RaftActor.Abstain(Duration.ofSeconds(1)),
                 new RaftActor.AvoidAsLeader(Set.of(new NodeId(OTHER))),
-                new RaftActor.Inbound(wireMessage(new Payload.Hello(true, false, List.of(), Map.of()))),
+                new RaftActor.Inbound(wireMessage(hello(true, false, List.of(), Map.of()))),
                 new RaftActor.FromLogWriter(new LogWriter.Written(0)),
                 new RaftActor.FromSnapshotWriter(new SnapshotWriter.StoreFailed(SNAPSHOT, "the disk is full")),
                 new RaftActor.FromSnapshotLoader(new SnapshotLoader.LoadFailed(7, "the snapshot does not exist")),
@@ -124,7 +124,7 @@ class RaftActorTest {
     private static Stream<Payload> payloads() {
         return Stream.of(
                 new Payload.Protocol(new TimeoutNow(1, 1)),
-                new Payload.Hello(true, true, List.of(SELF, OTHER), Map.of()),
+                hello(true, true, List.of(SELF, OTHER), Map.of()),
                 new Payload.ForwardedProposal(new RequestId("request"), WordListStateMachine.bytes("word")),
                 new Payload.ProposalRefused("request", "no leader"),
                 new Payload.MembershipReport(1, List.of()),
@@ -223,7 +223,7 @@ class RaftActorTest {
     /** The reply to a hello does not depend on durable state, so it needs no disk write. */
     @Test
     void aHelloIsAnsweredAtOnce() {
-        actor.run(new RaftActor.Inbound(wireMessage(new Payload.Hello(true, false, List.of(), Map.of()))));
+        actor.run(new RaftActor.Inbound(wireMessage(hello(true, false, List.of(), Map.of()))));
         assertThat(sentMessages)
                 .singleElement()
                 .satisfies(message -> assertThat(message.payload()).isInstanceOf(Payload.Hello.class));
@@ -237,7 +237,7 @@ class RaftActorTest {
         deliverFrom(THIRD, bootstrapVote);
         assertThat(sentTo(THIRD, Payload.Protocol.class)).hasSize(1);
 
-        Payload memberHello = new Payload.Hello(false, true, List.of(SELF, OTHER, THIRD), Map.of());
+        Payload memberHello = hello(false, true, List.of(SELF, OTHER, THIRD), Map.of());
         actor.run(new RaftActor.Inbound(
                 wireMessage(OTHER, Optional.of(SNAPSHOT.configuration().clusterId()), memberHello)));
         deliverFrom(THIRD, bootstrapVote);

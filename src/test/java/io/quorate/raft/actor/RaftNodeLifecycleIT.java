@@ -287,7 +287,7 @@ class RaftNodeLifecycleIT {
             String secondAddress = "127.0.0.1:" + FreePort.allocate();
             RaftNode<List<String>> joiningNode = nodes.start(
                     secondAddress,
-                    settings -> RaftNodeSettings.defaults("127.0.0.1", settings.advertisedPort(), List.of())
+                    settings -> RaftNodeSettingsFixtures.defaults("127.0.0.1", settings.advertisedPort(), List.of())
                             .withRaft(InProcessNodes.FAST_SETTINGS)
                             .withWaitToJoin());
             Member learner = new Member(
@@ -458,7 +458,7 @@ class RaftNodeLifecycleIT {
     }
 
     private static RaftNodeSettings withNodeList(RaftNodeSettings settings, List<String> nodeList) {
-        return RaftNodeSettings.defaults("127.0.0.1", settings.advertisedPort(), nodeList)
+        return RaftNodeSettingsFixtures.defaults("127.0.0.1", settings.advertisedPort(), nodeList)
                 .withRaft(InProcessNodes.FAST_SETTINGS);
     }
 

@@ -17,7 +17,7 @@ class RemovalTrackerTest {
         assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 7, true)).isTrue();
         assertThat(removalTracker.accept(REMOVED_AT_INDEX_10, 7, true)).isFalse();
         assertThat(removalTracker
-                        .message(RaftNodeSettings.defaults("h", 1, List.of("h:1")))
+                        .message(RaftNodeSettingsFixtures.defaults("h", 1, List.of("h:1")))
                         .orElseThrow())
                 .contains("h:1, was removed", "leader n1, entry 10", "quorate raft add h:1");
     }

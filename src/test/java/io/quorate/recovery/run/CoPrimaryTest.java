@@ -1,5 +1,8 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,8 +44,8 @@ class CoPrimaryTest {
     private static Incident incident(String topologyText, boolean onlyOtherCoPrimary) {
         Incident incident =
                 new Incident(EXECUTOR, topologyText).withFailure(RecoveryKind.CO_PRIMARY, "DeadCoMaster", "db1");
-        incident.policy = incident.policy.with(
-                new RecoveryPolicy.OtherFailures(onlyOtherCoPrimary, false, OperationPolicy.DEFAULTS));
+        incident.policy = withOtherFailures(
+                incident.policy, new RecoveryPolicy.OtherFailures(onlyOtherCoPrimary, false, OperationPolicy.DEFAULTS));
         return incident;
     }
 
@@ -172,7 +175,8 @@ class CoPrimaryTest {
     @Test
     void automaticRecoveryFollowsThePrimaryClusterFilter() {
         Incident incident = incident(TOPOLOGY, true);
-        incident.policy = incident.policy.with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL));
+        incident.policy =
+                withScope(incident.policy, withIntermediateSources(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         assertThat(incident.recover())
                 .isInstanceOfSatisfying(
                         RecoveryOutcome.NotAttempted.class,

@@ -1,13 +1,13 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.concurrent.ThreadTasks;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.Secret;
-import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.MySqlSettingsFixtures;
 import io.quorate.mysql.ServerGateways;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.StallableLink;
@@ -22,8 +22,8 @@ class FailedServerPingIT {
     @Test
     void aPrimaryWithHighLatencyCountsAsReachableUntilItsNetworkStalls() {
         SandboxServer server = TestServers.sharedServer(ServerDistribution.MYSQL_8_0);
-        ServerGateways gateways = new JdbcServerGateways(
-                MySqlSettings.withAccount("quorate", Secret.of("quorate")), InstantSource.system());
+        ServerGateways gateways = singleAccountGateways(
+                MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate")), InstantSource.system());
         try (StallableLink link = StallableLink.to(server.port());
                 FailedServerPing ping = new FailedServerPing(
                         gateways.forProbing(new InstanceKey("127.0.0.1", link.port())),

@@ -1,5 +1,7 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -129,8 +131,9 @@ class FailoverSafetyTest {
     private static String sourceOfDb4(String servers, LastResort lastResort) {
         Incident incident = incident("db1 primary\n+ db2 refused\n" + servers)
                 .withFailure(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
-        incident.policy = RecoveryPolicy.DEFAULT
-                .with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL))
+        incident.policy = withScope(
+                        RecoveryPolicy.DEFAULT,
+                        withIntermediateSources(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL))
                 .with(RecoveryPolicy.Constraints.NONE.with(lastResort));
         incident.recover();
         return incident.servers.server("db4").source().orElseThrow().host();

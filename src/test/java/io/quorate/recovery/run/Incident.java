@@ -1,5 +1,9 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.policy.ClusterPolicyFixtures.withRecovery;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
+
 import io.quorate.concurrent.ThreadTasks;
 import io.quorate.hooks.HookContext;
 import io.quorate.hooks.HookEvent;
@@ -7,6 +11,7 @@ import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
 import io.quorate.hooks.HookRunner;
 import io.quorate.hooks.HookSettings;
+import io.quorate.hooks.HookSettingsFixtures;
 import io.quorate.hooks.HookValues;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.FailureSummary;
@@ -18,7 +23,7 @@ import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.policy.ConfiguredPolicy;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.control.RecoveryRunner;
@@ -52,8 +57,8 @@ public final class Incident {
     public final Map<HookPoint, Runnable> hookPointActions = new EnumMap<>(HookPoint.class);
 
     public RecoveryPolicy policy =
-            RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
-    HookSettings hooks = HookSettings.none();
+            withScope(RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
+    HookSettings hooks = HookSettingsFixtures.none();
     public String clusterDomain = "";
     String alias = "orders";
     volatile Optional<String> refutation = Optional.empty();
@@ -158,13 +163,12 @@ public final class Incident {
                 log,
                 servers,
                 new NamedSetHooks(recordingHooks),
-                Policies.uniform(ConfiguredPolicy.DEFAULT
-                        .forCluster(Map.of("hookSet", HOOK_SET))
-                        .with(policy)),
+                PoliciesFixtures.uniform(
+                        withRecovery(ConfiguredPolicy.DEFAULT.forCluster(Map.of("hookSet", HOOK_SET)), policy)),
                 "mysql/master",
                 new ThreadTasks(executor, InstantSource.system()),
                 executor,
-                new RecoveryActivity(),
+                new RecoveryActivity((phase, duration) -> {}),
                 failure -> refutation);
     }
 

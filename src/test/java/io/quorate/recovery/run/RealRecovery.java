@@ -1,5 +1,10 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
+
 import io.quorate.concurrent.ThreadTasks;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookResult;
@@ -16,10 +21,11 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Secret;
 import io.quorate.model.Topology;
 import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.MySqlSettingsFixtures;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.mysql.sql.ServerException;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.sandbox.SandboxServer;
@@ -42,7 +48,7 @@ final class RealRecovery implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final ExecutorService executor = Executors.newCachedThreadPool();
-    private final JdbcServerGateways gateways = new JdbcServerGateways(settings(), InstantSource.system());
+    private final JdbcServerGateways gateways = singleAccountGateways(settings(), InstantSource.system());
     private final FakeLog log = new FakeLog("n1", 7);
     private final Map<HookPoint, Runnable> hooks = new ConcurrentHashMap<>();
 
@@ -102,12 +108,13 @@ final class RealRecovery implements AutoCloseable {
                     Optional.ofNullable(hooks.remove(point)).ifPresent(Runnable::run);
                     return HookResult.of(point, List.of());
                 },
-                Policies.uniform(
-                        RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL))),
+                PoliciesFixtures.uniform(withScope(
+                        RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL))),
                 "mysql/master",
                 new ThreadTasks(executor, InstantSource.system()),
                 executor,
-                new RecoveryActivity());
+                new RecoveryActivity((phase, duration) -> {}),
+                anyFailure -> Optional.empty());
         RecoveryRequest request =
                 RecoveryRequest.automatic(Incident.UID, failure, Optional.of(RecoveryKind.PRIMARY), topology);
         try {
@@ -133,8 +140,9 @@ final class RealRecovery implements AutoCloseable {
     /** All servers have the same host name, so instance keys keep the address that was used to connect. */
     private static MySqlSettings settings() {
         MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
-        return MySqlSettings.withAccount("quorate", Secret.of("quorate"))
-                .with(new MySqlSettings.NameResolution(
+        return withNameResolution(
+                MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate")),
+                new MySqlSettings.NameResolution(
                         names.resolve(),
                         MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
                         names.rejectPattern(),

@@ -1,5 +1,6 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withLostServers;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,7 +44,8 @@ class RecoveryKeysTest {
                 + db3 io-error gtid=1-900
                 """);
         incident.servers.server("db3").failOn("changeSource", ProbeFailure.Kind.SERVER_ERROR);
-        incident.policy = incident.policy.with(
+        incident.policy = withLostServers(
+                incident.policy,
                 new LostServers(areDetached, downtime, "me", Duration.ofSeconds(5), postponeLagThreshold));
         return incident;
     }
@@ -170,7 +172,8 @@ class RecoveryKeysTest {
                 + db3 io-error gtid=1-900 lag=30m
                 + db4 io-error gtid=1-900
                 """);
-        incident.policy = incident.policy.with(
+        incident.policy = withLostServers(
+                incident.policy,
                 new LostServers(true, Duration.ZERO, "me", Duration.ofSeconds(5), Optional.of(Duration.ofMinutes(10))));
         assertThat(result(incident.recover()).lostReplicas()).isEmpty();
         List<String> steps = incident.timeline();

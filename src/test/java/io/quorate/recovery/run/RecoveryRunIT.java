@@ -1,5 +1,9 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.mysql.MySqlSettingsFixtures.withNameResolution;
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.concurrent.ThreadTasks;
@@ -20,11 +24,12 @@ import io.quorate.model.gtid.GtidSet;
 import io.quorate.model.gtid.GtidSource;
 import io.quorate.model.gtid.Lineage;
 import io.quorate.mysql.MySqlSettings;
+import io.quorate.mysql.MySqlSettingsFixtures;
 import io.quorate.mysql.ReplicationStatus;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.mysql.sql.ServerException;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.sandbox.ReplicaSpec;
@@ -56,7 +61,7 @@ class RecoveryRunIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final ExecutorService executor = Executors.newCachedThreadPool();
-    private final JdbcServerGateways gateways = new JdbcServerGateways(settings(), InstantSource.system());
+    private final JdbcServerGateways gateways = singleAccountGateways(settings(), InstantSource.system());
 
     @AfterAll
     void stop() {
@@ -206,17 +211,18 @@ class RecoveryRunIT {
                 Optional.empty());
         FakeLog log = new FakeLog("n1", 7);
         RecoveryPolicy policy =
-                RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
+                withScope(RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         RecoveryServices services = new RecoveryServices(
                 "n1",
                 log,
                 gateways,
                 (point, context, listener) -> HookResult.of(point, List.of()),
-                Policies.uniform(policy),
+                PoliciesFixtures.uniform(policy),
                 "mysql/master",
                 new ThreadTasks(executor, InstantSource.system()),
                 executor,
-                new RecoveryActivity());
+                new RecoveryActivity((phase, duration) -> {}),
+                anyFailure -> Optional.empty());
         RecoveryOutcome outcome = Incident.runnerOf(services)
                 .start(request)
                 .toCompletableFuture()
@@ -320,8 +326,9 @@ class RecoveryRunIT {
     /** Instance keys keep the address that was used to connect, because all servers have the same host name. */
     private static MySqlSettings settings() {
         MySqlSettings.NameResolution names = MySqlSettings.NameResolution.DEFAULT;
-        return MySqlSettings.withAccount("quorate", Secret.of("quorate"))
-                .with(new MySqlSettings.NameResolution(
+        return withNameResolution(
+                MySqlSettingsFixtures.withAccount("quorate", Secret.of("quorate")),
+                new MySqlSettings.NameResolution(
                         names.resolve(),
                         MySqlSettings.NameResolution.OwnNameSource.AS_CONNECTED,
                         names.rejectPattern(),

@@ -1,5 +1,8 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,8 +46,8 @@ class RelocationTest {
     private static Incident incident(String topologyText) {
         Incident incident = new Incident(EXECUTOR, topologyText)
                 .withFailure(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
-        incident.policy =
-                RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL));
+        incident.policy = withScope(
+                RecoveryPolicy.DEFAULT, withIntermediateSources(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         return incident;
     }
 
@@ -102,7 +105,8 @@ class RelocationTest {
 
     @Test
     void theIntermediateSourceFilterAppliesAndNotThePrimaryFilter() {
-        incident.policy = RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
+        incident.policy =
+                withScope(RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         assertThat(incident.recover())
                 .isEqualTo(new RecoveryOutcome.NotAttempted(
                         Incident.UID,

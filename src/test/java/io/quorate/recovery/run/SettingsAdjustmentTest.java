@@ -1,5 +1,6 @@
 package io.quorate.recovery.run;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,14 +54,16 @@ class SettingsAdjustmentTest {
                 defaults.pseudoGtidSettings(),
                 ReplicaRanking.NONE,
                 anyPrimary -> true);
-        incident.policy = RecoveryPolicy.DEFAULT.with(new RecoveryPolicy.OtherFailures(true, false, operationPolicy));
+        incident.policy = withOtherFailures(
+                RecoveryPolicy.DEFAULT, new RecoveryPolicy.OtherFailures(true, false, operationPolicy));
         return incident;
     }
 
     private static Incident readOnlyIncident(String topologyText, boolean makesWritable) {
         Incident incident = new Incident(EXECUTOR, topologyText)
                 .withFailure(RecoveryKind.WRITABILITY, "NoWriteableMasterStructureWarning", "db1");
-        incident.policy = RecoveryPolicy.DEFAULT.with(
+        incident.policy = withOtherFailures(
+                RecoveryPolicy.DEFAULT,
                 new RecoveryPolicy.OtherFailures(true, makesWritable, OperationPolicy.DEFAULTS));
         return incident;
     }

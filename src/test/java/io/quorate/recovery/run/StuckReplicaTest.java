@@ -1,6 +1,9 @@
 package io.quorate.recovery.run;
 
 import static io.quorate.model.Topologies.key;
+import static io.quorate.recovery.plan.LastResortFixtures.withFilteredAllowed;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -262,7 +265,7 @@ class StuckReplicaTest {
     void aReplicaWhoseIoThreadStopsLateIsPreferredToAFilteredReplica() {
         incident = incident("db1 primary refused\n+ db2 io-error filtered\n+ db3 io-error");
         incident.policy =
-                incident.policy.with(incident.policy.constraints().with(LastResort.DEFAULT.withFilteredAllowed(true)));
+                incident.policy.with(incident.policy.constraints().with(withFilteredAllowed(LastResort.DEFAULT, true)));
         failFirstStop(server("db3"));
 
         assertThat(result(incident.recover()).successor()).contains(key("db3"));
@@ -428,8 +431,8 @@ class StuckReplicaTest {
     private void useIntermediateFailure(String topologyText) {
         incident =
                 incident(topologyText).withFailure(RecoveryKind.INTERMEDIATE_SOURCE, "DeadIntermediateMaster", "db2");
-        incident.policy =
-                RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withIntermediateSources(ClusterFilter.ALL));
+        incident.policy = withScope(
+                RecoveryPolicy.DEFAULT, withIntermediateSources(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
     }
 
     private static void failFirstStop(FakeServer replica) {

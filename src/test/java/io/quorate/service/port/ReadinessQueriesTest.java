@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.analysis.AnalysisChangelog;
 import io.quorate.analysis.AnalysisSettings;
-import io.quorate.analysis.Analyzer;
+import io.quorate.analysis.AnalyzerFixtures;
 import io.quorate.http.OpenApiValidator;
 import io.quorate.http.TestNode;
 import io.quorate.model.RecoveryKind;
@@ -134,7 +134,7 @@ class ReadinessQueriesTest {
         Topology orders = Topologies.parse("db7 primary refused\n+ db8 io-error\n+ db9 io-stopped", TestNode.NOW);
         node.readModel.publish(
                 orders,
-                Analyzer.analyze(orders, AnalysisSettings.DEFAULT, TestNode.NOW),
+                AnalyzerFixtures.analyze(orders, AnalysisSettings.DEFAULT, TestNode.NOW),
                 AnalysisChangelog.EMPTY,
                 Map.of());
         JsonNode whyResponse = get("clusters/db9:3306/why");

@@ -1,5 +1,7 @@
 package io.quorate.sim.server;
 
+import static io.quorate.mysql.jdbc.JdbcServerGatewaysFixtures.singleAccountGateways;
+
 import io.quorate.concurrent.Tasks;
 import io.quorate.concurrent.ThreadTasks;
 import io.quorate.model.InstanceKey;
@@ -7,7 +9,6 @@ import io.quorate.mysql.MySqlFixture;
 import io.quorate.mysql.ReplicationThreads;
 import io.quorate.mysql.ServerGateway;
 import io.quorate.mysql.ServerGateways;
-import io.quorate.mysql.jdbc.JdbcServerGateways;
 import io.quorate.mysql.sql.ServerException;
 import io.quorate.sandbox.ReplicationLink;
 import io.quorate.sandbox.Sandbox;
@@ -91,7 +92,7 @@ final class RealServerFixture implements ContractServerFixture {
 
     @Override
     public ServerGateways gateways() {
-        return new JdbcServerGateways(MySqlFixture.settings(), InstantSource.system());
+        return singleAccountGateways(MySqlFixture.settings(), InstantSource.system());
     }
 
     @Override

@@ -15,7 +15,7 @@ import io.quorate.mysql.sql.ServerException;
 import io.quorate.operations.run.FakeServer;
 import io.quorate.operations.run.FakeServers;
 import io.quorate.policy.ClusterPolicy;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.readmodel.PastRecoveries;
 import io.quorate.reconcile.Reconcilers;
@@ -261,10 +261,12 @@ class IsolationFencingTest {
                 log,
                 servers,
                 (point, context, listener) -> HookResult.of(point, List.of()),
-                Policies.uniform(new ClusterPolicy(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT, "", "", values)),
+                PoliciesFixtures.uniform(
+                        new ClusterPolicy(RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT, "", "", values)),
                 "",
                 new ThreadTasks(Runnable::run, () -> now),
                 Runnable::run,
-                new RecoveryActivity());
+                new RecoveryActivity((phase, duration) -> {}),
+                failure -> Optional.empty());
     }
 }

@@ -36,10 +36,6 @@ public sealed interface Payload {
             nodes = List.copyOf(nodes);
             labels = Map.copyOf(labels);
         }
-
-        public Hello(boolean wantsAnswer, boolean member, List<String> nodes, Map<String, String> labels) {
-            this(wantsAnswer, member, nodes, labels, Optional.empty());
-        }
     }
 
     /**

@@ -52,10 +52,6 @@ public final class Log {
         return size == 0 ? baseTerm : store.entries[start + size - 1].term();
     }
 
-    public int size() {
-        return size;
-    }
-
     public boolean isEmpty() {
         return size == 0;
     }

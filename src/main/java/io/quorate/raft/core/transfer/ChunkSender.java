@@ -59,17 +59,9 @@ public final class ChunkSender {
         this.resendNanos = resendAfter.toNanos();
     }
 
-    public SnapshotMeta snapshot() {
-        return snapshot;
-    }
-
     /** Whether the receiver has reported that it installed the snapshot. */
     public boolean isDone() {
         return done;
-    }
-
-    public long totalBytes() {
-        return content.size();
     }
 
     /**

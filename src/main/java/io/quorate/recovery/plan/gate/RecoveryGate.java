@@ -60,11 +60,6 @@ public final class RecoveryGate {
             List<RecoveryRecord> recoveries,
             Map<InstanceKey, ServerStatus> serverStatuses) {
 
-        /** Creates a state in which no server has a recorded status, such as being fenced. */
-        public GateState(boolean areRecoveriesDisabled, List<RecoveryRecord> recoveries) {
-            this(areRecoveriesDisabled, recoveries, Map.of());
-        }
-
         public GateState {
             recoveries = List.copyOf(recoveries);
         }

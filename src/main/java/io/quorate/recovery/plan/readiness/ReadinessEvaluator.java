@@ -39,11 +39,6 @@ public final class ReadinessEvaluator {
     private final ClusterSnapshot snapshot;
     private final GroupMemberLookup groupMembers;
 
-    /** Creates an evaluator that looks for Group Replication members only in the given topology. */
-    public ReadinessEvaluator(Rules rules, ClusterSnapshot snapshot) {
-        this(rules, snapshot, (topology, failed) -> topology);
-    }
-
     public ReadinessEvaluator(Rules rules, ClusterSnapshot snapshot, GroupMemberLookup groupMembers) {
         this.rules = rules;
         this.snapshot = snapshot;
@@ -72,13 +67,7 @@ public final class ReadinessEvaluator {
             AnalysisSettings analysis,
             Optional<String> hookProblem,
             boolean hasLagQuery,
-            IsolationFencing isolation) {
-
-        /** Creates rules with working hooks, no lag query and no isolation fencing. */
-        public Rules(RecoveryPolicy policy, AnalysisSettings analysis) {
-            this(policy, analysis, Optional.empty(), false, IsolationFencing.OFF);
-        }
-    }
+            IsolationFencing isolation) {}
 
     /**
      * The current state of the cluster and of the Quorate nodes.
@@ -94,18 +83,6 @@ public final class ReadinessEvaluator {
             Optional<String> leader,
             Instant now,
             NodesReport nodes) {
-
-        /** Creates a snapshot without votes from other nodes. */
-        public ClusterSnapshot(
-                Topology topology,
-                String alias,
-                String domain,
-                List<Diagnosis> diagnoses,
-                RecoveryGate.GateState gateState,
-                Optional<String> leader,
-                Instant now) {
-            this(topology, alias, domain, diagnoses, gateState, leader, now, NodesReport.NONE);
-        }
 
         public ClusterSnapshot {
             diagnoses = List.copyOf(diagnoses);

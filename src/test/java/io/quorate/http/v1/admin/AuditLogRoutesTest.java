@@ -7,7 +7,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.model.headers.RawHeader;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.http.HttpSettings;
+import io.quorate.http.HttpSettingsFixtures;
 import io.quorate.http.TestNode;
 import io.quorate.model.InstanceKey;
 import io.quorate.operations.executor.PlanReport;
@@ -30,7 +30,7 @@ class AuditLogRoutesTest {
 
     @BeforeEach
     void start() {
-        node = TestNode.audited(HttpSettings.onLoopback(0));
+        node = TestNode.audited(HttpSettingsFixtures.onLoopback(0));
     }
 
     @AfterEach

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.analysis.AnalysisChangelog;
 import io.quorate.analysis.AnalysisSettings;
-import io.quorate.analysis.Analyzer;
+import io.quorate.analysis.AnalyzerFixtures;
 import io.quorate.analysis.Diagnosis;
 import io.quorate.http.TestNode;
 import io.quorate.model.Topology;
@@ -43,7 +43,7 @@ class AnalysisRoutesTest {
     }
 
     private static List<Diagnosis> diagnose(Topology topology) {
-        return Analyzer.analyze(topology, AnalysisSettings.DEFAULT, TestNode.NOW);
+        return AnalyzerFixtures.analyze(topology, AnalysisSettings.DEFAULT, TestNode.NOW);
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.quorate.operations.plan.move;
 
+import static io.quorate.operations.plan.OperationPolicyFixtures.withPseudoGtid;
 import static io.quorate.operations.plan.move.PlanFixtures.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,9 +35,9 @@ class MatchTest {
     private static PlanningResult plan(Operation operation, String topologyText) {
         return operation.plan(new PlanContext(
                 Topologies.parse(topologyText),
-                OperationPolicy.DEFAULTS
-                        .withRanking(FailoverRanking.of(OperationPolicy.DEFAULTS))
-                        .withPseudoGtid(PSEUDO_GTID),
+                withPseudoGtid(
+                        OperationPolicy.DEFAULTS.withRanking(FailoverRanking.of(OperationPolicy.DEFAULTS)),
+                        PSEUDO_GTID),
                 Topologies.NOW));
     }
 

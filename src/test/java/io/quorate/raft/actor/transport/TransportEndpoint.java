@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import io.quorate.raft.actor.AkkaSettings;
 import io.quorate.raft.actor.RaftNode;
 import io.quorate.raft.actor.RaftNodeSettings;
+import io.quorate.raft.actor.RaftNodeSettingsFixtures;
 import io.quorate.raft.core.log.Bytes;
 import io.quorate.raft.core.log.RequestId;
 import io.quorate.raft.core.membership.Incarnation;
@@ -43,7 +44,7 @@ final class TransportEndpoint implements AutoCloseable {
         int port = FreePort.allocate();
         faultyTcpProxy = new FaultyTcpProxy(port);
         RaftNodeSettings settings = customizer.apply(
-                RaftNodeSettings.defaults("127.0.0.1", port, List.of()).withAkkaCluster());
+                RaftNodeSettingsFixtures.defaults("127.0.0.1", port, List.of()).withAkkaCluster());
         CompletableFuture<ArteryTransport> startedTransport = new CompletableFuture<>();
         Behavior<Void> raftBehavior = Behaviors.setup(context -> {
             ArteryTransport artery = ArteryTransport.start(context);

@@ -66,7 +66,7 @@ class LogTest {
             log = log.dropBefore(Math.max(1, i - 1000));
         }
         assertThat(log.lastIndex()).isEqualTo(300_000);
-        assertThat(log.size()).isEqualTo(1001);
+        assertThat(log.lastIndex() - log.baseIndex()).isEqualTo(1001);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.quorate.recovery.plan.failover;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefusalOfKnownLoss;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -186,7 +188,7 @@ class DeadPrimaryPlannerTest {
                 .containsExactly(
                         "2 transactions that db2:3306 received cannot be copied from it and will stay only there:"
                                 + " 00000000-0000-0000-0000-000000000001:901-902");
-        Refusal refusal = Plans.refusal(topologyText, DEFAULT.with(Constraints.NONE.withRefusalOfKnownLoss(true)));
+        Refusal refusal = Plans.refusal(topologyText, DEFAULT.with(withRefusalOfKnownLoss(Constraints.NONE, true)));
         assertThat(refusal.reasons())
                 .containsExactly(plan(topologyText).lossDescriptions().get(0) + " (FailMasterPromotionOnKnownLoss)");
     }
@@ -311,7 +313,7 @@ class DeadPrimaryPlannerTest {
                 .isEqualTo(key("db3"));
         assertThat(Plans.plan(
                                 topologyText,
-                                DEFAULT.with(Constraints.NONE.withIgnoredHosts(List.of(UserPattern.compile("db2:")))))
+                                DEFAULT.with(withIgnoredHosts(Constraints.NONE, List.of(UserPattern.compile("db2:")))))
                         .successor())
                 .isEqualTo(key("db3"));
         assertThat(Plans.plan(topologyText, DEFAULT).successor()).isEqualTo(key("db2"));

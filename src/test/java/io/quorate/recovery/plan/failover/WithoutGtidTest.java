@@ -1,5 +1,8 @@
 package io.quorate.recovery.plan.failover;
 
+import static io.quorate.operations.plan.OperationPolicyFixtures.withPseudoGtid;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefusalOfKnownLoss;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.InstanceKey;
@@ -22,8 +25,9 @@ class WithoutGtidTest {
     private static final PseudoGtidSettings PSEUDO_GTID =
             new PseudoGtidSettings(PseudoGtidPattern.ofSubstring("_pseudo_gtid_", "asc:"), List.of(), 100);
     private static final RecoveryPolicy WITHOUT_PSEUDO_GTID = RecoveryPolicy.DEFAULT;
-    private static final RecoveryPolicy WITH_PSEUDO_GTID = RecoveryPolicy.DEFAULT.with(
-            new RecoveryPolicy.OtherFailures(true, false, OperationPolicy.DEFAULTS.withPseudoGtid(PSEUDO_GTID)));
+    private static final RecoveryPolicy WITH_PSEUDO_GTID = withOtherFailures(
+            RecoveryPolicy.DEFAULT,
+            new RecoveryPolicy.OtherFailures(true, false, withPseudoGtid(OperationPolicy.DEFAULTS, PSEUDO_GTID)));
 
     @Test
     void replicasAtTheSamePositionResumeAtTheEndOfTheNewPrimarysBinlog() {
@@ -156,7 +160,7 @@ class WithoutGtidTest {
                         "it has 300 bytes of binary log that db2:3306 cannot get: from log.000007:900 to"
                                 + " log.000007:1200 in the binary log of db1:3306"));
         RecoveryPolicy refuseKnownLoss =
-                WITHOUT_PSEUDO_GTID.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
+                WITHOUT_PSEUDO_GTID.with(withRefusalOfKnownLoss(RecoveryPolicy.Constraints.NONE, true));
         assertThat(Plans.refusal(topologyText, refuseKnownLoss).reasons())
                 .containsExactly(plan.lossDescriptions().get(0) + " (FailMasterPromotionOnKnownLoss)");
     }

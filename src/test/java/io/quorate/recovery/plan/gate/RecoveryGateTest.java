@@ -1,5 +1,7 @@
 package io.quorate.recovery.plan.gate;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.BinlogCoordinates;
@@ -53,7 +55,7 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, recoveries),
+                new RecoveryGate.GateState(false, recoveries, Map.of()),
                 isForced,
                 NOW);
         assertThat(answer.isAllowed()).as("%s", answer.rejectionReason()).isEqualTo(expected);
@@ -78,7 +80,7 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, List.of(earlierRecovery("promoted the failed server"))),
+                new RecoveryGate.GateState(false, List.of(earlierRecovery("promoted the failed server")), Map.of()),
                 false,
                 NOW);
         assertThat(answer.rejectionReason())
@@ -98,7 +100,7 @@ class RecoveryGateTest {
                         failure,
                         rule(ClusterFilter.NONE),
                         Topologies.parse(DEAD_PRIMARY),
-                        new RecoveryGate.GateState(false, List.of()),
+                        new RecoveryGate.GateState(false, List.of(), Map.of()),
                         false,
                         NOW)
                 .stream()
@@ -113,7 +115,7 @@ class RecoveryGateTest {
 
     @Test
     void disablingRecoveriesGloballyStopsAutomaticRecoveriesOnly() {
-        RecoveryGate.GateState recoveriesDisabledState = new RecoveryGate.GateState(true, List.of());
+        RecoveryGate.GateState recoveriesDisabledState = new RecoveryGate.GateState(true, List.of(), Map.of());
         assertThat(evaluate(recoveriesDisabledState, false).rejectionReason())
                 .contains("recoveries are disabled; enable-global-recoveries allows them again");
         assertThat(evaluate(recoveriesDisabledState, true).isAllowed()).isTrue();
@@ -125,7 +127,7 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.NONE),
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, List.of()),
+                new RecoveryGate.GateState(false, List.of(), Map.of()),
                 false,
                 NOW);
         assertThat(answer.rejectionReason())
@@ -151,7 +153,7 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.NONE),
                 Topologies.parse("db1 primary refused downtime\n+ db2"),
-                new RecoveryGate.GateState(true, List.of(earlierRecovery("ended a minute ago"))),
+                new RecoveryGate.GateState(true, List.of(earlierRecovery("ended a minute ago")), Map.of()),
                 false,
                 NOW);
         assertThat(checks.stream().filter(Check::hasFailed).map(Check::gate))
@@ -172,7 +174,7 @@ class RecoveryGateTest {
                         failure("db1"),
                         rule(ClusterFilter.ALL),
                         Topologies.parse(DEAD_PRIMARY),
-                        new RecoveryGate.GateState(false, List.of(vetoedRecovery)),
+                        new RecoveryGate.GateState(false, List.of(vetoedRecovery), Map.of()),
                         false,
                         NOW))
                 .orElseThrow();
@@ -186,7 +188,7 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.of(List.of("alias=payments", "alias~=^ord"))),
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, List.of()),
+                new RecoveryGate.GateState(false, List.of(), Map.of()),
                 false,
                 NOW);
         assertThat(checks).allMatch(check -> check.result() == Check.Result.PASS);
@@ -209,7 +211,7 @@ class RecoveryGateTest {
                 failure("db1"),
                 writabilityRule,
                 Topologies.parse(DEAD_PRIMARY),
-                new RecoveryGate.GateState(false, List.of(earlierFailover)),
+                new RecoveryGate.GateState(false, List.of(earlierFailover), Map.of()),
                 false,
                 NOW);
         assertThat(answer.rejectionReason())
@@ -221,7 +223,7 @@ class RecoveryGateTest {
                 failure("db1"),
                 rule(ClusterFilter.ALL),
                 Topologies.parse(topologyText),
-                new RecoveryGate.GateState(false, List.of()),
+                new RecoveryGate.GateState(false, List.of(), Map.of()),
                 isForced,
                 NOW);
     }
@@ -286,6 +288,7 @@ class RecoveryGateTest {
 
     private static RecoveryKindRule rule(ClusterFilter filter) {
         return RecoveryKindRule.of(
-                RecoveryKind.PRIMARY, RecoveryPolicy.DEFAULT.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(filter)));
+                RecoveryKind.PRIMARY,
+                withScope(RecoveryPolicy.DEFAULT, withPrimaries(RecoveryPolicy.Scope.DEFAULT, filter)));
     }
 }

@@ -1,5 +1,8 @@
 package io.quorate.recovery.plan.readiness;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.readinessEvaluator;
+
 import io.quorate.analysis.AnalysisMemory;
 import io.quorate.analysis.AnalysisSettings;
 import io.quorate.analysis.Analyzer;
@@ -20,6 +23,7 @@ import io.quorate.recovery.plan.gate.RecoveryGate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,7 +33,8 @@ final class FailedGateFixtures {
 
     private static final String DEAD_PRIMARY = "db1 primary refused\n+ db2 io-error\n+ db3 io-error";
     private static final String READ_ONLY_PRIMARY = "db1 primary read-only\n+ db2\n+ db3";
-    private static final RecoveryGate.GateState EMPTY_GATE_STATE = new RecoveryGate.GateState(false, List.of());
+    private static final RecoveryGate.GateState EMPTY_GATE_STATE =
+            new RecoveryGate.GateState(false, List.of(), Map.of());
 
     private FailedGateFixtures() {}
 
@@ -60,7 +65,7 @@ final class FailedGateFixtures {
                         DEAD_PRIMARY,
                         ReadinessFixtures.RECOVER_ALL,
                         AnalysisSettings.DEFAULT,
-                        new RecoveryGate.GateState(true, List.of()));
+                        new RecoveryGate.GateState(true, List.of(), Map.of()));
             case CLUSTER_FILTER ->
                 evaluator(DEAD_PRIMARY, RecoveryPolicy.DEFAULT, AnalysisSettings.DEFAULT, EMPTY_GATE_STATE);
             case DOWNTIME -> withDefaults(DEAD_PRIMARY.replace("refused", "refused downtime"));
@@ -95,7 +100,7 @@ final class FailedGateFixtures {
         AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH)
                 .updatedWith(Topologies.parse(topologyText, Topologies.NOW.minusSeconds(30)))
                 .updatedWith(topology);
-        return new ReadinessEvaluator(
+        return readinessEvaluator(
                 rules(Optional.empty()),
                 new ReadinessEvaluator.ClusterSnapshot(
                         topology,
@@ -104,7 +109,8 @@ final class FailedGateFixtures {
                         Analyzer.analyze(topology, AnalysisSettings.DEFAULT, memory, Topologies.NOW),
                         EMPTY_GATE_STATE,
                         Optional.of("node1"),
-                        Topologies.NOW));
+                        Topologies.NOW,
+                        NodesReport.NONE));
     }
 
     private static ReadinessEvaluator refutedByOtherNodes() {
@@ -131,7 +137,7 @@ final class FailedGateFixtures {
                 0,
                 false,
                 Set.of());
-        return new ReadinessEvaluator(
+        return readinessEvaluator(
                 rules(Optional.empty()),
                 new ReadinessEvaluator.ClusterSnapshot(
                         deadPrimarySnapshot.topology(),
@@ -168,7 +174,7 @@ final class FailedGateFixtures {
     }
 
     private static RecoveryGate.GateState gateState(RecoveryRecord recovery) {
-        return new RecoveryGate.GateState(false, List.of(recovery));
+        return new RecoveryGate.GateState(false, List.of(recovery), Map.of());
     }
 
     private static ReadinessEvaluator.Rules rules(Optional<String> hookError) {
@@ -182,13 +188,18 @@ final class FailedGateFixtures {
             AnalysisSettings analysisSettings,
             RecoveryGate.GateState gateState) {
         return ReadinessFixtures.of(
-                topologyText, new ReadinessEvaluator.Rules(policy, analysisSettings), gateState, Optional.of("node1"));
+                topologyText,
+                ReadinessEvaluatorFixtures.rules(policy, analysisSettings),
+                gateState,
+                Optional.of("node1"));
     }
 
     private static RecoveryPolicy writabilityPolicy() {
         RecoveryPolicy.OtherFailures otherFailures = RecoveryPolicy.DEFAULT.otherFailures();
-        return ReadinessFixtures.RECOVER_ALL.with(new RecoveryPolicy.OtherFailures(
-                otherFailures.mustPromoteOtherCoPrimary(), true, otherFailures.operationPolicy()));
+        return withOtherFailures(
+                ReadinessFixtures.RECOVER_ALL,
+                new RecoveryPolicy.OtherFailures(
+                        otherFailures.mustPromoteOtherCoPrimary(), true, otherFailures.operationPolicy()));
     }
 
     /** Settings that treat a read-only primary as a failure. */

@@ -1,6 +1,9 @@
 package io.quorate.recovery.plan.readiness;
 
+import static io.quorate.analysis.AnalysisSettingsFixtures.withRecoverReadOnlyPrimary;
 import static io.quorate.model.Topologies.key;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.readinessEvaluator;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisMemory;
@@ -11,10 +14,12 @@ import io.quorate.analysis.DiagnosisCode;
 import io.quorate.model.PersistedConflicts;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.recovery.plan.failover.RestartedReplicas;
 import io.quorate.recovery.plan.gate.RecoveryGate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -111,9 +116,8 @@ class ReadinessAssumptionsTest {
     void doesNotWarnOfPersistedReadOnlyIfQuorateMakesThePrimaryWritable() {
         ReadinessEvaluator readinessEvaluator = ReadinessFixtures.of(
                 topologyText("persisted=read_only:ON;+ b;+ c"),
-                new ReadinessEvaluator.Rules(
-                        ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT.withRecoverReadOnlyPrimary(true)),
-                new RecoveryGate.GateState(false, List.of()),
+                rules(ReadinessFixtures.RECOVER_ALL, withRecoverReadOnlyPrimary(AnalysisSettings.DEFAULT, true)),
+                new RecoveryGate.GateState(false, List.of(), Map.of()),
                 Optional.of("node1"));
 
         assertThat(Readiness.of(readinessEvaluator).warnings()).isEmpty();
@@ -162,16 +166,17 @@ class ReadinessAssumptionsTest {
                 healthyDiagnosis.actionability(),
                 List.of());
 
-        Readiness readiness = Readiness.of(new ReadinessEvaluator(
-                new ReadinessEvaluator.Rules(ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT),
+        Readiness readiness = Readiness.of(readinessEvaluator(
+                rules(ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT),
                 new ReadinessEvaluator.ClusterSnapshot(
                         topology,
                         "orders",
                         "",
                         List.of(diagnosis),
-                        new RecoveryGate.GateState(false, List.of()),
+                        new RecoveryGate.GateState(false, List.of(), Map.of()),
                         Optional.of("node1"),
-                        Topologies.NOW)));
+                        Topologies.NOW,
+                        NodesReport.NONE)));
 
         assertThat(readiness.state()).isEqualTo(state);
         assertThat(readiness.warnings().stream().anyMatch(warning -> warning.kind() == Warning.Kind.UNHEALTHY_REPLICA))

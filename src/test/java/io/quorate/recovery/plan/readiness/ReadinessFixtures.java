@@ -1,29 +1,38 @@
 package io.quorate.recovery.plan.readiness;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIntermediateSources;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.readinessEvaluator;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
+
 import io.quorate.analysis.AnalysisSettings;
-import io.quorate.analysis.Analyzer;
+import io.quorate.analysis.AnalyzerFixtures;
 import io.quorate.model.ClusterFilter;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.gate.RecoveryGate;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Builds readiness evaluators from topologies in text form. The cluster alias is always {@code orders}. */
 public final class ReadinessFixtures {
 
     /** Enables automatic recovery of primaries and intermediate sources in all clusters. */
-    public static final RecoveryPolicy RECOVER_ALL = RecoveryPolicy.DEFAULT.with(
-            RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL).withIntermediateSources(ClusterFilter.ALL));
+    public static final RecoveryPolicy RECOVER_ALL = withScope(
+            RecoveryPolicy.DEFAULT,
+            withIntermediateSources(withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL), ClusterFilter.ALL));
 
     private ReadinessFixtures() {}
 
     public static ReadinessEvaluator of(String topologyText, RecoveryPolicy policy) {
         return of(
                 topologyText,
-                new ReadinessEvaluator.Rules(policy, AnalysisSettings.DEFAULT),
-                new RecoveryGate.GateState(false, List.of()),
+                rules(policy, AnalysisSettings.DEFAULT),
+                new RecoveryGate.GateState(false, List.of(), Map.of()),
                 Optional.of("node1"));
     }
 
@@ -33,15 +42,16 @@ public final class ReadinessFixtures {
             RecoveryGate.GateState gateState,
             Optional<String> leader) {
         Topology topology = Topologies.parse(topologyText);
-        return new ReadinessEvaluator(
+        return readinessEvaluator(
                 rules,
                 new ReadinessEvaluator.ClusterSnapshot(
                         topology,
                         "orders",
                         "",
-                        Analyzer.analyze(topology, rules.analysis(), Topologies.NOW),
+                        AnalyzerFixtures.analyze(topology, rules.analysis(), Topologies.NOW),
                         gateState,
                         leader,
-                        Topologies.NOW));
+                        Topologies.NOW,
+                        NodesReport.NONE));
     }
 }

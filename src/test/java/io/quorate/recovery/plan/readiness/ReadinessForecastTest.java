@@ -1,5 +1,10 @@
 package io.quorate.recovery.plan.readiness;
 
+import static io.quorate.analysis.AnalysisSettingsFixtures.withConfirmation;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withPrimaries;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefusalOfKnownLoss;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisSettings;
@@ -14,6 +19,7 @@ import io.quorate.recovery.plan.gate.RecoveryGate;
 import io.quorate.recovery.plan.readiness.Readiness.State;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -81,9 +87,8 @@ class ReadinessForecastTest {
     private static Readiness readiness(String topologyText, Confirmation confirmation) {
         return Readiness.of(ReadinessFixtures.of(
                 topologyText,
-                new ReadinessEvaluator.Rules(
-                        ReadinessFixtures.RECOVER_ALL, AnalysisSettings.DEFAULT.with(confirmation)),
-                new RecoveryGate.GateState(false, List.of()),
+                rules(ReadinessFixtures.RECOVER_ALL, withConfirmation(AnalysisSettings.DEFAULT, confirmation)),
+                new RecoveryGate.GateState(false, List.of(), Map.of()),
                 Optional.of("node1")));
     }
 
@@ -240,8 +245,8 @@ class ReadinessForecastTest {
             assertThat(source.isRecoveredAutomatically()).isTrue();
             assertThat(source.successorForecast().successor()).contains(Topologies.key("db3"));
         });
-        RecoveryPolicy primariesOnly =
-                ReadinessFixtures.RECOVER_ALL.with(RecoveryPolicy.Scope.DEFAULT.withPrimaries(ClusterFilter.ALL));
+        RecoveryPolicy primariesOnly = withScope(
+                ReadinessFixtures.RECOVER_ALL, withPrimaries(RecoveryPolicy.Scope.DEFAULT, ClusterFilter.ALL));
         Readiness primariesOnlyReadiness = Readiness.of(ReadinessFixtures.of(topologyText, primariesOnly));
         assertThat(primariesOnlyReadiness.state()).isEqualTo(State.READY);
         assertThat(primariesOnlyReadiness.warnings())
@@ -348,7 +353,7 @@ class ReadinessForecastTest {
                 .startsWith("2 transactions that db1:3306 had written by ");
 
         RecoveryPolicy strictPolicy =
-                ReadinessFixtures.RECOVER_ALL.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
+                ReadinessFixtures.RECOVER_ALL.with(withRefusalOfKnownLoss(RecoveryPolicy.Constraints.NONE, true));
         Check blockingCheck = ReadinessFixtures.of(topologyText, strictPolicy)
                 .currentFailures()
                 .get(0)
@@ -419,7 +424,7 @@ class ReadinessForecastTest {
                 HEALTHY,
                 new ReadinessEvaluator.Rules(
                         policy, AnalysisSettings.DEFAULT, Optional.empty(), hasLagQuery, IsolationFencing.OFF),
-                new RecoveryGate.GateState(false, List.of()),
+                new RecoveryGate.GateState(false, List.of(), Map.of()),
                 Optional.of("node1")));
     }
 }

@@ -1,5 +1,11 @@
 package io.quorate.recovery.plan.readiness;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withLostServers;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withOtherFailures;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefusalOfKnownLoss;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.readinessEvaluator;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.DiagnosisCode;
@@ -10,6 +16,7 @@ import io.quorate.model.RecoveryKind;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.UserPattern;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.plan.Plan;
 import io.quorate.operations.plan.PlanContext;
@@ -27,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -120,17 +128,20 @@ class RecoveryScenarioTest {
     // ---- input
 
     private static ReadinessEvaluator evaluator(Scenario scenario) {
-        return new ReadinessEvaluator(
-                new ReadinessEvaluator.Rules(policy(scenario), scenario.analysisSettings()),
+        return readinessEvaluator(
+                rules(policy(scenario), scenario.analysisSettings()),
                 new ReadinessEvaluator.ClusterSnapshot(
                         scenario.topology(),
                         "orders",
                         "",
                         scenario.diagnose(),
                         new RecoveryGate.GateState(
-                                scenario.settings().contains("recoveries-disabled"), earlierRecoveries(scenario)),
+                                scenario.settings().contains("recoveries-disabled"),
+                                earlierRecoveries(scenario),
+                                Map.of()),
                         Optional.of("node1"),
-                        Topologies.NOW));
+                        Topologies.NOW,
+                        NodesReport.NONE));
     }
 
     /** A recovery of {@code db9} that started a minute ago and either still runs or has promoted {@code db1}. */
@@ -148,16 +159,19 @@ class RecoveryScenarioTest {
         RecoveryPolicy basePolicy =
                 settings.contains("no-filter") ? RecoveryPolicy.DEFAULT : ReadinessFixtures.RECOVER_ALL;
         LostServers defaults = LostServers.DEFAULT;
-        return basePolicy
-                .with(constraints(scenario))
-                .with(new RecoveryPolicy.Promotion(!settings.contains("left-closed"), settings.contains("detached")))
-                .with(new LostServers(
-                        defaults.detachesLostReplicas(),
-                        defaults.downtime(),
-                        defaults.owner(),
-                        defaults.repointTimeout(),
-                        scenario.setting("postpone-above=").map(Topologies::duration)))
-                .with(new RecoveryPolicy.OtherFailures(
+        return withOtherFailures(
+                withLostServers(
+                        basePolicy
+                                .with(constraints(scenario))
+                                .with(new RecoveryPolicy.Promotion(
+                                        !settings.contains("left-closed"), settings.contains("detached"))),
+                        new LostServers(
+                                defaults.detachesLostReplicas(),
+                                defaults.downtime(),
+                                defaults.owner(),
+                                defaults.repointTimeout(),
+                                scenario.setting("postpone-above=").map(Topologies::duration))),
+                new RecoveryPolicy.OtherFailures(
                         !settings.contains("any-co-primary"),
                         settings.contains("recover-non-writable"),
                         operationPolicy(scenario)));
@@ -165,15 +179,18 @@ class RecoveryScenarioTest {
 
     private static Constraints constraints(Scenario scenario) {
         List<String> settings = scenario.settings();
-        return Constraints.NONE
-                .withSameDataCenter(settings.contains("same-data-center"))
-                .withSameRegion(settings.contains("same-region"))
-                .withLagLimit(scenario.setting("lag-limit=").map(Topologies::duration))
-                .withRelayLogs(scenario.setting("relay-logs=")
-                        .map(settingValue -> RelayLogPolicy.valueOf(settingValue.toUpperCase(Locale.ROOT)))
-                        .orElse(RelayLogPolicy.WAIT))
-                .withIgnoredHosts(neverPromotePattern(scenario).stream().toList())
-                .withRefusalOfKnownLoss(settings.contains("refuse-known-loss"));
+        return withRefusalOfKnownLoss(
+                withIgnoredHosts(
+                        Constraints.NONE
+                                .withSameDataCenter(settings.contains("same-data-center"))
+                                .withSameRegion(settings.contains("same-region"))
+                                .withLagLimit(scenario.setting("lag-limit=").map(Topologies::duration))
+                                .withRelayLogs(scenario.setting("relay-logs=")
+                                        .map(settingValue ->
+                                                RelayLogPolicy.valueOf(settingValue.toUpperCase(Locale.ROOT)))
+                                        .orElse(RelayLogPolicy.WAIT)),
+                        neverPromotePattern(scenario).stream().toList()),
+                settings.contains("refuse-known-loss"));
     }
 
     private static Optional<UserPattern> neverPromotePattern(Scenario scenario) {

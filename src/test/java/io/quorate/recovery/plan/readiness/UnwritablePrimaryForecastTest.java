@@ -1,5 +1,8 @@
 package io.quorate.recovery.plan.readiness;
 
+import static io.quorate.analysis.AnalysisSettingsFixtures.withReplacePrimaryThatCannotWrite;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.readinessEvaluator;
+import static io.quorate.recovery.plan.readiness.ReadinessEvaluatorFixtures.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.analysis.AnalysisMemory;
@@ -8,11 +11,13 @@ import io.quorate.analysis.Analyzer;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.model.WriteCheckResult;
+import io.quorate.model.nodes.NodesReport;
 import io.quorate.recovery.plan.gate.Check;
 import io.quorate.recovery.plan.gate.Gate;
 import io.quorate.recovery.plan.gate.RecoveryGate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -22,22 +27,23 @@ class UnwritablePrimaryForecastTest {
     private static final Topology TOPOLOGY = Topologies.parse("db1 primary writable\n+ db2 read-only\n+ db3 read-only");
 
     private static ReadinessForecast forecast(boolean isReplacementEnabled, WriteCheckResult.Result result) {
-        AnalysisSettings settings = AnalysisSettings.DEFAULT.withReplacePrimaryThatCannotWrite(isReplacementEnabled);
+        AnalysisSettings settings = withReplacePrimaryThatCannotWrite(AnalysisSettings.DEFAULT, isReplacementEnabled);
         AnalysisMemory memory = AnalysisMemory.startingAt(Instant.EPOCH).updatedWith(TOPOLOGY);
         for (int secondsAgo = 3; secondsAgo > 0; secondsAgo--) {
             memory = memory.updatedWith(new WriteCheckResult(
                     Topologies.key("db1"), Topologies.NOW.minusSeconds(secondsAgo), result, "waiting for commit"));
         }
-        ReadinessEvaluator readinessEvaluator = new ReadinessEvaluator(
-                new ReadinessEvaluator.Rules(ReadinessFixtures.RECOVER_ALL, settings),
+        ReadinessEvaluator readinessEvaluator = readinessEvaluator(
+                rules(ReadinessFixtures.RECOVER_ALL, settings),
                 new ReadinessEvaluator.ClusterSnapshot(
                         TOPOLOGY,
                         "orders",
                         "",
                         Analyzer.analyze(TOPOLOGY, settings, memory, Topologies.NOW),
-                        new RecoveryGate.GateState(false, List.of()),
+                        new RecoveryGate.GateState(false, List.of(), Map.of()),
                         Optional.of("node1"),
-                        Topologies.NOW));
+                        Topologies.NOW,
+                        NodesReport.NONE));
         assertThat(readinessEvaluator.currentFailures()).hasSize(1);
         return readinessEvaluator.currentFailures().get(0);
     }

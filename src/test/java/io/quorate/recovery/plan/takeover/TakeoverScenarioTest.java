@@ -1,5 +1,7 @@
 package io.quorate.recovery.plan.takeover;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withIgnoredHosts;
+
 import io.quorate.analysis.Scenario;
 import io.quorate.model.BusyClient;
 import io.quorate.model.Topologies;
@@ -109,11 +111,11 @@ class TakeoverScenarioTest {
 
     private static TakeoverPolicy policy(Scenario scenario) {
         List<String> settings = scenario.settings();
-        Constraints constraints = Constraints.NONE
-                .withSameDataCenter(settings.contains("same-data-center"))
-                .withSameRegion(settings.contains("same-region"))
-                .withIgnoredHosts(scenario.setting("never=").map(UserPattern::compile).stream()
-                        .toList());
+        Constraints constraints = withIgnoredHosts(
+                Constraints.NONE
+                        .withSameDataCenter(settings.contains("same-data-center"))
+                        .withSameRegion(settings.contains("same-region")),
+                scenario.setting("never=").map(UserPattern::compile).stream().toList());
         Duration window = scenario.setting("window=").map(Topologies::duration).orElse(TakeoverPolicy.DEFAULT.window());
         return new TakeoverPolicy(RecoveryPolicy.DEFAULT.with(constraints), OperationPolicy.DEFAULTS, window);
     }

@@ -14,7 +14,7 @@ import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.run.FakeServers;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.run.Incident;
@@ -67,11 +67,12 @@ class InterruptedRecoveriesTest {
                 hookPointsRun.add(point);
                 return HookResult.of(point, List.of());
             },
-            Policies.uniform(RecoveryPolicy.DEFAULT),
+            PoliciesFixtures.uniform(RecoveryPolicy.DEFAULT),
             "",
             new ThreadTasks(Runnable::run, () -> now),
             Runnable::run,
-            new RecoveryActivity());
+            new RecoveryActivity((phase, duration) -> {}),
+            failure -> Optional.empty());
     private final RecoveryRunner runner = Incident.runnerOf(services);
     private final InterruptedRecoveries interruptedRecoveries = new InterruptedRecoveries(
             services,

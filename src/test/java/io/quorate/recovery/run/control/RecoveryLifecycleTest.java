@@ -1,5 +1,7 @@
 package io.quorate.recovery.run.control;
 
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withFailOnHookFailure;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withRefusalOfKnownLoss;
 import static io.quorate.recovery.run.Incident.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -133,7 +135,7 @@ class RecoveryLifecycleTest {
         Incident withLostTransactions =
                 new Incident(EXECUTOR, TOPOLOGY.replace("gtid=1-905\n+ db2", "gtid=1-908\n+ db2"));
         withLostTransactions.policy =
-                withLostTransactions.policy.with(RecoveryPolicy.Constraints.NONE.withRefusalOfKnownLoss(true));
+                withLostTransactions.policy.with(withRefusalOfKnownLoss(RecoveryPolicy.Constraints.NONE, true));
         RecoveryRecord.Result result = result(withLostTransactions.recover());
         assertThat(result.successor()).isEmpty();
         assertThat(result.errors()).first().asString().startsWith("3 transactions that db1:3306 had written by ");
@@ -297,7 +299,7 @@ class RecoveryLifecycleTest {
     @Test
     void aFailingPostHookFailsTheRecoveryIfThePolicySaysSo() {
         incident.withHook(HookPoint.POST_PRIMARY_FAILOVER, "exit 7", Duration.ofSeconds(10));
-        incident.policy = incident.policy.withFailOnHookFailure(true);
+        incident.policy = withFailOnHookFailure(incident.policy, true);
         RecoveryRecord.Result result = result(incident.recover());
         assertThat(result.isSuccessful()).isFalse();
         assertThat(result.successor()).contains(key("db2"));

@@ -6,13 +6,14 @@ import io.quorate.hooks.HookContext;
 import io.quorate.hooks.HookPoint;
 import io.quorate.hooks.HookRunner;
 import io.quorate.hooks.HookSettings;
+import io.quorate.hooks.HookSettingsFixtures;
 import io.quorate.model.InstanceKey;
 import io.quorate.model.RecoveryRecord;
 import io.quorate.model.Topologies;
 import io.quorate.model.Topology;
 import io.quorate.operations.plan.OperationPolicy;
 import io.quorate.operations.run.FakeServers;
-import io.quorate.policy.Policies;
+import io.quorate.policy.PoliciesFixtures;
 import io.quorate.readmodel.FakeLog;
 import io.quorate.recovery.plan.RecoveryPolicy;
 import io.quorate.recovery.plan.takeover.TakeoverPolicy;
@@ -50,13 +51,13 @@ final class TakeoverFixture {
     /** An action to run at each hook point, just before the hooks. */
     final Map<HookPoint, Runnable> actionsBeforeHook = new EnumMap<>(HookPoint.class);
 
-    HookSettings hookSettings = HookSettings.none();
+    HookSettings hookSettings = HookSettingsFixtures.none();
     RecoveryPolicy recoveryPolicy = RecoveryPolicy.DEFAULT;
     Duration takeoverWindow = Duration.ofSeconds(2);
     OperationPolicy operationPolicy = TakeoverPolicy.DEFAULT.operations();
     Tasks tasks;
     private final ExecutorService executor;
-    private final RecoveryActivity activity = new RecoveryActivity();
+    private final RecoveryActivity activity = new RecoveryActivity((phase, duration) -> {});
     private @Nullable RecoveryRunner runner;
 
     TakeoverFixture(ExecutorService executor, String topologyText) {
@@ -129,11 +130,12 @@ final class TakeoverFixture {
                     actionsBeforeHook.getOrDefault(point, () -> {}).run();
                     return hookRunner.run(point, values, listener);
                 },
-                Policies.uniform(recoveryPolicy),
+                PoliciesFixtures.uniform(recoveryPolicy),
                 "mysql/master",
                 tasks,
                 executor,
-                activity);
+                activity,
+                failure -> Optional.empty());
     }
 
     static RecoveryRecord.Result result(RecoveryOutcome outcome) {

@@ -1,6 +1,7 @@
 package io.quorate.recovery.run.takeover;
 
 import static io.quorate.model.Topologies.key;
+import static io.quorate.recovery.plan.RecoveryPolicyFixtures.withScope;
 import static io.quorate.recovery.run.takeover.TakeoverFixture.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -549,7 +550,8 @@ class TakeoverTest {
 
     @Test
     void aRunningTakeoverBlocksOtherRecoveriesEvenIfTheBlockPeriodIsZero() {
-        fixture.recoveryPolicy = RecoveryPolicy.DEFAULT.with(
+        fixture.recoveryPolicy = withScope(
+                RecoveryPolicy.DEFAULT,
                 new RecoveryPolicy.Scope(ClusterFilter.NONE, ClusterFilter.NONE, Duration.ZERO, Duration.ZERO, false));
         List<Boolean> blocksOtherRecoveries = new ArrayList<>();
         fixture.actionsBeforeHook.put(

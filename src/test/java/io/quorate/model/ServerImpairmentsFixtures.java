@@ -1,0 +1,20 @@
+package io.quorate.model;
+
+import java.util.List;
+
+/** Test shorthands for {@link ServerImpairments}. */
+public final class ServerImpairmentsFixtures {
+
+    private ServerImpairmentsFixtures() {}
+
+    public static ServerImpairments withMissingPrivileges(ServerImpairments base, List<String> missing) {
+        return new ServerImpairments(
+                base.refusesClients(),
+                base.applierWaitState(),
+                base.heldLock(),
+                missing,
+                base.queryErrors(),
+                base.channelsWithoutAccount(),
+                base.channelsNeverConnected());
+    }
+}

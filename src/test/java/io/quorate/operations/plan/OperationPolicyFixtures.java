@@ -1,0 +1,24 @@
+package io.quorate.operations.plan;
+
+import io.quorate.operations.plan.pseudogtid.PseudoGtidSettings;
+
+/** Test shorthands for {@link OperationPolicy}. */
+public final class OperationPolicyFixtures {
+
+    private OperationPolicyFixtures() {}
+
+    public static OperationPolicy withPseudoGtid(OperationPolicy base, PseudoGtidSettings newSettings) {
+        return new OperationPolicy(
+                base.compatibility(),
+                base.thresholds(),
+                base.maxConcurrency(),
+                base.replicaTimeout(),
+                base.catchUpTimeout(),
+                base.semiSync(),
+                base.useSuperReadOnly(),
+                base.isExcludedFromPromotion(),
+                newSettings,
+                base.ranking(),
+                base.movesEvents());
+    }
+}

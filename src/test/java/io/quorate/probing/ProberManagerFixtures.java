@@ -1,0 +1,25 @@
+package io.quorate.probing;
+
+import akka.actor.typed.Behavior;
+import io.quorate.model.Observation;
+import io.quorate.mysql.ServerGateways;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Test shorthands for {@link ProberManager}. */
+public final class ProberManagerFixtures {
+
+    private ProberManagerFixtures() {}
+
+    public static Behavior<ProberManager.Command> create(
+            ServerGateways gateways,
+            Consumer<Observation> sink,
+            ProbeSettings settings,
+            Executor blockingExecutor,
+            InstantSource clock) {
+        return ProberManager.create(
+                gateways,
+                new ProbeServices(sink, settings, blockingExecutor, blockingExecutor, ProbeSharing.NONE, clock));
+    }
+}

@@ -1,0 +1,16 @@
+package io.quorate.raft.actor.transport;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Test shorthands for {@link Payload}. */
+public final class PayloadFixtures {
+
+    private PayloadFixtures() {}
+
+    public static Payload.Hello hello(
+            boolean wantsAnswer, boolean member, List<String> nodes, Map<String, String> labels) {
+        return new Payload.Hello(wantsAnswer, member, nodes, labels, Optional.empty());
+    }
+}
