@@ -27,8 +27,7 @@ public enum DiagnosisCode {
             ServerRole.ANY,
             DETECT,
             null,
-            "running, but has reached its connection limit and refuses all connections, including"
-            + " Quorate's"),
+            "running, but has reached its connection limit and refuses all connections, including" + " Quorate's"),
 
     DEAD_PRIMARY_WITHOUT_REPLICAS(
             "DeadMasterWithoutReplicas", CRITICAL, ServerRole.PRIMARY, SHOW, null, "unreachable, and has no replicas"),
@@ -75,7 +74,7 @@ public enum DiagnosisCode {
             DETECT,
             null,
             "reachable, but reinitialized, restored or replaced: it lacks transactions that its"
-            + " replicas received from it"),
+                    + " replicas received from it"),
     MULTIPLE_WRITABLE_PRIMARIES(
             "MultipleWriteableMasters",
             CRITICAL,
@@ -98,7 +97,7 @@ public enum DiagnosisCode {
             SHOW,
             null,
             "has too few semi-synchronous replicas, but commits have not been blocked long enough for"
-            + " `LockedSemiSyncMaster`"),
+                    + " `LockedSemiSyncMaster`"),
     PRIMARY_WITH_TOO_MANY_SEMI_SYNC_REPLICAS(
             "MasterWithTooManySemiSyncReplicas",
             NOTICE,
@@ -106,7 +105,7 @@ public enum DiagnosisCode {
             RECOVER,
             RecoveryKind.SEMI_SYNC,
             "has more semi-synchronous replicas than it waits for; reported only if"
-            + " `EnforceExactSemiSyncReplicas` is enabled"),
+                    + " `EnforceExactSemiSyncReplicas` is enabled"),
     NO_WRITABLE_PRIMARY(
             "NoWriteableMasterStructureWarning",
             CRITICAL,
@@ -121,8 +120,8 @@ public enum DiagnosisCode {
             DETECT,
             null,
             "reachable and writable, but cannot commit: its disk is full or stalled, or a session holds"
-            + " a lock. Detected only if `WriteProbeSeconds` is set. The primary is replaced only if"
-            + " `ReplacePrimaryThatCannotWrite` is enabled"),
+                    + " a lock. Detected only if `WriteProbeSeconds` is set. The primary is replaced only if"
+                    + " `ReplacePrimaryThatCannotWrite` is enabled"),
 
     PRIMARY_ROLE_NOT_RESTORED(
             "MasterRoleNotRestored",
@@ -131,7 +130,7 @@ public enum DiagnosisCode {
             RECOVER,
             RecoveryKind.WRITABILITY,
             "writable after a restart, but has lost its semi-sync settings or its running event"
-            + " scheduler. Quorate restores them only if `RecoverNonWriteableMaster` is enabled"),
+                    + " scheduler. Quorate restores them only if `RecoverNonWriteableMaster` is enabled"),
     PRIMARY_SINGLE_REPLICA_NOT_REPLICATING(
             "MasterSingleReplicaNotReplicating",
             WARNING,
@@ -198,8 +197,7 @@ public enum DiagnosisCode {
             ServerRole.INTERMEDIATE_SOURCE,
             SHOW,
             null,
-            "unreachable; its only replica is not replicating, for a reason other than a connection"
-            + " error"),
+            "unreachable; its only replica is not replicating, for a reason other than a connection" + " error"),
     DEAD_INTERMEDIATE_SOURCE(
             "DeadIntermediateMaster",
             CRITICAL,
@@ -271,8 +269,8 @@ public enum DiagnosisCode {
             SHOW,
             null,
             "a replica that lacks transactions and will not get them by replicating. The transactions"
-            + " were skipped or purged, or their GTIDs were also used by transactions that the primary"
-            + " lost"),
+                    + " were skipped or purged, or their GTIDs were also used by transactions that the primary"
+                    + " lost"),
     REPLICA_AWAITS_SEMI_SYNC(
             "ReplicaWaitsForSemiSync",
             WARNING,
@@ -311,7 +309,8 @@ public enum DiagnosisCode {
             "an unreachable Group Replication member; none of its asynchronous replicas is replicating"),
 
     /** Defined for orchestrator's clients, but never produced. */
-    PRIMARY_WITHOUT_REPLICAS("MasterWithoutReplicas", NONE, ServerRole.PRIMARY, SHOW, null, "Quorate never reports this code");
+    PRIMARY_WITHOUT_REPLICAS(
+            "MasterWithoutReplicas", NONE, ServerRole.PRIMARY, SHOW, null, "Quorate never reports this code");
 
     private final String apiName;
     private final Severity severity;

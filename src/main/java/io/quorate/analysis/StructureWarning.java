@@ -22,10 +22,10 @@ public enum StructureWarning {
             "MixedAndRowLoggingReplicasStructureWarning", "a primary's replicas log in MIXED and in ROW format"),
     MULTIPLE_MAJOR_VERSIONS_LOGGING_REPLICAS(
             "MultipleMajorVersionsLoggingReplicasStructureWarning",
-            "among a primary's replicas that write binary logs, the release series (such as 8.0 and"
-            + " 8.4) differ"),
+            "among a primary's replicas that write binary logs, the release series (such as 8.0 and" + " 8.4) differ"),
     DIFFERENT_GTID_MODES("DifferentGTIDModesStructureWarning", "`gtid_mode` differs between a server and its replicas"),
-    ERRANT_GTID("ErrantGTIDStructureWarning", "a replica of this server has errant transactions and is not in downtime"),
+    ERRANT_GTID(
+            "ErrantGTIDStructureWarning", "a replica of this server has errant transactions and is not in downtime"),
     NO_WRITABLE_PRIMARY("NoWriteableMasterStructureWarning", "the primary is read-only"),
     NOT_ENOUGH_VALID_SEMI_SYNC_REPLICAS(
             "NotEnoughValidSemiSyncReplicasStructureWarning",

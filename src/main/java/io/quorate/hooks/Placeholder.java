@@ -47,7 +47,7 @@ public enum Placeholder {
             "command",
             "COMMAND",
             "`force-master-failover`, `force-master-takeover` or `graceful-master-takeover` if that"
-            + " command started the recovery, otherwise empty",
+                    + " command started the recovery, otherwise empty",
             HookContext::command),
     FAILED_HOST(
             "failedHost",
@@ -93,8 +93,7 @@ public enum Placeholder {
     AUTO_INTERMEDIATE_MASTER_RECOVERY(
             "autoIntermediateMasterRecovery",
             "AUTO_INTERMEDIATE_MASTER_RECOVERY",
-            "`true` if automatic recovery of intermediate sources is enabled for this cluster,"
-            + " otherwise `false`",
+            "`true` if automatic recovery of intermediate sources is enabled for this cluster," + " otherwise `false`",
             context -> context.cluster().recoversIntermediateSource()),
     HOST(
             List.of("orchestratorHost"),

@@ -38,14 +38,12 @@ public record Setting(
             hostPatternSetting("neverPromote", RecoveryKeys.PROMOTION_IGNORE_HOSTNAME_FILTERS);
     static final Setting HOOK_SET = namedSetSetting(
             "hookSet",
-            "The set of hooks for this cluster. If empty, the hooks at the top level of the"
-            + " configuration apply.",
+            "The set of hooks for this cluster. If empty, the hooks at the top level of the" + " configuration apply.",
             HookKeys.HOOK_SETS,
             ClusterPolicy::hookSet);
     static final Setting CREDENTIAL_SET = namedSetSetting(
             "credentialSet",
-            "The account for this cluster's servers. If a server rejects this account,"
-            + " MySQLTopologyUser is used.",
+            "The account for this cluster's servers. If a server rejects this account," + " MySQLTopologyUser is used.",
             TopologyKeys.CREDENTIAL_SETS,
             ClusterPolicy::credentialSet);
 
@@ -61,17 +59,17 @@ public record Setting(
             twoFlagSetting(
                     "semiSync",
                     "Which replicas acknowledge commits. With \"all\", every eligible replica does, and no"
-                    + " recovery adjusts semi-sync. With \"enough\", Quorate enables semi-sync on more replicas"
-                    + " when the primary is blocked. With \"exact\", Quorate enables it on exactly as many"
-                    + " replicas as the primary waits for.",
+                            + " recovery adjusts semi-sync. With \"enough\", Quorate enables semi-sync on more replicas"
+                            + " when the primary is blocked. With \"exact\", Quorate enables it on exactly as many"
+                            + " replicas as the primary waits for.",
                     List.of("all", "enough", "exact"),
                     RecoveryKeys.RECOVER_LOCKED_SEMI_SYNC_MASTER,
                     RecoveryKeys.ENFORCE_EXACT_SEMI_SYNC_REPLICAS),
             twoFlagSetting(
                     "relayLogs",
                     "What to do if the best candidate has unapplied relay logs. With \"wait\", the failover"
-                    + " waits up to ten minutes. With \"refuse\", it is aborted. With \"wait-long\", it waits up"
-                    + " to a day.",
+                            + " waits up to ten minutes. With \"refuse\", it is aborted. With \"wait-long\", it waits up"
+                            + " to a day.",
                     List.of("wait", "refuse", "wait-long"),
                     RecoveryKeys.FAIL_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE,
                     RecoveryKeys.DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE),
@@ -145,9 +143,9 @@ public record Setting(
     }
 
     private static String describeChoices(List<String> choices) {
-    return choices.stream().collect(Collectors.joining("\", \"", "one of \"", "\""));
+        return choices.stream().collect(Collectors.joining("\", \"", "one of \"", "\""));
     }
-    
+
     private static Optional<Boolean> parseFlag(String text) {
         return Optional.of(text).filter(List.of("true", "false")::contains).map(Boolean::valueOf);
     }

@@ -50,8 +50,7 @@ public final class AgentKeys {
     public static final Key<Integer> SEED_WAIT_SECONDS_BEFORE_SEND = AREA.integer("SeedWaitSecondsBeforeSend", 2)
             .withUnit(ChronoUnit.SECONDS)
             .unsupported(Status.Unsupported.AGENTS)
-            .doc("Delay between starting the agent that receives a seed and starting the agent that sends"
-            + " it.");
+            .doc("Delay between starting the agent that receives a seed and starting the agent that sends" + " it.");
 
     private AgentKeys() {}
 }

@@ -12,8 +12,7 @@ public final class BackendKeys {
             .doc("Database that stores this node's state: `sqlite` (built in) or `mysql`.");
     public static final Key<String> SQLITE3_DATA_FILE = AREA.text("SQLite3DataFile")
             .requiresRestart()
-            .doc(
-                    "Path of the SQLite database. Quorate keeps a backup of its state in the table"
+            .doc("Path of the SQLite database. Quorate keeps a backup of its state in the table"
                     + " `quorate_backup` and does not change orchestrator's tables. A single node also writes a"
                     + " journal (its log of state changes) to the same directory: if the database is `NAME.db`,"
                     + " the journal is `NAME-log.db`. With the value `:memory:`, nothing is stored on disk. The"
@@ -23,13 +22,13 @@ public final class BackendKeys {
                     "SkipOrchestratorDatabaseUpdate", false)
             .requiresRestart()
             .doc("Do not create the MySQL schema or the journal tables; if they are missing, the node"
-            + " refuses to start. If the journal exists, the node still adds the tables for the leader's"
-            + " lease.");
+                    + " refuses to start. If the journal exists, the node still adds the tables for the leader's"
+                    + " lease.");
     public static final Key<Boolean> PANIC_IF_DIFFERENT_DATABASE_DEPLOY = AREA.flag(
                     "PanicIfDifferentDatabaseDeploy", false)
             .requiresRestart()
             .doc("Has the same effect as `SkipOrchestratorDatabaseUpdate`. Regardless of this key, a node"
-            + " refuses to use tables that a newer version of Quorate created.");
+                    + " refuses to use tables that a newer version of Quorate created.");
     public static final Key<String> MYSQL_ORCHESTRATOR_HOST = AREA.text("MySQLOrchestratorHost")
             .requiresRestart()
             .doc("Host of the MySQL backend; empty = this machine.");
@@ -50,8 +49,8 @@ public final class BackendKeys {
                     "MySQLOrchestratorMaxPoolConnections", 128)
             .requiresRestart()
             .doc("Maximum number of backend connections; 0 = no limit. If `LogMode` is `shared`, a node uses"
-            + " one connection. In the other modes, a node needs at least three connections and uses up"
-            + " to four.");
+                    + " one connection. In the other modes, a node needs at least three connections and uses up"
+                    + " to four.");
     public static final Key<Integer> MYSQL_ORCHESTRATOR_READ_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "MySQLOrchestratorReadTimeoutSeconds", 30)
             .requiresRestart()
@@ -60,7 +59,7 @@ public final class BackendKeys {
                     "MySQLOrchestratorRejectReadOnly", false)
             .requiresRestart()
             .doc("Drop the connection to a backend with `read_only` set, even if the account may write"
-            + " there. After a failed write, the connection is dropped regardless of this key.");
+                    + " there. After a failed write, the connection is dropped regardless of this key.");
     public static final Key<Boolean> MYSQL_ORCHESTRATOR_USE_MUTUAL_TLS = AREA.flag(
                     "MySQLOrchestratorUseMutualTLS", false)
             .requiresRestart()
@@ -85,12 +84,12 @@ public final class BackendKeys {
             .from(Origin.PERCONA)
             .requiresRestart()
             .doc("Maximum size of a packet sent to the backend, in bytes. Values below 1 MiB are raised to 1"
-            + " MiB. With -1 or 0, the server's limit applies.");
+                    + " MiB. With -1 or 0, the server's limit applies.");
     public static final Key<Boolean> BACKEND_ALLOW_UNSAFE_DURABILITY = AREA.flag("BackendAllowUnsafeDurability", false)
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Accept a MySQL backend whose `innodb_flush_log_at_trx_commit` or `sync_binlog` is not 1. A"
-            + " crash of the backend's host can then lose acknowledged changes.");
+                    + " crash of the backend's host can then lose acknowledged changes.");
     public static final Key<Integer> BACKEND_LEASE_MILLIS = AREA.nonNegativeInteger("BackendLeaseMillis", 2500)
             .between(1000, 60_000)
             .from(Origin.QUORATE)
@@ -100,8 +99,8 @@ public final class BackendKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Start with a new store even though state from [another log mode or"
-            + " backend](../backup.md#changing-the-mode-or-the-backend) still exists. Needed only for the"
-            + " first start after you change the mode or the backend.");
+                    + " backend](../backup.md#changing-the-mode-or-the-backend) still exists. Needed only for the"
+                    + " first start after you change the mode or the backend.");
     public static final Key<Integer> MYSQL_CONNECT_TIMEOUT_SECONDS = AREA.nonNegativeInteger(
                     "MySQLConnectTimeoutSeconds", 2)
             .atLeast(1)

@@ -10,11 +10,11 @@ public final class ClassificationKeys {
 
     public static final Key<String> REPLICATION_LAG_QUERY = AREA.text("ReplicationLagQuery")
             .doc("Query that returns a replica's lag in seconds, for example from a heartbeat table. The"
-            + " result replaces the lag that the server reports.");
+                    + " result replaces the lag that the server reports.");
     public static final Key<Map<String, String>> CLUSTER_NAME_TO_ALIAS = AREA.mapping("ClusterNameToAlias")
             .requiresRestart()
             .doc("Maps regular expressions to cluster aliases. Each expression is matched against the"
-            + " cluster name. The first match applies.");
+                    + " cluster name. The first match applies.");
     public static final Key<String> DETECT_CLUSTER_ALIAS_QUERY =
             AREA.text("DetectClusterAliasQuery").doc("Query that returns the cluster's alias. It runs on the primary.");
     public static final Key<String> DETECT_CLUSTER_DOMAIN_QUERY = AREA.text("DetectClusterDomainQuery")
@@ -25,19 +25,19 @@ public final class ClassificationKeys {
             .doc("Query that returns the server's promotion rule: `prefer`, `neutral`, `prefer_not`," + " `must_not`.");
     public static final Key<String> DATA_CENTER_PATTERN = AREA.pattern("DataCenterPattern")
             .doc("Regular expression for host names. Its first capturing group is the data center.");
-    public static final Key<String> REGION_PATTERN =
-            AREA.pattern("RegionPattern").doc("Regular expression for host names. Its first capturing group is the region.");
+    public static final Key<String> REGION_PATTERN = AREA.pattern("RegionPattern")
+            .doc("Regular expression for host names. Its first capturing group is the region.");
     public static final Key<String> PHYSICAL_ENVIRONMENT_PATTERN = AREA.pattern("PhysicalEnvironmentPattern")
             .doc("Regular expression for host names. Its first capturing group is the environment.");
-    public static final Key<String> DETECT_DATA_CENTER_QUERY =
-            AREA.text("DetectDataCenterQuery").doc("Query that returns the data center; overrides `DataCenterPattern`.");
+    public static final Key<String> DETECT_DATA_CENTER_QUERY = AREA.text("DetectDataCenterQuery")
+            .doc("Query that returns the data center; overrides `DataCenterPattern`.");
     public static final Key<String> DETECT_REGION_QUERY =
             AREA.text("DetectRegionQuery").doc("Query that returns the region; overrides `RegionPattern`.");
     public static final Key<String> DETECT_PHYSICAL_ENVIRONMENT_QUERY = AREA.text("DetectPhysicalEnvironmentQuery")
             .doc("Query that returns the environment; overrides `PhysicalEnvironmentPattern`.");
     public static final Key<String> DETECT_SEMI_SYNC_ENFORCED_QUERY = AREA.text("DetectSemiSyncEnforcedQuery")
             .doc("Query that returns the server's semi-sync priority. Replicas with higher values are"
-            + " preferred as semi-sync replicas; 0 means that the replica stays asynchronous.");
+                    + " preferred as semi-sync replicas; 0 means that the replica stays asynchronous.");
     public static final Key<Boolean> SUPPORT_FUZZY_POOL_HOSTNAMES = AREA.flag("SupportFuzzyPoolHostnames", true)
             .requiresRestart()
             .doc("Accept unambiguous short host names for the members of a pool (a named list of servers).");
@@ -59,7 +59,7 @@ public final class ClassificationKeys {
     public static final Key<Integer> REASONABLE_MAINTENANCE_REPLICATION_LAG_SECONDS = AREA.integer(
                     "ReasonableMaintenanceReplicationLagSeconds", 20)
             .doc("A replica that lags by more than this cannot be moved manually. This is also how long a"
-            + " planned takeover waits for a lagging replica.");
+                    + " planned takeover waits for a lagging replica.");
 
     private ClassificationKeys() {}
 }

@@ -15,12 +15,12 @@ public final class DiscoveryKeys {
     public static final Key<Integer> REASONABLE_INSTANCE_CHECK_SECONDS = AREA.nonNegativeInteger(
                     "ReasonableInstanceCheckSeconds", 1)
             .doc("Extra time that a probe may take. If a probe runs for longer than `InstancePollSeconds`"
-            + " plus this time, the previous probe's result counts as stale. The minimum is 1.");
+                    + " plus this time, the previous probe's result counts as stale. The minimum is 1.");
     public static final Key<Integer> STUCK_REPLICA_SECONDS = AREA.nonNegativeInteger("StuckReplicaSeconds", 90)
             .from(Origin.QUORATE)
             .doc("Report `StuckReplica` when a replica with pending work makes no progress for this long; 0"
-            + " = off. The default is longer than MySQL's `replica_net_timeout`, so a replica first has a"
-            + " chance to reconnect automatically.");
+                    + " = off. The default is longer than MySQL's `replica_net_timeout`, so a replica first has a"
+                    + " chance to reconnect automatically.");
     public static final Key<Integer> DISCOVERY_MAX_CONCURRENCY = AREA.nonNegativeInteger("DiscoveryMaxConcurrency", 300)
             .atLeast(1)
             .requiresRestart()
@@ -43,8 +43,7 @@ public final class DiscoveryKeys {
             .requiresRestart()
             .doc("Servers to discover at start-up, `host:port`. One per topology is enough.");
     public static final Key<Boolean> DISCOVER_BY_SHOW_SLAVE_HOSTS = AREA.flag("DiscoverByShowSlaveHosts", false)
-            .noEffect(
-                    "Quorate always runs that statement. It also searches the process list, to find replicas"
+            .noEffect("Quorate always runs that statement. It also searches the process list, to find replicas"
                     + " that do not set `report_host`.")
             .doc("Find replicas with `SHOW REPLICAS`.");
     public static final Key<List<String>> DISCOVERY_IGNORE_REPLICA_HOSTNAME_FILTERS =
@@ -68,18 +67,18 @@ public final class DiscoveryKeys {
             .atLeast(1)
             .from(Origin.PERCONA)
             .doc("Factor by which the probe interval of an unreachable server grows after each failed probe;"
-            + " 1 = no backoff. Does not apply to sources and fenced servers.");
+                    + " 1 = no backoff. Does not apply to sources and fenced servers.");
     public static final Key<Integer> DEAD_INSTANCE_POLL_SECONDS_MAX = AREA.nonNegativeInteger(
                     "DeadInstancePollSecondsMax", 300)
             .withUnit(ChronoUnit.SECONDS)
             .from(Origin.PERCONA)
             .doc("Longest probe interval for an unreachable server. Must be at least `InstancePollSeconds`."
-            + " If this key is unset, it defaults to 300 or `InstancePollSeconds`, whichever is larger.");
+                    + " If this key is unset, it defaults to 300 or `InstancePollSeconds`, whichever is larger.");
     public static final Key<Integer> DEAD_INSTANCE_DISCOVERY_MAX_CONCURRENCY = AREA.nonNegativeInteger(
                     "DeadInstanceDiscoveryMaxConcurrency", 0)
             .from(Origin.PERCONA)
             .doc("How many scheduled probes of unreachable servers may run at the same time; 0 selects a"
-            + " limit of 150. Probes of sources and fenced servers do not count.");
+                    + " limit of 150. Probes of sources and fenced servers do not count.");
     public static final Key<Boolean> DEAD_INSTANCE_DISCOVERY_LOGS_ENABLED = AREA.flag(
                     "DeadInstanceDiscoveryLogsEnabled", false)
             .from(Origin.PERCONA)
@@ -89,10 +88,10 @@ public final class DiscoveryKeys {
             .requiresRestart()
             .fallbackWord("default")
             .doc("How host names are normalized. `none` and `default` leave the name unchanged. `ip`"
-            + " replaces the name with its IP address. `cname` resolves the name to an IP address, and"
-            + " then looks up that address in reverse DNS or the hosts file; if the lookup finds no name,"
-            + " the original name is kept. `addr` works like `cname`, and also looks up the name of a"
-            + " server that was specified by IP address.");
+                    + " replaces the name with its IP address. `cname` resolves the name to an IP address, and"
+                    + " then looks up that address in reverse DNS or the hosts file; if the lookup finds no name,"
+                    + " the original name is kept. `addr` works like `cname`, and also looks up the name of a"
+                    + " server that was specified by IP address.");
     public static final Key<String> MYSQL_HOSTNAME_RESOLVE_METHOD = AREA.word(
                     "MySQLHostnameResolveMethod",
                     "@@hostname",
@@ -106,11 +105,11 @@ public final class DiscoveryKeys {
             .requiresRestart()
             .fallbackWord("none")
             .doc("MySQL variable from which Quorate reads a server's name: `hostname` or `report_host`. With"
-            + " `none`, Quorate keeps the name that it used to connect.");
+                    + " `none`, Quorate keeps the name that it used to connect.");
     public static final Key<Boolean> SKIP_BINLOG_SERVER_UNRESOLVE_CHECK = AREA.flag(
                     "SkipBinlogServerUnresolveCheck", true)
             .doc("If a name was registered for a binlog server with `register-hostname-unresolve`, use that"
-            + " name without checking that it resolves to the binlog server.");
+                    + " name without checking that it resolves to the binlog server.");
     public static final Key<Integer> EXPIRY_HOSTNAME_RESOLVES_MINUTES =
             AREA.integer("ExpiryHostnameResolvesMinutes", 60).doc("How long a resolved name is cached; at least 1.");
     public static final Key<String> REJECT_HOSTNAME_RESOLVE_PATTERN = AREA.pattern("RejectHostnameResolvePattern")
@@ -119,7 +118,7 @@ public final class DiscoveryKeys {
                     "SnapshotTopologiesIntervalHours", 0)
             .requiresRestart()
             .doc("Interval at which topology snapshots are saved; 0 = off. The endpoint `topology/…?at=`"
-            + " displays a snapshot.");
+                    + " displays a snapshot.");
 
     private DiscoveryKeys() {}
 }

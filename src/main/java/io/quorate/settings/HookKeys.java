@@ -14,7 +14,7 @@ public final class HookKeys {
             .atLeast(1)
             .from(Origin.QUORATE)
             .doc("Default timeout of a command or webhook. Each [hook](recovery/hooks.md#objects) can set"
-            + " its own timeout.");
+                    + " its own timeout.");
     public static final Key<List<?>> ON_FAILURE_DETECTION_PROCESSES = AREA.commands("OnFailureDetectionProcesses")
             .doc("Run when a failure is detected, before the decision to recover. A failed hook aborts"
                     + " the recovery.");
@@ -25,8 +25,8 @@ public final class HookKeys {
     public static final Key<List<?>> FENCING_PROCESSES = AREA.commands("FencingProcesses")
             .from(Origin.QUORATE)
             .doc("Run before the new primary becomes writable, to isolate the old primary: for example, to"
-            + " power it off, block its network or remove it from a proxy. A failed hook aborts the"
-            + " recovery.");
+                    + " power it off, block its network or remove it from a proxy. A failed hook aborts the"
+                    + " recovery.");
     public static final Key<List<?>> POST_MASTER_FAILOVER_PROCESSES =
             AREA.commands("PostMasterFailoverProcesses").doc("Run after a primary is replaced.");
     public static final Key<List<?>> POST_INTERMEDIATE_MASTER_FAILOVER_PROCESSES = AREA.commands(
@@ -34,8 +34,8 @@ public final class HookKeys {
             .doc("Run after an intermediate source or Group Replication member is replaced.");
     public static final Key<List<?>> POST_FAILOVER_PROCESSES = AREA.commands("PostFailoverProcesses")
             .doc("Run after every recovery that ends with a successor (a server that replaces the failed"
-            + " server). `PostMasterFailoverProcesses` or `PostIntermediateMasterFailoverProcesses` run"
-            + " first.");
+                    + " server). `PostMasterFailoverProcesses` or `PostIntermediateMasterFailoverProcesses` run"
+                    + " first.");
     public static final Key<List<?>> POST_UNSUCCESSFUL_FAILOVER_PROCESSES = AREA.commands(
                     "PostUnsuccessfulFailoverProcesses")
             .doc("Run after a recovery that ends without a successor.");
@@ -44,11 +44,11 @@ public final class HookKeys {
     public static final Key<Map<String, ?>> HOOK_SETS = AREA.hookSets("HookSets")
             .from(Origin.QUORATE)
             .doc("Named sets of hooks. A cluster's [policy](../recovery/policies.md) selects a set. If the"
-            + " set omits a key such as `PostFailoverProcesses`, the top-level key of that name applies.");
+                    + " set omits a key such as `PostFailoverProcesses`, the top-level key of that name applies.");
     public static final Key<List<?>> POST_TAKE_MASTER_PROCESSES = AREA.commands("PostTakeMasterProcesses")
             .doc("Run after one server replaces another in a recovery, planned takeover or `take-master`."
-            + " The hook receives the promoted and the demoted server as arguments; placeholders are not"
-            + " expanded.");
+                    + " The hook receives the promoted and the demoted server as arguments; placeholders are not"
+                    + " expanded.");
 
     private HookKeys() {}
 }

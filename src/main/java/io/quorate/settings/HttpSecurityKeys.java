@@ -14,29 +14,29 @@ public final class HttpSecurityKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Accept GET requests that make changes, as orchestrator's clients send them. Otherwise"
-            + " changes require POST.");
+                    + " changes require POST.");
     public static final Key<List<String>> HTTP_ALLOWED_ORIGINS = AREA.textList("HTTPAllowedOrigins")
             .from(Origin.QUORATE)
             .doc("Other origins from which a browser may send requests that make changes, as"
-            + " `scheme://host[:port]`; `*` = any site.");
+                    + " `scheme://host[:port]`; `*` = any site.");
     public static final Key<String> AUTHENTICATION_METHOD = AREA.word(
                     "AuthenticationMethod", "", "", "none", "basic", "multi", "proxy", "token", "oauth")
             .requiresRestart()
             .doc("HTTP [authentication](security.md#authentication): `basic` (one account), `multi` (that"
-            + " account plus the read-only user `readonly`), `proxy` (a proxy passes the user name in a"
-            + " header) or `token`; empty = none.");
+                    + " account plus the read-only user `readonly`), `proxy` (a proxy passes the user name in a"
+                    + " header) or `token`; empty = none.");
     public static final Key<String> HTTP_AUTH_USER = AREA.text("HTTPAuthUser")
             .requiresRestart()
             .doc("User name for `basic` and `multi` authentication. With `token` authentication, this is the"
-            + " user who creates access tokens.");
+                    + " user who creates access tokens.");
     public static final Key<Secret> HTTP_AUTH_PASSWORD =
             AREA.secret("HTTPAuthPassword").requiresRestart().doc("Password of `HTTPAuthUser`.");
     public static final Key<String> AUTH_USER_HEADER = AREA.text("AuthUserHeader", "X-Forwarded-User")
             .doc("Header in which the proxy passes the user name; case-insensitive.");
-    public static final Key<List<String>> POWER_AUTH_USERS =
-            AREA.textList("PowerAuthUsers", "*").doc("Users who have write access with `proxy` authentication; `*` = all.");
-    public static final Key<List<String>> POWER_AUTH_GROUPS =
-            AREA.textList("PowerAuthGroups").doc("Local Unix groups whose members have write access with `proxy` authentication.");
+    public static final Key<List<String>> POWER_AUTH_USERS = AREA.textList("PowerAuthUsers", "*")
+            .doc("Users who have write access with `proxy` authentication; `*` = all.");
+    public static final Key<List<String>> POWER_AUTH_GROUPS = AREA.textList("PowerAuthGroups")
+            .doc("Local Unix groups whose members have write access with `proxy` authentication.");
     public static final Key<Integer> ACCESS_TOKEN_USE_EXPIRY_SECONDS = AREA.nonNegativeInteger(
                     "AccessTokenUseExpirySeconds", 60)
             .requiresRestart()
@@ -48,7 +48,7 @@ public final class HttpSecurityKeys {
     public static final Key<Boolean> USE_SSL = AREA.flag("UseSSL", false)
             .requiresRestart()
             .doc("Serve HTTPS (TLS 1.2 or newer) on `ListenAddress`. After the certificate files are"
-            + " renewed, new connections use the new certificate.");
+                    + " renewed, new connections use the new certificate.");
     public static final Key<Boolean> USE_MUTUAL_TLS = AREA.flag("UseMutualTLS", false)
             .requiresRestart()
             .doc("Require client certificates and check their organizational unit.");

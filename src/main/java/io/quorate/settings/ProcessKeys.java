@@ -16,7 +16,7 @@ public final class ProcessKeys {
     public static final Key<String> LISTEN_ADDRESS = AREA.text("ListenAddress", ":3000")
             .requiresRestart()
             .doc("Listen address of the web UI and API, `[host]:port`. Without a host, the node listens on"
-            + " all addresses.");
+                    + " all addresses.");
     public static final Key<String> LISTEN_SOCKET = AREA.text("ListenSocket")
             .requiresRestart()
             .doc("Unix socket to listen on instead of TCP, without TLS. Members of a Raft cluster need" + " TCP.");
@@ -25,15 +25,13 @@ public final class ProcessKeys {
             .doc("Path prefix of the web UI and API behind a shared proxy, such as `/orchestrator`.");
     public static final Key<String> API_DIALECT = AREA.word("APIDialect", "orchestrator", "orchestrator", "ham4db")
             .from(Origin.QUORATE)
-            .doc(
-                    "Selects the [format of responses](api-v1.md#ham4db) under `/api/`. The default changes to"
+            .doc("Selects the [format of responses](api-v1.md#ham4db) under `/api/`. The default changes to"
                     + " `ham4db` if a configuration file contains a ham4db key, or if the file's name begins with"
                     + " `ham4db`.");
     public static final Key<List<String>> RELOAD_CONFIG_DIRECTORIES = AREA.textList("ReloadConfigDirectories")
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc(
-                    "Directories that may contain the file named in `reload-configuration?config=FILE`."
+            .doc("Directories that may contain the file named in `reload-configuration?config=FILE`."
                     + " Defaults to the directories of the loaded configuration files. With an empty list, no"
                     + " file is allowed.");
     public static final Key<String> STATUS_ENDPOINT = AREA.text("StatusEndpoint", "/api/status")
@@ -75,7 +73,7 @@ public final class ProcessKeys {
             .from(Origin.PERCONA)
             .requiresRestart()
             .doc("Prefix each API message with the node's name. The value selects which form of the name is"
-            + " used.");
+                    + " used.");
     public static final Key<String> CUSTOM_ORC_IDENTITY = AREA.text("CustomOrcIdentity")
             .from(Origin.PERCONA)
             .requiresRestart()

@@ -36,7 +36,7 @@ public final class PublishingKeys {
             .fallbackWord("consul")
             .requiresRestart()
             .doc("All values have the same effect: Quorate writes a cluster's keys in one transaction, so"
-            + " that Consul can reject a write from a node with outdated information.");
+                    + " that Consul can reject a write from a node with outdated information.");
     public static final Key<Integer> CONSUL_MAX_KVS_PER_TRANSACTION = AREA.integer("ConsulMaxKVsPerTransaction", 5)
             .requiresRestart()
             .doc("Keys per transaction, 5 to 64. Has no effect: each cluster uses one transaction of"

@@ -14,16 +14,16 @@ public final class RaftKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Where Quorate logs changes to its own state. `raft` replicates the log between the nodes."
-            + " `single` keeps the log on this node only. `shared` keeps the log in one MySQL backend"
-            + " that all nodes use. `auto` selects `raft` if `RaftEnabled` is true. Otherwise, `auto`"
-            + " selects `shared` if the backend is MySQL and both `FailureAgreement` and"
-            + " `ProbeAssignment` have their defaults. In all other cases, `auto` selects `single`.");
+                    + " `single` keeps the log on this node only. `shared` keeps the log in one MySQL backend"
+                    + " that all nodes use. `auto` selects `raft` if `RaftEnabled` is true. Otherwise, `auto`"
+                    + " selects `shared` if the backend is MySQL and both `FailureAgreement` and"
+                    + " `ProbeAssignment` have their defaults. In all other cases, `auto` selects `single`.");
     public static final Key<String> NODE_ID = AREA.text("NodeId")
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Identifies this node. In a Raft cluster, the ID is permanent and defaults to"
-            + " `RaftAdvertise`, including the port. On a shared backend, the ID is the node's name and"
-            + " defaults to the host name.");
+                    + " `RaftAdvertise`, including the port. On a shared backend, the ID is the node's name and"
+                    + " defaults to the host name.");
     public static final Key<String> RAFT_BIND = AREA.text("RaftBind", "127.0.0.1:10008")
             .requiresRestart()
             .doc("Listen address for Raft traffic, `host[:port]`.");
@@ -44,15 +44,15 @@ public final class RaftKeys {
     public static final Key<String> HTTP_ADVERTISE = AREA.text("HTTPAdvertise")
             .requiresRestart()
             .doc("API address that other nodes connect to, `scheme://host:port`. If empty, the address is"
-            + " derived from `ListenAddress` and `RaftAdvertise`. On a shared backend, the host name is"
-            + " used instead of `RaftAdvertise`.");
+                    + " derived from `ListenAddress` and `RaftAdvertise`. On a shared backend, the host name is"
+                    + " used instead of `RaftAdvertise`.");
     public static final Key<Integer> RAFT_ELECTION_TIMEOUT_MILLIS = AREA.nonNegativeInteger(
                     "RaftElectionTimeoutMillis", 1000)
             .between(100, 60_000)
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Election timeout, randomized between one and two times this value. The other Raft timeouts"
-            + " derive from it. Use 2000 or more if the nodes are on different continents.");
+                    + " derive from it. Use 2000 or more if the nodes are on different continents.");
     public static final Key<Integer> RAFT_HEARTBEAT_MILLIS = AREA.nonNegativeInteger("RaftHeartbeatMillis", 0)
             .between(0, 20_000)
             .from(Origin.QUORATE)
@@ -62,7 +62,7 @@ public final class RaftKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Data center of this node. It is displayed, and is used by `FenceIsolatedPrimary` and when"
-            + " `ProbeAssignment` is `shared`.");
+                    + " `ProbeAssignment` is `shared`.");
     public static final Key<Integer> RAFT_SNAPSHOT_ENTRIES = AREA.nonNegativeInteger("RaftSnapshotEntries", 10_000)
             .atLeast(10)
             .from(Origin.QUORATE)
@@ -77,8 +77,7 @@ public final class RaftKeys {
             .between(0, 512)
             .from(Origin.QUORATE)
             .requiresRestart()
-            .doc(
-                    "Size limit of Quorate's key-value store in MiB, with or without Raft. The size limits for"
+            .doc("Size limit of Quorate's key-value store in MiB, with or without Raft. The size limits for"
                     + " metadata and history records are derived from this limit. With 0, the limit is an eighth"
                     + " of the heap, but at most 512 MiB. If the nodes have different limits, the smallest"
                     + " applies.");
@@ -86,12 +85,12 @@ public final class RaftKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("Log entries retained after compaction, so that a slightly lagging follower needs no"
-            + " snapshot. The total size of these entries is also [limited](limits.md).");
+                    + " snapshot. The total size of these entries is also [limited](limits.md).");
     public static final Key<List<String>> RAFT_JOIN = AREA.textList("RaftJoin")
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("HTTP addresses of existing members. A new node that is not listed in `RaftNodes` joins the"
-            + " Raft cluster through these members.");
+                    + " Raft cluster through these members.");
     public static final Key<Integer> RAFT_JOIN_TIMEOUT_SECONDS = AREA.nonNegativeInteger("RaftJoinTimeoutSeconds", 0)
             .from(Origin.QUORATE)
             .requiresRestart()
@@ -101,8 +100,8 @@ public final class RaftKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("A node exits if its backend has been unwritable for this long. The node checks the backend"
-            + " even when it has nothing to write; 0 turns these idle checks off. If the node is the"
-            + " leader, it transfers leadership after a sixth of this time.");
+                    + " even when it has nothing to write; 0 turns these idle checks off. If the node is the"
+                    + " leader, it transfers leadership after a sixth of this time.");
     public static final Key<Boolean> RAFT_TLS_ENABLED = AREA.flag("RaftTLSEnabled", false)
             .from(Origin.QUORATE)
             .requiresRestart()
@@ -123,12 +122,11 @@ public final class RaftKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("With `all`, each node probes every server. With `shared`, the nodes divide the servers"
-            + " among themselves.");
+                    + " among themselves.");
     public static final Key<Integer> PROBE_OWNERS_PRIMARY = AREA.nonNegativeInteger("ProbeOwnersPrimary", 2)
             .atLeast(1)
             .from(Origin.QUORATE)
-            .doc("How many nodes probe each primary and intermediate source if `ProbeAssignment` is"
-            + " `shared`.");
+            .doc("How many nodes probe each primary and intermediate source if `ProbeAssignment` is" + " `shared`.");
     public static final Key<Integer> PROBE_OWNERS_REPLICA = AREA.nonNegativeInteger("ProbeOwnersReplica", 1)
             .atLeast(1)
             .from(Origin.QUORATE)
@@ -136,7 +134,7 @@ public final class RaftKeys {
     public static final Key<Map<String, String>> PROBE_DATA_CENTER_FALLBACK = AREA.mapping("ProbeDataCenterFallback")
             .from(Origin.QUORATE)
             .doc("Maps a data center to a comma-separated list of fallback data centers. If all nodes in the"
-            + " data center are down, nodes in the fallback data centers probe its servers.");
+                    + " data center are down, nodes in the fallback data centers probe its servers.");
 
     private RaftKeys() {}
 }

@@ -11,13 +11,13 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("[Run beside orchestrator](../migrating.md#1-observe): Quorate changes no server, runs no"
-            + " hook and publishes no key. It records in the audit log what it would have done. Set it on"
-            + " every node.");
+                    + " hook and publishes no key. It records in the audit log what it would have done. Set it on"
+                    + " every node.");
     public static final Key<Boolean> IMPORT_ON_FIRST_START = AREA.flag("ImportOnFirstStart", true)
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("If Quorate's store is empty, [import](migration.md#automatic-import) the state that"
-            + " orchestrator or ham4db left in the configured backend.");
+                    + " orchestrator or ham4db left in the configured backend.");
     public static final Key<Boolean> REDUCE_REPLICATION_ANALYSIS_COUNT = AREA.flag(
                     "ReduceReplicationAnalysisCount", true)
             .noEffect("All servers are always analyzed.")
@@ -29,15 +29,15 @@ public final class RecoveryKeys {
     public static final Key<Integer> RECOVERY_PERIOD_BLOCK_SECONDS = AREA.integer("RecoveryPeriodBlockSeconds", 3600)
             .perCluster("recoveryBlockSeconds")
             .doc("How long a recovery [blocks](recovery/README.md#block-periods) the next recovery of the"
-            + " same kind, to prevent flapping. Acknowledging the recovery ends the block early.");
+                    + " same kind, to prevent flapping. Acknowledging the recovery ends the block early.");
     public static final Key<Integer> FAILURE_CONFIRMATION_ATTEMPTS = AREA.nonNegativeInteger(
                     "FailureConfirmationAttempts", 1)
             .atLeast(1)
             .from(Origin.QUORATE)
             .perCluster("confirmationAttempts")
             .doc("How many consecutive probes or pings must fail before a recovery starts. Quorate makes"
-            + " several attempts per second. If the attempts fail by timeout rather than with a refused"
-            + " connection, at least 2 are required.");
+                    + " several attempts per second. If the attempts fail by timeout rather than with a refused"
+                    + " connection, at least 2 are required.");
     public static final Key<Integer> FAILURE_CONFIRMATION_SECONDS = AREA.nonNegativeInteger(
                     "FailureConfirmationSeconds", 0)
             .from(Origin.QUORATE)
@@ -49,22 +49,22 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("confirmationReplicas")
             .doc("How many replicas must have lost their connection to the failed server before a recovery"
-            + " starts. If fewer replicas are reachable, all reachable replicas are required. A replica"
-            + " whose replication is stopped does not confirm the failure.");
+                    + " starts. If fewer replicas are reachable, all reachable replicas are required. A replica"
+                    + " whose replication is stopped does not confirm the failure.");
     public static final Key<Integer> PRIMARY_STALL_SECONDS = AREA.nonNegativeInteger("PrimaryStallSeconds", 8)
             .from(Origin.QUORATE)
             .perCluster("stallSeconds")
             .doc("How long to wait for an unresponsive primary before a failover. Quorate does not wait if"
-            + " the primary refuses connections, or if lossless semi-sync prevents the primary from"
-            + " acknowledging commits.");
+                    + " the primary refuses connections, or if lossless semi-sync prevents the primary from"
+                    + " acknowledging commits.");
     public static final Key<List<String>> RECOVERY_IGNORE_HOSTNAME_FILTERS = AREA.patterns(
                     "RecoveryIgnoreHostnameFilters")
             .doc("Servers whose failures are ignored. Matched against the host name without the port.");
     public static final Key<List<String>> RECOVER_MASTER_CLUSTER_FILTERS = AREA.clusterFilters(
                     "RecoverMasterClusterFilters")
             .doc("Clusters in which a dead primary is failed over automatically. Each entry is a cluster"
-            + " name, `alias=NAME`, `alias~=REGEX`, a regular expression for cluster names, or `*`. Empty"
-            + " = none.");
+                    + " name, `alias=NAME`, `alias~=REGEX`, a regular expression for cluster names, or `*`. Empty"
+                    + " = none.");
     public static final Key<List<String>> RECOVER_INTERMEDIATE_MASTER_CLUSTER_FILTERS = AREA.clusterFilters(
                     "RecoverIntermediateMasterClusterFilters")
             .doc("Clusters in which replicas of a dead intermediate source or Group Replication member"
@@ -77,31 +77,31 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .perCluster("replaceUnwritablePrimary")
             .doc("Fail over a primary that is reachable but cannot commit (see `WriteProbeSeconds`). Quorate"
-            + " first enables `read_only` or `offline_mode` on that primary. A commit that only waits for"
-            + " a lock does not trigger a failover.");
+                    + " first enables `read_only` or `offline_mode` on that primary. A commit that only waits for"
+                    + " a lock does not trigger a failover.");
     public static final Key<Integer> REPLACE_PRIMARY_REFUSING_CLIENTS_SECONDS = AREA.nonNegativeInteger(
                     "ReplacePrimaryRefusingClientsSeconds", 0)
             .from(Origin.QUORATE)
             .perCluster("replaceRefusingPrimarySeconds")
             .doc("Fail over a primary that has refused clients with \"too many connections\" for this long."
-            + " Quorate first sets that primary read-only. With 0, the problem is only reported. The same"
-            + " load may also exhaust the connections of the new primary.");
+                    + " Quorate first sets that primary read-only. With 0, the problem is only reported. The same"
+                    + " load may also exhaust the connections of the new primary.");
     public static final Key<Boolean> RECONNECT_STUCK_REPLICAS = AREA.flag("ReconnectStuckReplicas", false)
             .from(Origin.QUORATE)
             .perCluster("reconnectStuckReplicas")
             .doc("Restart a replica's I/O thread if the thread is running but receives none of the source's"
-            + " new events (see `StuckReplicaSeconds`). If false, the problem is only reported.");
+                    + " new events (see `StuckReplicaSeconds`). If false, the problem is only reported.");
     public static final Key<Boolean> FENCE_ISOLATED_PRIMARY = AREA.flag("FenceIsolatedPrimary", false)
             .from(Origin.QUORATE)
             .perCluster("fenceIsolatedPrimary")
             .doc("Set a primary read-only when its data center is isolated. A node in that data center does"
-            + " so if it has lost its quorum and cannot reach the replicas in other data centers. A"
-            + " failover waits long enough for this to happen. Requires `DataCenter`.");
+                    + " so if it has lost its quorum and cannot reach the replicas in other data centers. A"
+                    + " failover waits long enough for this to happen. Requires `DataCenter`.");
     public static final Key<Boolean> RECOVER_WRITABLE_REPLICAS = AREA.flag("RecoverWritableReplicas", false)
             .from(Origin.QUORATE)
             .perCluster("recoverWritableReplicas")
             .doc("If a replica and its primary are both writable, set the replica read-only. If false, the"
-            + " problem is only reported.");
+                    + " problem is only reported.");
     public static final Key<Boolean> CO_MASTER_RECOVERY_MUST_PROMOTE_OTHER_CO_MASTER = AREA.flag(
                     "CoMasterRecoveryMustPromoteOtherCoMaster", true)
             .doc("Only the other co-primary may replace a dead co-primary.");
@@ -127,28 +127,28 @@ public final class RecoveryKeys {
     public static final Key<Boolean> DELAY_MASTER_PROMOTION_IF_SQL_THREAD_NOT_UP_TO_DATE = AREA.flag(
                     "DelayMasterPromotionIfSQLThreadNotUpToDate", false)
             .doc("Wait until the best candidate has applied its relay logs. Cannot be combined with"
-            + " `FailMasterPromotionIfSQLThreadNotUpToDate`.");
+                    + " `FailMasterPromotionIfSQLThreadNotUpToDate`.");
     public static final Key<Boolean> FAIL_MASTER_PROMOTION_ON_KNOWN_LOSS = AREA.flag(
                     "FailMasterPromotionOnKnownLoss", false)
             .from(Origin.QUORATE)
             .perCluster("refuseKnownLoss")
             .doc("Abort a failover if Quorate knows that it would lose a transaction. This happens if no"
-            + " replica received the transaction, or if the transaction cannot be copied from the"
-            + " replicas that have it. If false, the failover continues and reports the loss, except that"
-            + " a loss that [breaks the semi-sync guarantee](recovery/successor.md) still aborts the"
-            + " failover.");
+                    + " replica received the transaction, or if the transaction cannot be copied from the"
+                    + " replicas that have it. If false, the failover continues and reports the loss, except that"
+                    + " a loss that [breaks the semi-sync guarantee](recovery/successor.md) still aborts the"
+                    + " failover.");
     public static final Key<Boolean> PREVENT_LAST_RESORT_PROMOTION = AREA.flag("PreventLastResortPromotion", false)
             .from(Origin.QUORATE)
             .perCluster("preventLastResort")
             .doc("Do not promote a replica that has errant GTIDs, or whose version or binlog format differs"
-            + " from that of most replicas. An operator can still name such a replica explicitly. If"
-            + " false, such a replica is promoted as a last resort.");
+                    + " from that of most replicas. An operator can still name such a replica explicitly. If"
+                    + " false, such a replica is promoted as a last resort.");
     public static final Key<Boolean> ALLOW_FILTERED_PROMOTION = AREA.flag("AllowFilteredPromotion", false)
             .from(Origin.QUORATE)
             .perCluster("allowFiltered")
             .doc("Allow the promotion of a replica that has replication filters, if no replica without"
-            + " filters can be promoted without data loss. Set this only if the filters exclude no data"
-            + " that a primary needs.");
+                    + " filters can be promoted without data loss. Set this only if the filters exclude no data"
+                    + " that a primary needs.");
     public static final Key<Boolean> DETACH_LOST_REPLICAS_AFTER_MASTER_FAILOVER = AREA.flag(
                     "DetachLostReplicasAfterMasterFailover", true)
             .doc("Detach replicas that cannot replicate from the new primary, so that they never reconnect to"
@@ -161,21 +161,21 @@ public final class RecoveryKeys {
             .from(Origin.QUORATE)
             .requiresRestart()
             .doc("For how many hours after a failover `AutomaticRejoin` applies to the old primary. The old"
-            + " primary stays fenced (kept read-only) after that time. With 0, Quorate does not keep the"
-            + " old primary read-only: it sets the server read-only once, and only if the server returns"
-            + " within a minute.");
+                    + " primary stays fenced (kept read-only) after that time. With 0, Quorate does not keep the"
+                    + " old primary read-only: it sets the server read-only once, and only if the server returns"
+                    + " within a minute.");
     public static final Key<String> AUTOMATIC_REJOIN = AREA.word("AutomaticRejoin", "never", "never", "attach", "clone")
             .from(Origin.QUORATE)
             .perCluster("onReturn")
             .doc("What to do when a replaced primary or a lost replica returns. With `\"never\"`, Quorate"
-            + " waits for an operator. With `\"attach\"`, Quorate makes the server a replica if the"
-            + " server has no errant transactions. With `\"clone\"`, Quorate attaches the server if"
-            + " possible. If that is not possible, Quorate DELETES ALL DATA on the server, including its"
-            + " errant transactions, and copies the new primary's data with MySQL's clone plugin.");
+                    + " waits for an operator. With `\"attach\"`, Quorate makes the server a replica if the"
+                    + " server has no errant transactions. With `\"clone\"`, Quorate attaches the server if"
+                    + " possible. If that is not possible, Quorate DELETES ALL DATA on the server, including its"
+                    + " errant transactions, and copies the new primary's data with MySQL's clone plugin.");
     public static final Key<Integer> MASTER_FAILOVER_LOST_INSTANCES_DOWNTIME_MINUTES = AREA.nonNegativeInteger(
                     "MasterFailoverLostInstancesDowntimeMinutes", 525_600)
             .doc("How long a failover puts the dead primary and the lost replicas in downtime. If the key is"
-            + " 0 or absent, the downtime lasts a year, as in orchestrator.");
+                    + " 0 or absent, the downtime lasts a year, as in orchestrator.");
     public static final Key<Integer> POSTPONE_REPLICA_RECOVERY_ON_LAG_MINUTES = AREA.nonNegativeInteger(
                     "PostponeReplicaRecoveryOnLagMinutes", 0)
             .doc("Replicas whose lag or configured delay exceeds this are repointed last; 0 = off.");
@@ -190,10 +190,10 @@ public final class RecoveryKeys {
             .doc("Act only on failures that a quorum of nodes sees.");
     public static final Key<Boolean> ENFORCE_EXACT_SEMI_SYNC_REPLICAS = AREA.flag("EnforceExactSemiSyncReplicas", false)
             .doc("Enable semi-sync on exactly as many replicas as the primary waits for. The replicas are"
-            + " chosen by their semi-sync priority.");
+                    + " chosen by their semi-sync priority.");
     public static final Key<Boolean> RECOVER_LOCKED_SEMI_SYNC_MASTER = AREA.flag("RecoverLockedSemiSyncMaster", false)
             .doc("If a primary is blocked waiting for semi-sync acknowledgements, enable semi-sync on more"
-            + " replicas until the primary can commit.");
+                    + " replicas until the primary can commit.");
     public static final Key<Integer> REASONABLE_LOCKED_SEMI_SYNC_MASTER_SECONDS = AREA.nonNegativeInteger(
                     "ReasonableLockedSemiSyncMasterSeconds", 0)
             .doc("How long commits must be blocked before `LockedSemiSyncMaster` is reported; 0 ="
@@ -203,12 +203,11 @@ public final class RecoveryKeys {
             .between(100, 60_000)
             .from(Origin.QUORATE)
             .doc("Maximum write outage in a planned takeover, 100 to 60000. If the takeover needs longer,"
-            + " the old primary is made writable again.");
+                    + " the old primary is made writable again.");
     public static final Key<Boolean> MOVE_SCHEDULED_EVENTS = AREA.flag("MoveScheduledEvents", true)
             .from(Origin.QUORATE)
             .perCluster("moveScheduledEvents")
-            .doc(
-                    "In a takeover or failover, enable on the new primary the scheduled events that ran on the"
+            .doc("In a takeover or failover, enable on the new primary the scheduled events that ran on the"
                     + " old primary. When the old primary rejoins as a replica, disable its events.");
     public static final Key<Boolean> FAIL_RECOVERY_ON_FAILED_POST_FAILOVER_PROCESSES = AREA.flag(
                     "FailRecoveryOnFailedPostFailoverProcesses", false)
@@ -223,12 +222,11 @@ public final class RecoveryKeys {
                     "FailureAgreementTimeoutSeconds", 10)
             .atLeast(1)
             .from(Origin.QUORATE)
-            .doc("If the nodes' vote on a failure is still undecided after this time, Quorate reports a"
-            + " problem.");
+            .doc("If the nodes' vote on a failure is still undecided after this time, Quorate reports a" + " problem.");
     public static final Key<List<String>> FAILURE_AGREEMENT_CODES = AREA.textList("FailureAgreementCodes")
             .from(Origin.QUORATE)
             .doc("Analysis codes on which the nodes must agree before a recovery (see `FailureAgreement`);"
-            + " empty = all codes whose recovery replaces a server.");
+                    + " empty = all codes whose recovery replaces a server.");
 
     private RecoveryKeys() {}
 }

@@ -64,11 +64,11 @@ class AnalysisDocTest {
 
     private static String recoveryKindSuffix(RecoveryKind kind) {
         return switch (kind) {
-        case PRIMARY, TAKEOVER -> ": replaces the primary";
-        case CO_PRIMARY -> ": replaces the co-primary";
-        case INTERMEDIATE_SOURCE, GROUP_MEMBER -> ": repoints the server's replicas";
-        case SEMI_SYNC -> ": adjusts the semi-sync replicas";
-        case WRITABILITY -> ": restores the primary's settings";
+            case PRIMARY, TAKEOVER -> ": replaces the primary";
+            case CO_PRIMARY -> ": replaces the co-primary";
+            case INTERMEDIATE_SOURCE, GROUP_MEMBER -> ": repoints the server's replicas";
+            case SEMI_SYNC -> ": adjusts the semi-sync replicas";
+            case WRITABILITY -> ": restores the primary's settings";
         };
     }
 

@@ -39,7 +39,7 @@ final class CompatibilityPage {
 
             `mvn test -Dtest=CompatibilityTest -Dcompatibility.write=true` generates the page. The test checks the
             orchestrator and ham4db entries against Quorate's HTTP routes. A command is available if its endpoint exists.
-            
+
             In the tables, *replicated* means that the change is stored on all Quorate nodes. *The script* is the original
             `orchestrator-client` shell script.
             """;

@@ -10,8 +10,8 @@ public enum Gate {
     KIND(
             "Does this diagnosis have a recovery?",
             "Some diagnoses are only reported, because no automatic recovery would be safe or useful."
-            + " For example, the replicas may still reach the server, or this node may be unable to reach"
-            + " any server."),
+                    + " For example, the replicas may still reach the server, or this node may be unable to reach"
+                    + " any server."),
     EVIDENCE(
             "Is the failure confirmed?",
             "A failed probe is not enough. Replicas must have lost their own connection to the server since"
@@ -22,12 +22,12 @@ public enum Gate {
     RUNNING_RECOVERY(
             "Is the cluster free of running recoveries?",
             "Concurrent recoveries would conflict. When the running recovery ends, the next recovery"
-            + " starts automatically if it is still needed."),
+                    + " starts automatically if it is still needed."),
     KIND_SWITCH(
             "Is this recovery type enabled, and would it change a setting?",
             "Two types of recovery must be enabled explicitly: making a read-only primary writable, and"
-            + " adjusting the semi-sync replicas. These recoveries run only if they would change a"
-            + " setting on a server."),
+                    + " adjusting the semi-sync replicas. These recoveries run only if they would change a"
+                    + " setting on a server."),
     GLOBAL_SWITCH(
             "Are automatic recoveries allowed at all?",
             "An operator can disable recoveries for all clusters. The setting applies to every node and"
@@ -35,13 +35,13 @@ public enum Gate {
     CLUSTER_FILTER(
             "Does a filter cover the cluster?",
             "Automatic recovery must be enabled for the cluster, either by a matching entry in the list"
-            + " of cluster filters or by the cluster's policy. An empty list of filters matches no"
-            + " cluster."),
+                    + " of cluster filters or by the cluster's policy. An empty list of filters matches no"
+                    + " cluster."),
     DOWNTIME(
             "Are the server and its cluster out of downtime?",
             "A downtime suppresses automatic recovery. If a recovery cannot reattach a server, it puts"
-            + " that server in a long downtime. When the server is back in use, end any downtime that"
-            + " remains."),
+                    + " that server in a long downtime. When the server is back in use, end any downtime that"
+                    + " remains."),
     MAINTENANCE("Is the server out of maintenance?", "A server in maintenance is neither diagnosed nor recovered."),
     REPLACED(
             "Is the server still the primary?",
@@ -54,18 +54,18 @@ public enum Gate {
     AGREEMENT(
             "Do enough nodes see the failure?",
             "If FailureAgreement is \"quorum\", the nodes vote on the failure. A majority of all voting"
-            + " nodes must be unable to reach the server. A node that is down casts no vote. A recovery"
-            + " that an operator starts skips this check."),
+                    + " nodes must be unable to reach the server. A node that is down casts no vote. A recovery"
+                    + " that an operator starts skips this check."),
     SUCCESSOR(
             "Is there an eligible successor?",
             "A replica can be excluded by its promotion rule, a data center or region constraint, a lag"
-            + " limit, the list of ignored hosts, or its replication filters. The message lists why each"
-            + " replica was excluded."),
+                    + " limit, the list of ignored hosts, or its replication filters. The message lists why each"
+                    + " replica was excluded."),
     PRIVILEGES(
             "Does the topology account have the required privileges?",
             "Quorate needs privileges to stop and repoint replicas and to make a server writable. Every"
-            + " probe of a replica reads the account's grants. If the account has privileges through a"
-            + " role, Quorate assumes that they are sufficient."),
+                    + " probe of a replica reads the account's grants. If the account has privileges through a"
+                    + " role, Quorate assumes that they are sufficient."),
     HOOKS("Can the hooks run?", "A pre-failover hook that fails or cannot be started vetoes the failover.");
 
     private final String question;

@@ -155,7 +155,8 @@ public final class RecoveryGate {
                         Gate.RUNNING_RECOVERY,
                         describe(r) + " is running",
                         "",
-                        "wait for that recovery to finish; to see its progress, run: quorate-client recovery-steps " + r.id()))
+                        "wait for that recovery to finish; to see its progress, run: quorate-client recovery-steps "
+                                + r.id()))
                 .orElseGet(() -> Check.pass(Gate.RUNNING_RECOVERY, "no other recovery is running", ""));
     }
 

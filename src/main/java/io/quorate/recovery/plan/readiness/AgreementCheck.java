@@ -42,7 +42,7 @@ final class AgreementCheck {
                         tally.describe(),
                         CONFIG_KEY,
                         "repair the network or the missing nodes. Alternatively, isolate the server from clients"
-                        + " yourself, then run: quorate-client recover "
+                                + " yourself, then run: quorate-client recover "
                                 + ShellWord.of(tally.server()));
     }
 

@@ -214,7 +214,8 @@ public final class ReadinessEvaluator {
                         code + " has no automatic recovery: " + diagnosis.code().meaning(),
                         "",
                         isDeadPrimary && !diagnosis.facts().replicaKeys().isEmpty()
-                                ? "to fail over anyway, run: quorate-client force-master-failover " + ShellWord.of(diagnosis.key())
+                                ? "to fail over anyway, run: quorate-client force-master-failover "
+                                        + ShellWord.of(diagnosis.key())
                                 : "");
     }
 

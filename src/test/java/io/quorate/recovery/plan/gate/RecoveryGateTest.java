@@ -138,7 +138,8 @@ class RecoveryGateTest {
     @Test
     void downtimeAndMaintenanceStopAutomaticRecoveriesOnly() {
         assertThat(evaluate("db1 primary refused downtime\n+ db2", false).rejectionReason())
-                .hasValueSatisfying(reason -> assertThat(reason).startsWith("db1:3306 is downtimed: planned upgrade, until "));
+                .hasValueSatisfying(
+                        reason -> assertThat(reason).startsWith("db1:3306 is downtimed: planned upgrade, until "));
         assertThat(evaluate("db1 primary refused downtime\n+ db2", true).isAllowed())
                 .isTrue();
         assertThat(evaluate("db1 primary refused downtime-over\n+ db2", false).isAllowed())

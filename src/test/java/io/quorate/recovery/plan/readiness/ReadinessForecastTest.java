@@ -320,7 +320,8 @@ class ReadinessForecastTest {
     void aDowntimedClusterIsLeftAloneAndTheRemedyEndsTheDowntime() {
         Readiness readiness = readiness("* cluster-downtime=10m\n" + HEALTHY);
         assertThat(readiness.state()).isEqualTo(State.LEFT_ALONE);
-        assertThat(readiness.sentence()).isEqualTo("the whole cluster is downtimed: planned upgrade, until 2026-01-01T12:10:00Z");
+        assertThat(readiness.sentence())
+                .isEqualTo("the whole cluster is downtimed: planned upgrade, until 2026-01-01T12:10:00Z");
         assertThat(readiness
                         .primaryForecast()
                         .flatMap(ReadinessForecast::obstacle)
@@ -400,7 +401,7 @@ class ReadinessForecastTest {
                 .isEqualTo(Check.fail(
                         Gate.KIND,
                         "UnreachableMaster has no automatic recovery: unreachable from Quorate, but some of its"
-                        + " replicas still reach it",
+                                + " replicas still reach it",
                         "",
                         "to fail over anyway, run: quorate-client force-master-failover db1:3306"));
         assertThat(readinessForecast.checks().stream()

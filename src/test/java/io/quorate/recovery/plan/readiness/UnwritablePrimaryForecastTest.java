@@ -68,6 +68,7 @@ class UnwritablePrimaryForecastTest {
         Check blockingCheck =
                 forecast(true, WriteCheckResult.Result.FAILED).obstacle().orElseThrow();
         assertThat(blockingCheck.gate()).isEqualTo(Gate.EVIDENCE);
-        assertThat(blockingCheck.remedy()).isEqualTo("to fail over anyway, run: quorate-client force-master-failover db1:3306");
+        assertThat(blockingCheck.remedy())
+                .isEqualTo("to fail over anyway, run: quorate-client force-master-failover db1:3306");
     }
 }

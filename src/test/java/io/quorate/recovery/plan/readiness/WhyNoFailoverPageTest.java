@@ -75,13 +75,13 @@ class WhyNoFailoverPageTest {
                 + (check.remedy().isEmpty()
                         ? ""
                         : "\n" + wrapLines("", "*Remedy:* " + remedyAsMarkdown(check.remedy())));
-                        }
-                        
-                        /** Formats the commands in a remedy as code, and makes the remedy a sentence. */
-                        private static String remedyAsMarkdown(String remedy) {
-                        String sentence = remedy.startsWith("quorate-client") ? "run " + remedy : remedy;
-                        return sentence.replace("<", "&lt;").replaceAll("quorate-client [^;]+|GRANT .* ON \\*\\.\\*", "`$0`") + ".";
-                        }
+    }
+
+    /** Formats the commands in a remedy as code, and makes the remedy a sentence. */
+    private static String remedyAsMarkdown(String remedy) {
+        String sentence = remedy.startsWith("quorate-client") ? "run " + remedy : remedy;
+        return sentence.replace("<", "&lt;").replaceAll("quorate-client [^;]+|GRANT .* ON \\*\\.\\*", "`$0`") + ".";
+    }
 
     private static String wrapLines(String prefix, String text) {
         StringBuilder wrappedText = new StringBuilder();
