@@ -1,108 +1,192 @@
 package io.quorate.cluster;
 
+import static io.quorate.cluster.ManualShell.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.app.Main;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.app.migration.SampleBackend;
+import io.quorate.sandbox.FreePort;
 import io.quorate.sandbox.SandboxServer;
 import io.quorate.sandbox.SandboxTopology;
 import io.quorate.sandbox.ServerDistribution;
 import io.quorate.sandbox.TestServers;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/migrating.md: takes over orchestrator's configuration, backend and grants, then runs a failover. */
+/**
+ * Runs the settings and commands of docs/migrating.md against orchestrator's configuration, backend and grants, and
+ * then checks a failover and its hook. The test replaces only paths, the HTTP address and placeholders. The test skips
+ * {@code quorate kv}, the Debian service, the import from a running orchestrator and the rollback.
+ */
 @Tag("long")
 class MigrationRecipeIT {
 
+    private static final String CONFIGURATION_FILE = "orchestrator.conf.json";
+    private static final String BACKEND_FILE = "orchestrator.sqlite3";
+
+    private final String address = "127.0.0.1:" + FreePort.allocate();
+
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    @Test
-    void aNodeMigratedFromOrchestratorFailsOverAndRunsTheExistingHook() throws Exception {
-        try (SandboxTopology servers = TestServers.topology(ServerDistribution.MYSQL_8_0)
-                        .replicas(2)
-                        .start();
-                NodeGroup group = NodeGroup.of(new LoopbackNetwork(1), NodeOptions.fromClasspath())) {
-            servers.primary()
-                    .execute(
-                            "CREATE USER orchestrator@'%' IDENTIFIED BY 'secret'",
-                            "GRANT SUPER, PROCESS, REPLICATION SLAVE ON *.* TO orchestrator@'%'",
-                            "GRANT SELECT ON mysql.slave_master_info TO orchestrator@'%'");
-            Path backendFile = new SampleBackend(
-                            servers.servers().stream().map(SandboxServer::key).toList())
-                    .writeSqliteFile(folder, "orchestrator", "DELETE FROM topology_recovery");
-            Path hookOutput = folder.resolve("vip");
-            ClusterNode node = group.node(0);
-            String address = node.httpAddress().getHostString() + ":"
-                    + node.httpAddress().getPort();
-            NodeConfigFile file = new NodeConfigFile(
-                    node.configFile().path(),
-                    Map.of(
-                            "BackendDB", NodeConfigFile.jsonString("sqlite"),
-                            "SQLite3DataFile", NodeConfigFile.jsonString(backendFile.toString()),
-                            "MySQLTopologyUser", NodeConfigFile.jsonString("orchestrator"),
-                            "MySQLTopologyPassword", NodeConfigFile.jsonString("secret"),
-                            "MySQLHostnameResolveMethod", NodeConfigFile.jsonString("none"),
-                            "RecoverMasterClusterFilters", NodeConfigFile.jsonArray(List.of("*")),
-                            "PostMasterFailoverProcesses",
-                                    NodeConfigFile.jsonArray(List.of("echo {successorPort} >" + hookOutput))));
+    private SandboxTopology topology;
+    private ManualShell shell;
 
-            file.set("ObserveOnly", "true").set("ListenAddress", NodeConfigFile.jsonString(address));
-            assertThat(Main.execute(List.of("check-config", file.path().toString())))
-                    .isZero();
-            node.start();
-            await(
-                    node,
-                    () -> runClient(address, "downtimed")
-                            .output()
-                            .contains(":" + servers.primary().port()));
-            await(node, () -> runClient(address, "topology", "shop").output().split("\n", -1).length > 3);
-            Commands.Outcome observeOnlyReadiness = runClient(address, "readiness", "shop", "--output", "table");
-            assertThat(observeOnlyReadiness.status()).isOne();
-            assertThat(observeOnlyReadiness.output()).contains("ObserveOnly", "RELOAD");
-            servers.primary().execute("GRANT RELOAD ON *.* TO orchestrator@'%'");
+    @BeforeEach
+    void startServersAndWriteOrchestratorFiles() throws IOException, SQLException {
+        shell = new ManualShell(directory, this::replaceExampleNames);
+        topology =
+                TestServers.topology(ServerDistribution.MYSQL_8_0).replicas(2).start();
+        topology.primary()
+                .execute(
+                        "CREATE USER orchestrator@'%' IDENTIFIED BY 'secret'",
+                        "GRANT SUPER, PROCESS, REPLICATION SLAVE ON *.* TO orchestrator@'%'",
+                        "GRANT SELECT ON mysql.slave_master_info TO orchestrator@'%'");
+        Path sampleFile = new SampleBackend(
+                        topology.servers().stream().map(SandboxServer::key).toList())
+                .writeSqliteFile(directory, "orchestrator", "DELETE FROM topology_recovery");
+        Path backendFile = Files.move(sampleFile, directory.resolve(BACKEND_FILE));
+        new ObjectMapper()
+                .writeValue(
+                        directory.resolve(CONFIGURATION_FILE).toFile(),
+                        Map.of(
+                                "ListenAddress",
+                                "127.0.0.1:" + FreePort.allocate(),
+                                "BackendDB",
+                                "sqlite",
+                                "SQLite3DataFile",
+                                backendFile.toString(),
+                                "MySQLTopologyUser",
+                                "orchestrator",
+                                "MySQLTopologyPassword",
+                                "secret",
+                                "MySQLHostnameResolveMethod",
+                                "none",
+                                "RecoverMasterClusterFilters",
+                                List.of("*"),
+                                "PostMasterFailoverProcesses",
+                                List.of("echo {successorPort} >" + hookOutput())));
+    }
 
-            try (Connection orchestrator = DriverManager.getConnection("jdbc:sqlite:" + backendFile);
-                    Statement statement = orchestrator.createStatement()) {
-                statement.execute("DELETE FROM database_instance_downtime");
-                statement.execute("DELETE FROM global_recovery_disable");
-                statement.execute("DELETE FROM candidate_database_instance");
-            }
-            assertThat(Main.execute(
-                            List.of("import", "--replace", backendFile.toString(), "--url", "http://" + address)))
-                    .isZero();
-            node.terminate();
-            node.awaitExit();
-            file.set("ObserveOnly", "false");
-            node.start();
-            await(node, () -> runClient(address, "readiness").status() == 0);
-
-            SandboxServer primary = PackagedFailover.killPrimaryAndAwaitFailover(servers, node::logOutput);
-            await(node, () -> hookOutput.toFile().length() > 0);
-            assertThat(Files.readString(hookOutput).strip()).isEqualTo(Integer.toString(primary.port()));
+    @AfterEach
+    void stopEverything() throws InterruptedException {
+        shell.killProcesses();
+        if (topology != null) {
+            topology.close();
         }
     }
 
-    private static void await(ClusterNode node, BooleanSupplier condition) {
-        PackagedFailover.await(node::logOutput, condition);
+    @Test
+    void aNodeMigratedWithTheDocumentedCommandsFailsOverAndRunsTheExistingHook() throws Exception {
+        ManualPage page = ManualPage.read("docs/migrating.md");
+        String configurationCheck = page.commands().get(0);
+        assertThat(configurationCheck).startsWith("quorate check-config ");
+        shell.run(configurationCheck);
+        runObserveSection(page.section("1. Observe"));
+        runImportSection(page.section("2. Import"));
+        runSwitchSection(page.section("3. Switch"));
+
+        assertThat(hookOutput()).doesNotExist();
+        SandboxServer primary = PackagedFailover.killPrimaryAndAwaitFailover(topology, shell::nodeLog);
+        eventually(() -> assertThat(hookOutput()).hasContent(Integer.toString(primary.port())));
     }
 
-    private static Commands.Outcome runClient(String address, String... arguments) {
-        List<String> command = new ArrayList<>(List.of("env", "QUORATE_API=http://" + address));
-        command.addAll(NodeOptions.javaCommand());
-        command.add("io.quorate.cli.ClientMain");
-        command.addAll(List.of(arguments));
-        return Commands.runUnchecked(command);
+    private void runObserveSection(ManualPage section) throws IOException, InterruptedException {
+        List<String> settings = section.codeBlocks("json");
+        assertThat(settings).singleElement().asString().contains("\":3001\"");
+        Files.writeString(observeOnlyFile(), settings.get(0).replace(":3001", address));
+        for (String command : section.commands()) {
+            if (command.startsWith("quorate server ")) {
+                shell.startNode(command);
+            } else if (command.startsWith("export ")) {
+                shell.export(command);
+            } else if (command.startsWith("quorate-client readiness ")) {
+                assertReadinessReportsObserveOnlyAndMissingPrivilege(command);
+            } else {
+                eventually(() -> shell.run(command));
+            }
+        }
+        assertThat(shell.run("quorate-client downtimed"))
+                .as("the first start imports the backend")
+                .contains(topology.primary().key().toString());
+    }
+
+    private void runImportSection(ManualPage section) throws IOException, InterruptedException {
+        List<String> importCommands = section.commands().stream()
+                .filter(command -> !command.contains("http://orchestrator:"))
+                .toList();
+        assertThat(importCommands).isNotEmpty();
+        for (String command : importCommands) {
+            shell.run(command);
+        }
+    }
+
+    private void runSwitchSection(ManualPage section) throws IOException, InterruptedException, SQLException {
+        assertThat(section.commands()).anyMatch(command -> command.startsWith("quorate import "));
+        for (String command : section.commands()) {
+            if (command.equals("quorate-client readiness CLUSTER")) {
+                assertReadinessReportsObserveOnlyAndMissingPrivilege(command);
+                topology.primary().execute("GRANT RELOAD ON *.* TO orchestrator@'%'");
+            } else if (command.startsWith("quorate hooks ")) {
+                assertThat(shell.run(command)).contains(hookOutput().toString());
+            } else if (command.startsWith("quorate import ")) {
+                allowRecoveriesInOrchestrator();
+                shell.run(command);
+                restartWithoutObserveOnly();
+            } else {
+                eventually(() -> shell.run(command));
+            }
+        }
+    }
+
+    /** Requests the table that a reader sees on a terminal, because redirected output has only a summary line. */
+    private void assertReadinessReportsObserveOnlyAndMissingPrivilege(String command) {
+        eventually(() -> assertThat(shell.run(command + " --output table", 1)).contains("ObserveOnly", "RELOAD"));
+    }
+
+    /** The failover at the end succeeds only if the last import picks up these deletions. */
+    private void allowRecoveriesInOrchestrator() throws SQLException {
+        try (Connection backend = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve(BACKEND_FILE));
+                Statement statement = backend.createStatement()) {
+            statement.execute("DELETE FROM database_instance_downtime");
+            statement.execute("DELETE FROM global_recovery_disable");
+            statement.execute("DELETE FROM candidate_database_instance");
+        }
+    }
+
+    private void restartWithoutObserveOnly() throws IOException, InterruptedException {
+        ObjectNode settings = new ObjectMapper().readValue(observeOnlyFile().toFile(), ObjectNode.class);
+        settings.remove("ObserveOnly");
+        Files.writeString(observeOnlyFile(), settings.toString());
+        shell.restartNode();
+    }
+
+    private String replaceExampleNames(String command) {
+        return command.replace("/etc/" + CONFIGURATION_FILE, CONFIGURATION_FILE)
+                .replace("/var/lib/orchestrator/" + BACKEND_FILE, BACKEND_FILE)
+                .replace("node1:3001", address)
+                .replace("FILE", CONFIGURATION_FILE)
+                .replace("CLUSTER", "shop");
+    }
+
+    private Path observeOnlyFile() {
+        return directory.resolve("observe.json");
+    }
+
+    private Path hookOutput() {
+        return directory.resolve("successor-port");
     }
 }
